@@ -282,7 +282,7 @@ public final class Salvage {
 
   private static StatusHash readBack(DbFile image) {
     try (ReadTx tx = image.read();
-        StatusVisitor visitor = new StatusVisitor(image.path().toString())) {
+        StatusVisitor visitor = new StatusVisitor(tx)) {
       CheckReport report = Checker.check(tx, visitor);
       if (!report.isClean()) {
         throw new CorruptException(

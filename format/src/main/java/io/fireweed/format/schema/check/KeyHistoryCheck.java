@@ -7,6 +7,7 @@ import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.schema.hash.KeyTable;
+import io.fireweed.format.schema.hash.RowNote;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.lang.foreign.MemorySegment;
@@ -88,7 +89,7 @@ final class KeyHistoryCheck implements AutoCloseable {
         keys ->
             keys.forEachSlot(
                 slot -> {
-                  if (!KeyTable.isTombstone(keys.word(slot)) && keys.note(slot, LEASE) != 0) {
+                  if (!RowNote.isTombstone(keys.word(slot)) && keys.note(slot, LEASE) != 0) {
                     visitor.accept(keys.note(slot, LEASE));
                   }
                 }));
@@ -119,9 +120,9 @@ final class KeyHistoryCheck implements AutoCloseable {
       checkPut(at, keys, slot);
     }
     int flags =
-        (view.keyLength() == 0 ? KeyTable.EMPTY_KEY : 0)
-            | (key.isTombstone() ? KeyTable.TOMBSTONE : 0);
-    keys.put(slot, hash, KeyTable.word(row, flags));
+        (view.keyLength() == 0 ? RowNote.EMPTY_KEY : 0)
+            | (key.isTombstone() ? RowNote.TOMBSTONE : 0);
+    keys.put(slot, hash, RowNote.of(row, flags));
     keys.setNote(slot, CREATE, view.createRevision());
     keys.setNote(slot, VERSION, view.version());
     keys.setNote(slot, LEASE, view.lease());
@@ -154,7 +155,7 @@ final class KeyHistoryCheck implements AutoCloseable {
       at.broken("tombstone", "the key only", "more fields");
     }
     if (at.revision().main() > compactMain
-        && (previous == KeyTable.NONE || KeyTable.isTombstone(previous))) {
+        && (previous == KeyTable.NONE || RowNote.isTombstone(previous))) {
       at.broken("tombstone", "a living key before it", "none");
     }
   }
@@ -178,7 +179,7 @@ final class KeyHistoryCheck implements AutoCloseable {
           Long.toString(version));
     }
     long previous = keys.word(slot);
-    if (previous == KeyTable.NONE || KeyTable.isTombstone(previous)) {
+    if (previous == KeyTable.NONE || RowNote.isTombstone(previous)) {
       boolean isStart = main > compactMain || previous != KeyTable.NONE;
       if (isStart && create != main) {
         at.broken("create revision of a new generation", "" + main, Long.toString(create));

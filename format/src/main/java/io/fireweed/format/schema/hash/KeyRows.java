@@ -10,8 +10,7 @@ import java.util.Arrays;
 
 /// The rows of one leaf page of the `key` bucket, parsed into columns.
 ///
-/// Columns, not rows, so that a loop over them asks memory for many table slots at once instead of
-/// waiting for each, and so that nothing is allocated from page to page. Strict: a row that is not
+/// Columns, not rows, so that nothing is allocated from page to page. Strict: a row that is not
 /// as etcd writes it, or not above the row before it, is refused.
 final class KeyRows {
   private final String file;
@@ -24,7 +23,8 @@ final class KeyRows {
   private long[] mains = new long[64];
   private long[] keyOffsets = new long[64];
   private int[] keyLengths = new int[64];
-  private boolean[] tombstones = new boolean[64];
+  private int[] flags = new int[64];
+  private long[] links = new long[64];
   private long lastMain = -1;
   private long lastSub = -1;
 
@@ -64,8 +64,12 @@ final class KeyRows {
       mains[i] = main;
       keyOffsets[i] = view.keyOffset();
       keyLengths[i] = (int) view.keyLength();
-      tombstones[i] = length == RevisionKey.TOMBSTONE_LENGTH;
-      watch.row(main, sub, tombstones[i], valueSize, view);
+      boolean isTombstone = length == RevisionKey.TOMBSTONE_LENGTH;
+      flags[i] =
+          (isTombstone ? RowNote.TOMBSTONE : view.createRevision() == main ? RowNote.CREATES : 0)
+              | (view.keyLength() == 0 ? RowNote.EMPTY_KEY : 0);
+      links[i] = RowNote.link(view.createRevision(), view.version());
+      watch.row(main, sub, isTombstone, valueSize, view);
     }
   }
 
@@ -101,14 +105,16 @@ final class KeyRows {
   }
 
   boolean isTombstone(int i) {
-    return tombstones[i];
+    return RowNote.isTombstone(note(i));
   }
 
-  /// {@return the row as [KeyTable] remembers it}
-  long word(int i) {
-    return KeyTable.word(
-        rowOffsets[i],
-        (keyLengths[i] == 0 ? KeyTable.EMPTY_KEY : 0) | (tombstones[i] ? KeyTable.TOMBSTONE : 0));
+  /// {@return the row as a [RowNote]}
+  long note(int i) {
+    return RowNote.of(rowOffsets[i], flags[i]);
+  }
+
+  long link(int i) {
+    return links[i];
   }
 
   /// {@return main revision of the newest row so far, 0 if there is none}
@@ -148,6 +154,7 @@ final class KeyRows {
     mains = Arrays.copyOf(mains, capacity);
     keyOffsets = Arrays.copyOf(keyOffsets, capacity);
     keyLengths = Arrays.copyOf(keyLengths, capacity);
-    tombstones = Arrays.copyOf(tombstones, capacity);
+    flags = Arrays.copyOf(flags, capacity);
+    links = Arrays.copyOf(links, capacity);
   }
 }

@@ -1,7 +1,6 @@
 package io.fireweed.format.schema.hash;
 
 import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.schema.RevisionKey;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -19,7 +18,7 @@ import java.util.function.LongConsumer;
 /// | 8 | 8 | row | 0: free slot; else a row word |
 /// | 16 | 8 each | notes | what the user of the table wants to remember per key |
 ///
-/// A row word is `offset of the revision key * 4 + EMPTY_KEY + TOMBSTONE`.
+/// A row word is a [RowNote].
 ///
 /// A hostile file can hold many keys of one hash; a probe sequence longer than [#MAX_PROBES]
 /// refuses the file instead of searching for hours.
@@ -27,16 +26,12 @@ public final class KeyTable implements AutoCloseable {
   /// The row word of a key that was not there.
   public static final long NONE = 0;
 
-  public static final int TOMBSTONE = 1;
-  public static final int EMPTY_KEY = 2;
-
   static final int MAX_PROBES = 4096;
 
   private static final long MIN_SLOTS = 1 << 10;
   private static final long MAX_FIRST_SLOTS = 1 << 22;
   private static final long IMAGE_BYTES_PER_SLOT = 512;
   private static final int NOTES_OFFSET = 2 * Long.BYTES;
-  private static final byte KEY_TAG = 0x0a;
   private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG;
 
   private final MemorySegment image;
@@ -59,48 +54,9 @@ public final class KeyTable implements AutoCloseable {
     this.slots = arena.allocate(first * slotBytes, Long.BYTES);
   }
 
-  /// {@return the word for a row}
-  ///
-  /// @param flags [#EMPTY_KEY] and [#TOMBSTONE] as they apply
-  public static long word(long rowOffset, int flags) {
-    return rowOffset << 2 | flags;
-  }
-
-  public static long rowOffset(long word) {
-    return word >>> 2;
-  }
-
-  public static boolean isTombstone(long word) {
-    return (word & TOMBSTONE) != 0;
-  }
-
   /// {@return the hash of a user key, as the other methods want it}
   public static long hash(MemorySegment image, long keyOffset, long keyLength) {
     return KeyHash.of(image, keyOffset, keyLength);
-  }
-
-  /// Pulls the first slot of `hash` towards the processor. {@return bits of it, meaningless}
-  long touchSlot(long hash) {
-    return slots.get(LONG, (hash & mask) * slotBytes + Long.BYTES);
-  }
-
-  /// Pulls the row that the first slot of `hash` names towards the processor; for a free slot that
-  /// is the start of the image, which costs nothing. There is no branch on whether [#slot] will
-  /// want the row: guessed wrongly, it would stop the loads behind it. {@return bits of it,
-  /// meaningless}
-  long touchRow(long hash) {
-    long word = slots.get(LONG, (hash & mask) * slotBytes + Long.BYTES);
-    return image.get(ValueLayout.JAVA_BYTE, rowOffset(word));
-  }
-
-  /// Makes `word` the newest row of the user key at `keyOffset`.
-  ///
-  /// @return the word that was there, or [#NONE]
-  long replace(long hash, long keyOffset, long keyLength, long word) {
-    long slot = slot(hash, keyOffset, keyLength);
-    long previous = slots.get(LONG, slot + Long.BYTES);
-    put(slot, hash, word);
-    return previous;
   }
 
   /// {@return the slot of a user key, free if the key is not there; valid until the next call}
@@ -154,40 +110,13 @@ public final class KeyTable implements AutoCloseable {
     }
   }
 
-  /// {@return the number of distinct keys}
-  public long size() {
-    return size;
-  }
-
   @Override
   public void close() {
     arena.close();
   }
 
-  /// The row was parsed when it came in, so its key lies inside the image, unless the file changes
-  /// while it is read; then the comparison ends at the end of the image.
   private boolean holdsKey(long word, long keyOffset, long keyLength) {
-    if ((word & EMPTY_KEY) != 0 || keyLength == 0) {
-      return (word & EMPTY_KEY) != 0 && keyLength == 0;
-    }
-    long at =
-        rowOffset(word)
-            + (isTombstone(word) ? RevisionKey.TOMBSTONE_LENGTH : RevisionKey.PUT_LENGTH);
-    if (image.get(ValueLayout.JAVA_BYTE, at++) != KEY_TAG) {
-      return false;
-    }
-    long length = 0;
-    for (int shift = 0; shift < Long.SIZE; shift += 7) {
-      byte b = image.get(ValueLayout.JAVA_BYTE, at++);
-      length |= (long) (b & 0x7f) << shift;
-      if (b >= 0) {
-        break;
-      }
-    }
-    return length == keyLength
-        && length <= image.byteSize() - at
-        && MemorySegment.mismatch(image, at, at + length, image, keyOffset, keyOffset + keyLength)
-            < 0;
+    return RowNote.key(image, word).mismatch(image.asSlice(keyOffset, keyLength)) < 0;
   }
 
   private void grow() {

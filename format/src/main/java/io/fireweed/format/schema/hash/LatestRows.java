@@ -1,9 +1,9 @@
 package io.fireweed.format.schema.hash;
 
-import io.fireweed.format.schema.RevisionKey;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
 
 /// Follows the rows of the `key` bucket up to a revision and knows, per user key, which is newest.
 ///
@@ -11,28 +11,26 @@ import java.lang.foreign.ValueLayout;
 /// row of its key. The second is kept as one bit per 16 bytes of the image, for rows up to the
 /// compacted revision only: two rows never start within 16 bytes of each other, since a row key
 /// alone has 17.
-final class LatestRows implements AutoCloseable {
+///
+/// Keys are spread by their hash over [RowPartition]s: one table for millions of them would outgrow
+/// the processor's caches, and every row would wait for memory.
+final class LatestRows implements RowPartition.Successions, AutoCloseable {
   private static final int GRAIN_BITS = 4;
 
-  /// Rows looked up together. Their slots and the rows those name are at random places of memory;
-  /// asking for all of them before waiting for any made this class nearly twice as fast as row by
-  /// row. Much larger batches would push their own first rows out of the cache again.
-  private static final int BATCH = 512;
+  private static final long IMAGE_BYTES_PER_PARTITION = 4 << 20;
+
+  /// The ends of all of them are written in turns, and must stay in the cache too.
+  private static final int MAX_PARTITIONS = 512;
 
   private final MemorySegment image;
   private final long compactMain;
   private final HistoryWatch watch;
-  private final KeyTable table;
+  private final RowPartition[] partitions;
   private final Arena arena = Arena.ofConfined();
   private final MemorySegment superseded;
-  private final long[] hashes = new long[BATCH];
-  private final long[] keyOffsets = new long[BATCH];
-  private final int[] keyLengths = new int[BATCH];
-  private final long[] words = new long[BATCH];
-  private int pending;
+  private boolean isSettled;
   private long liveCount;
   private boolean hasBumpRecord;
-  private long touched;
 
   /// @param compactMain rows up to this main revision can be asked for, -1 for none
   /// @param watch sees every row with the one before it of the same key
@@ -40,7 +38,10 @@ final class LatestRows implements AutoCloseable {
     this.image = image;
     this.compactMain = compactMain;
     this.watch = watch;
-    this.table = new KeyTable(image, 0);
+    int count = Math.clamp(image.byteSize() / IMAGE_BYTES_PER_PARTITION, 2, MAX_PARTITIONS);
+    this.partitions = new RowPartition[count];
+    RowPartition.Positions positions = new RowPartition.Positions();
+    Arrays.setAll(partitions, _ -> new RowPartition(image, positions, this));
     long bits = compactMain < 0 ? 0 : (image.byteSize() >>> GRAIN_BITS) + 1;
     this.superseded = arena.allocate((bits >>> 6) * Long.BYTES + Long.BYTES, Long.BYTES);
   }
@@ -52,54 +53,49 @@ final class LatestRows implements AutoCloseable {
       count--;
     }
     for (int i = 0; i < count; i++) {
-      if (pending == BATCH) {
-        settle();
-      }
-      long keyOffset = rows.keyOffset(i);
-      int keyLength = rows.keyLength(i);
-      hashes[pending] = KeyHash.of(image, keyOffset, keyLength);
-      keyOffsets[pending] = keyOffset;
-      keyLengths[pending] = keyLength;
-      words[pending] = rows.word(i);
-      pending++;
+      long hash = KeyHash.of(image, rows.keyOffset(i), rows.keyLength(i));
+      long row = rows.note(i) | (rows.main(i) <= compactMain ? RowNote.COMPACTED : 0);
+      // By the high bits: the low ones choose a place inside the partition.
+      int partition = (int) Math.unsignedMultiplyHigh(hash, partitions.length);
+      partitions[partition].add(hash, row, rows.link(i));
     }
+    isSettled = false;
   }
 
-  /// Brings the table up to date with the rows that were taken.
-  private void settle() {
-    int count = pending;
-    long bits = 0;
-    for (int i = 0; i < count; i++) {
-      bits ^= table.touchSlot(hashes[i]);
-    }
-    for (int i = 0; i < count; i++) {
-      bits ^= table.touchRow(hashes[i]);
-    }
-    touched ^= bits;
-    for (int i = 0; i < count; i++) {
-      settleRow(i);
-    }
-    pending = 0;
+  @Override
+  public void first(long row) {
+    watch.first(row);
+    count(row);
   }
 
-  private void settleRow(int i) {
-    long word = words[i];
-    if (keyLengths[i] == 0) {
-      hasBumpRecord = !KeyTable.isTombstone(word);
+  @Override
+  public void next(long previous, long previousLink, long row, long link) {
+    watch.next(previous, previousLink, row, link);
+    if (!RowNote.isTombstone(previous)) {
+      liveCount--;
     }
-    long previous = table.replace(hashes[i], keyOffsets[i], keyLengths[i], word);
-    watch.pair(image, previous, word);
-    if (previous != KeyTable.NONE) {
-      if (!KeyTable.isTombstone(previous)) {
-        liveCount--;
-      }
-      long offset = KeyTable.rowOffset(previous);
-      if (compactMain >= 0 && RevisionKey.mainAt(image, offset) <= compactMain) {
-        mark(offset);
-      }
+    if (RowNote.isCompacted(previous)) {
+      mark(RowNote.offset(previous));
     }
-    if (!KeyTable.isTombstone(word)) {
+    count(row);
+  }
+
+  private void count(long row) {
+    if (RowNote.hasEmptyKey(row)) {
+      hasBumpRecord = !RowNote.isTombstone(row);
+    }
+    if (!RowNote.isTombstone(row)) {
       liveCount++;
+    }
+  }
+
+  /// Brings the answers up to date with the rows that were taken.
+  private void settle() {
+    if (!isSettled) {
+      for (RowPartition partition : partitions) {
+        partition.fold();
+      }
+      isSettled = true;
     }
   }
 
@@ -122,11 +118,6 @@ final class LatestRows implements AutoCloseable {
     return (superseded.get(ValueLayout.JAVA_LONG, (bit >>> 6) * Long.BYTES) >>> bit & 1) != 0;
   }
 
-  /// {@return bits without meaning, so that touching memory is not optimised away}
-  long touched() {
-    return touched;
-  }
-
   private void mark(long rowOffset) {
     long bit = rowOffset >>> GRAIN_BITS;
     long at = (bit >>> 6) * Long.BYTES;
@@ -136,7 +127,9 @@ final class LatestRows implements AutoCloseable {
 
   @Override
   public void close() {
-    table.close();
+    for (RowPartition partition : partitions) {
+      partition.close();
+    }
     arena.close();
   }
 }

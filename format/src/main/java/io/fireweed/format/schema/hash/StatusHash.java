@@ -35,7 +35,7 @@ public record StatusHash(
   ///
   /// @throws io.fireweed.format.fault.CorruptException at the first thing that is not as it must be
   public static StatusHash compute(ReadTx tx) {
-    try (StatusVisitor visitor = new StatusVisitor(tx.file().toString())) {
+    try (StatusVisitor visitor = new StatusVisitor(tx)) {
       tx.visit(visitor);
       return visitor.finish(tx.sizeBytes());
     }

@@ -18,8 +18,8 @@ import java.util.Optional;
 
 /// Computes [StatusHash] from one walk over the db; give it to whoever walks, the checker included.
 ///
-/// Made for a state and not for a file, it also notices on the way whether the history of keys may
-/// be broken, and gathers what [HashKv] needs.
+/// It also notices on the way whether the history of keys may be broken, and gathers what [HashKv]
+/// needs.
 ///
 /// Not safe for two threads. Close it to free the memory outside the heap.
 public final class StatusVisitor implements DbVisitor, AutoCloseable {
@@ -48,19 +48,10 @@ public final class StatusVisitor implements DbVisitor, AutoCloseable {
   private String storageVersion = "";
   private Optional<CorruptException> fault = Optional.empty();
 
-  /// @param file for messages
-  public StatusVisitor(String file) {
-    this(file, -1);
-  }
-
   /// @param tx the state that will be walked
   public StatusVisitor(ReadTx tx) {
-    this(tx.file().toString(), compactMain(tx));
-  }
-
-  private StatusVisitor(String file, long compactMain) {
-    this.file = file;
-    this.compactMain = compactMain;
+    this.file = tx.file().toString();
+    this.compactMain = compactMain(tx);
     this.watch = new HistoryWatch(compactMain);
     this.keyRows = new KeyRows(file, watch);
   }

@@ -54,7 +54,7 @@ class HashGoldenTest {
   void oneWalkServesTheCheckerAndTheStatus(String name) {
     try (DbFile db = open(name);
         ReadTx tx = db.read();
-        StatusVisitor visitor = new StatusVisitor(name)) {
+        StatusVisitor visitor = new StatusVisitor(tx)) {
       CheckReport report = Checker.check(tx, visitor);
       assertThat(report.isClean()).isTrue();
       assertThat(visitor.finish(tx.sizeBytes())).isEqualTo(StatusHash.compute(tx));

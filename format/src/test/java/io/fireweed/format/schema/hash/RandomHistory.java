@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /// A history of puts, deletes and compactions as etcd would write it, and a naive reading of it.
 final class RandomHistory {
   private final Random random;
+  private final Supplier<Bytes> keys;
   final TreeMap<RevisionKey, KeyValue> rows = new TreeMap<>();
   private final Map<Bytes, KeyValue> living = new TreeMap<>();
   long current = 1;
@@ -26,6 +28,11 @@ final class RandomHistory {
   long finished = -1;
 
   RandomHistory(Random random) {
+    this(random, () -> Bytes.ofUtf8("k".repeat(random.nextInt(30)) + random.nextInt(6)));
+  }
+
+  RandomHistory(Random random, Supplier<Bytes> keys) {
+    this.keys = keys;
     this.random = random;
   }
 
@@ -45,7 +52,7 @@ final class RandomHistory {
     Set<Bytes> touched = new HashSet<>();
     long sub = 0;
     for (int i = random.nextInt(4) + 1; i > 0; i--) {
-      Bytes key = Bytes.ofUtf8("k".repeat(random.nextInt(30)) + random.nextInt(6));
+      Bytes key = keys.get();
       if (!touched.add(key)) {
         continue;
       }
