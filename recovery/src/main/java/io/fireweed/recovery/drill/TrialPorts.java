@@ -15,7 +15,7 @@ record TrialPorts(List<Member> members) {
   /// Below those that systems hand out by themselves: members that start dial each other, and such
   /// a connection must not get the port of one that comes later.
   private static final int FIRST = 12_000;
-  private static final int COUNT = 20_000;
+  private static final int COUNT = 4_000;
   private static final int STRIDE = 7_919;
 
   private static int next = (int) (ProcessHandle.current().pid() * STRIDE % COUNT);
