@@ -273,7 +273,7 @@ choose_flags() {
   flags='-XX:+UseCompactObjectHeaders -XX:-UsePerfData -Xlog:disable
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
     -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8
-    -Dio.netty.machineId=00:00:00:00:00:00:00:01'
+    -Dio.netty.machineId=00:00:00:00:00:00:00:01 -Dio.netty.jfr.enabled=false'
   [ "$feature" -ne 25 ] ||
     flags="$flags -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
   no_log='-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider
@@ -311,7 +311,7 @@ name_archive() {
 learn() {
   runs=$((runs + 1))
   # shellcheck disable=SC2086
-  "$jdk/bin/java" $flags $tuning -Xshare:off \
+  $limit "$jdk/bin/java" $flags $tuning -Xshare:off \
     -XX:DumpLoadedClassList="$making/classes.$runs" -cp "$class_path" "io.fireweed.cli.$@" \
     </dev/null >/dev/null 2>&1 || :
 }
@@ -341,6 +341,13 @@ learn_calls() {
   learn etcdctl.EtcdCtl "$@" endpoint status --write-out table
   learn etcdctl.EtcdCtl "$@" member list
   learn etcdctl.EtcdCtl "$@" lease grant 60
+  # These would wait for a member without end. The watch is over when the program that it runs fails.
+  if [ -n "$address" ] && command -v timeout >/dev/null; then
+    limit='timeout -s KILL 20'
+    learn etcdctl.EtcdCtl "$@" watch --rev 1 key -- false
+    learn etcdctl.EtcdCtl "$@" lock name true
+    limit=
+  fi
   learn etcdctl.EtcdCtl "$@" snapshot save "$making/saved.db"
   kill $member 2>/dev/null || :
   member=
@@ -355,6 +362,7 @@ learn_all() (
   member=
   trap '[ -z "$member" ] || kill "$member" 2>/dev/null || :' EXIT
   runs=0
+  limit=
   sample=$making/sample.db
   gzip -dc "$lib/sample.db.gz" >"$sample" 2>/dev/null || :
   for program in etcdutl.EtcdUtl etcdctl.EtcdCtl; do

@@ -86,6 +86,18 @@ class MemberProcessIT {
   }
 
   @Test
+  void whatCallsNeedIsLoadedBeforeTheFirstClientComes() throws Exception {
+    try (EtcdProcess etcd =
+        member(Map.of("_JAVA_OPTIONS", "-Xlog:class+load:file=classes::filecount=0"))) {
+      etcd.awaitReady();
+      assertThat(Files.readAllLines(folder.resolve("classes")))
+          .anyMatch(line -> line.contains(" io.grpc.netty.NettyServerHandler "))
+          .anyMatch(line -> line.contains(" io.netty.handler.codec.http.HttpServerCodec "));
+      assertThat(etcdctl("get", "", "--prefix", "-w", "json").out()).contains("\"revision\":1,");
+    }
+  }
+
+  @Test
   void whatWasAcknowledgedOutlivesAKill() throws Exception {
     try (EtcdProcess etcd = member(Map.of())) {
       etcd.awaitReady();

@@ -101,6 +101,7 @@ public final class RunningMember implements AutoCloseable {
       parts.opened(MemberClock.start(member));
       peers.serve(running.transport(), clients.peerRoutes());
       PeerSide _ = parts.opened(peers); // Again: nobody may ask a member that has ended.
+      WarmUp.once();
       clients.begin();
       introduce(clients, config);
       started = true;
