@@ -64,7 +64,7 @@ final class CallFaults {
     return failure.getStatus().getCode() == Status.Code.UNAVAILABLE || isLearner(failure);
   }
 
-  private static boolean isLearner(StatusRuntimeException failure) {
+  static boolean isLearner(StatusRuntimeException failure) {
     return EtcdError.find(failure.getStatus())
         .filter(EtcdError.NOT_SUPPORTED_FOR_LEARNER::equals)
         .isPresent();

@@ -16,6 +16,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -41,6 +43,10 @@ final class ClusterCalls {
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
   private static final long ROUND_PAUSE_MILLIS = 100;
+  private static final long LAST_ROUND_MILLIS = 20;
+
+  /// Short, since a lease runs out meanwhile; connections that take longer are still made.
+  private static final Duration STREAM_DIAL_LIMIT = Duration.ofMillis(500);
 
   private final ClientOptions options;
   private final Connections connections;
@@ -102,7 +108,12 @@ final class ClusterCalls {
         if (!goesOn.apply(e) || deadline.isExpired() || (roundEnds && !pause(deadline))) {
           throw CallFaults.of(rpc.name(), endpoints.get(index), e);
         }
-        index = connections.standing(endpoints, (index + 1) % endpoints.size(), timeLeft(deadline));
+        int next =
+            connections.standing(endpoints, (index + 1) % endpoints.size(), timeLeft(deadline));
+        if (deadline.isExpired()) {
+          throw CallFaults.of(rpc.name(), endpoints.get(index), e);
+        }
+        index = next;
       }
     }
   }
@@ -121,23 +132,22 @@ final class ClusterCalls {
       Thread.currentThread().interrupt();
       return false;
     }
-    return !deadline.isExpired();
+    // A round without time would fail for that alone, and hide why the others did.
+    return deadline.timeRemaining(TimeUnit.MILLISECONDS) >= LAST_ROUND_MILLIS;
   }
 
   private <T> T inTurn(
       String call, Function<Channel, T> body, Function<StatusRuntimeException, Boolean> goesOn) {
-    List<Endpoint> endpoints = options.endpoints();
-    int next = firstIndex;
-    for (int turn = 0; ; turn++) {
-      int index = connections.standing(endpoints, next, options.dialLimit());
-      next = (index + 1) % endpoints.size();
-      Endpoint endpoint = endpoints.get(index);
+    List<Endpoint> unasked = new ArrayList<>(options.endpoints());
+    Collections.rotate(unasked, -firstIndex);
+    while (true) {
+      Endpoint endpoint = unasked.remove(connections.standing(unasked, 0, options.dialLimit()));
       try {
         T answer = withToken(endpoint, body);
-        firstIndex = index;
+        firstIndex = options.endpoints().indexOf(endpoint);
         return answer;
       } catch (StatusRuntimeException e) {
-        if (turn + 1 == endpoints.size() || !goesOn.apply(e)) {
+        if (unasked.isEmpty() || !goesOn.apply(e)) {
           throw CallFaults.of(call, endpoint, e);
         }
       }
@@ -155,10 +165,26 @@ final class ClusterCalls {
     return endpoints.get(connections.standing(endpoints, firstIndex, options.dialLimit()));
   }
 
-  /// {@return the member to ask when that one fails}
+  /// {@return the member to ask when that one fails: the next that can be reached, if any}
   Endpoint after(Endpoint endpoint) {
-    int index = options.endpoints().indexOf(endpoint);
-    return options.endpoints().get((index + 1) % options.endpoints().size());
+    List<Endpoint> endpoints = options.endpoints();
+    int next = (endpoints.indexOf(endpoint) + 1) % endpoints.size();
+    return endpoints.get(connections.standing(endpoints, next, STREAM_DIAL_LIMIT));
+  }
+
+  /// {@return whether a stream waits for that member in vain while another can be reached}
+  boolean isAstray(Endpoint endpoint) {
+    return !connections.stands(endpoint)
+        && options.endpoints().stream().anyMatch(connections::stands);
+  }
+
+  /// {@return whether a stream that has ended so is worth opening again, at the next member}
+  boolean mayReopen(StatusRuntimeException failure) {
+    Status.Code code = failure.getStatus().getCode();
+    return code == Status.Code.UNAVAILABLE
+        || code == Status.Code.INTERNAL
+        || CallFaults.wantsLogin(failure)
+        || (CallFaults.isLearner(failure) && options.endpoints().size() > 1);
   }
 
   /// {@return a channel to one member for streams, which it ends when it has no leader}

@@ -83,8 +83,7 @@ final class Connections implements AutoCloseable {
   /// @param from the number of the endpoint that is preferred
   /// @param limit how long to wait for a connection
   /// @return the number of the first one from there on whose connection stands; `from` if none
-  /// does,
-  ///     so that its failure tells why
+  ///     does, so that its failure tells why
   int standing(List<Endpoint> endpoints, int from, Duration limit) {
     long start = System.nanoTime();
     while (true) {
@@ -104,6 +103,11 @@ final class Connections implements AutoCloseable {
         return from;
       }
     }
+  }
+
+  /// {@return whether the connection stands} If there is none, one is begun.
+  boolean stands(Endpoint endpoint) {
+    return to(endpoint).getState(true) == ConnectivityState.READY;
   }
 
   private static boolean isTrying(ConnectivityState state) {
@@ -126,10 +130,8 @@ final class Connections implements AutoCloseable {
   boolean awaitOne(Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     while (true) {
-      for (ManagedChannel channel : channels.values()) {
-        if (channel.getState(true) == ConnectivityState.READY) {
-          return true;
-        }
+      if (channels.keySet().stream().anyMatch(this::stands)) {
+        return true;
       }
       if (System.nanoTime() >= end) {
         return false;

@@ -9,8 +9,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ final class DuplexCall<Q, A> implements AutoCloseable {
   }
 
   private final ClientCall<Q, A> call;
-  private final BlockingQueue<Arrival<A>> arrivals = new LinkedBlockingQueue<>();
+  private final BlockingDeque<Arrival<A>> arrivals = new LinkedBlockingDeque<>();
 
   private DuplexCall(ClientCall<Q, A> call) {
     this.call = call;
@@ -68,10 +68,16 @@ final class DuplexCall<Q, A> implements AutoCloseable {
         yield Optional.of(message);
       }
       case Arrival.End<A>(Status status) -> {
-        arrivals.add(arrival);
+        arrivals.addFirst(arrival);
         throw status.asRuntimeException();
       }
     };
+  }
+
+  /// Ends the stream so that its reader takes the member for unavailable.
+  void giveUp() {
+    arrivals.add(new Arrival.End<>(Status.UNAVAILABLE));
+    close();
   }
 
   @Override

@@ -48,11 +48,7 @@ public final class LeaseRenewals implements AutoCloseable {
           throw Status.DEADLINE_EXCEEDED.withDescription("no answer").asRuntimeException();
         }
       } catch (StatusRuntimeException e) {
-        boolean again =
-            e.getStatus().getCode() == Status.Code.UNAVAILABLE
-                || e.getStatus().getCode() == Status.Code.INTERNAL
-                || CallFaults.wantsLogin(e);
-        if (!again || leftNanos <= REOPEN_PAUSE.toNanos()) {
+        if (!calls.mayReopen(e) || leftNanos <= REOPEN_PAUSE.toNanos()) {
           throw CallFaults.of("renewal of a lease", endpoint, e);
         }
         if (CallFaults.wantsLogin(e)) {

@@ -27,6 +27,9 @@ public final class Watching implements AutoCloseable {
   private static final Duration REOPEN_PAUSE = Duration.ofMillis(100);
   private static final long PROGRESS_TO_ALL = -1;
 
+  /// After so long without news the connection is looked at: it may never have come about.
+  private static final Duration SILENCE = Duration.ofSeconds(1);
+
   /// One watch. Guarded by the object above.
   private static final class One {
     final int number;
@@ -100,7 +103,13 @@ public final class Watching implements AutoCloseable {
         return Optional.empty();
       }
       try {
-        current.next(Duration.ofNanos(leftNanos)).ifPresent(this::take);
+        Optional<WatchResponse> response =
+            current.next(Duration.ofNanos(Math.min(leftNanos, SILENCE.toNanos())));
+        if (response.isPresent()) {
+          take(response.get());
+        } else if (calls.isAstray(endpoint)) {
+          throw Status.UNAVAILABLE.asRuntimeException();
+        }
       } catch (StatusRuntimeException e) {
         if (!mayGoOn(e)) {
           return Optional.of(new WatchNews.Lost(CallFaults.of("watch", endpoint, e)));
@@ -160,14 +169,12 @@ public final class Watching implements AutoCloseable {
   }
 
   /// A lost leader is told, for whoever watches must know that nothing may come any more.
-  private static boolean mayGoOn(StatusRuntimeException failure) {
+  private boolean mayGoOn(StatusRuntimeException failure) {
     Status status = failure.getStatus();
     if (EtcdError.find(status).filter(EtcdError.NO_LEADER::equals).isPresent()) {
       return false;
     }
-    return status.getCode() == Status.Code.UNAVAILABLE
-        || status.getCode() == Status.Code.INTERNAL
-        || CallFaults.wantsLogin(failure);
+    return calls.mayReopen(failure);
   }
 
   private void reopen(StatusRuntimeException failure) throws InterruptedException {
@@ -175,9 +182,9 @@ public final class Watching implements AutoCloseable {
     if (CallFaults.wantsLogin(failure)) {
       calls.forgetToken();
     }
+    endpoint = calls.after(endpoint);
     synchronized (this) {
-      stream.close();
-      endpoint = calls.after(endpoint);
+      stream.giveUp();
       try {
         stream = open();
       } catch (StatusRuntimeException e) {

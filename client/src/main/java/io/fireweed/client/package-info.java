@@ -11,8 +11,7 @@
 ///    words of etcd's own client, for a program that prints both.
 /// 5. [SnapshotTransfer]: a db streamed from a member, its digest checked on the way.
 /// 6. [Watching], [LeaseRenewals], [LeaseSession] and [Turn]: streams that outlive a lost member,
-/// and
-///    what is built on them: locks and elections.
+///    and what is built on them: locks and elections.
 /// 7. [ClusterCalls] and [CallFaults]: which failed calls may be repeated elsewhere, and what a
 ///    failed call becomes.
 ///
