@@ -26,6 +26,7 @@ import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.AuthGrpc;
 import io.fireweed.api.rpc.AuthRoleGrantPermissionRequest;
+import io.fireweed.api.rpc.AuthUserAddRequest;
 import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
 import io.fireweed.api.rpc.auth.Permission;
 import io.fireweed.format.wire.Bytes;
@@ -46,8 +47,11 @@ class UsersIT extends GuardedServer {
   private static final Permission.Type WRITE = Permission.Type.WRITE;
   private static final Permission.Type READWRITE = Permission.Type.READWRITE;
 
+  private final Subject subject;
+
   UsersIT(Subject subject) {
     super(subject);
+    this.subject = subject;
   }
 
   private List<String> users() {
@@ -271,5 +275,23 @@ class UsersIT extends GuardedServer {
     var _ = root.call(AuthGrpc.getUserChangePasswordMethod(), hashed);
     assertThat(login("u", "own").by(client).getToken()).isNotEmpty();
     login("u", "").refusedTo(client, EtcdError.AUTH_FAILED);
+  }
+
+  @Test
+  void aUserAddedWithAHashAloneHasThatPassword() {
+    if (subject != Subject.OURS) {
+      return; // Etcd stores the hash of the empty text.
+    }
+    Bytes hash = new BcryptHasher(new SecureRandom(), 4).hash(Bytes.ofUtf8("own"));
+    var _ =
+        client.call(
+            AuthGrpc.getUserAddMethod(),
+            AuthUserAddRequest.newBuilder()
+                .setName("hashed")
+                .setHashedPassword(Base64.getEncoder().encodeToString(hash.toArray()))
+                .build());
+    guard();
+    login("hashed", "").refusedTo(client, EtcdError.AUTH_FAILED);
+    assertThat(login("hashed", "own").by(client).getToken()).isNotEmpty();
   }
 }

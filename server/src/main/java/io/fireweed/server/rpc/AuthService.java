@@ -133,6 +133,9 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     }
     if (request.getOptions().getNoPassword()) {
       change(call, InternalRaftRequest.newBuilder().setAuthUserAdd(kept), response);
+    } else if (request.getPassword().isEmpty() && !request.getHashedPassword().isEmpty()) {
+      // Etcd puts the hash of the empty text in place of the client's, which lets anybody in.
+      change(call, InternalRaftRequest.newBuilder().setAuthUserAdd(request), response);
     } else {
       changeHashed(
           call,
