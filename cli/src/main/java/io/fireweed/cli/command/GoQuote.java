@@ -1,5 +1,6 @@
 package io.fireweed.cli.command;
 
+import io.fireweed.format.text.RawWords;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
@@ -75,7 +76,7 @@ public final class GoQuote {
   }
 
   /// {@return the length of the UTF-8 sequence at `at`, 0 if there is none}
-  static int sequenceLength(byte[] bytes, int at) {
+  private static int sequenceLength(byte[] bytes, int at) {
     int first = bytes[at] & 0xFF;
     int length = first < 0x80 ? 1 : first < 0xC2 ? 0 : first < 0xE0 ? 2 : first < 0xF0 ? 3 : 4;
     if (length <= 1 || first > 0xF4 || at + length > bytes.length) {

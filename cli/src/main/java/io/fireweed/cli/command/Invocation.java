@@ -1,5 +1,6 @@
 package io.fireweed.cli.command;
 
+import io.fireweed.format.text.RawWords;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -36,7 +36,7 @@ public record Terminal(
   public static Terminal system() {
     FileOutputStream out = new FileOutputStream(FileDescriptor.out);
     FileOutputStream err = new FileOutputStream(FileDescriptor.err);
-    Map<String, String> environment = System.getenv();
+    Map<String, String> environment = ProcessWords.environment();
     boolean interactive = System.getenv("TERM") != null && ErrorStream.isTerminal();
     return new Terminal(
         new FileInputStream(FileDescriptor.in),

@@ -1,5 +1,6 @@
 package io.fireweed.cli.etcd;
 
+import io.fireweed.cli.command.ProcessWords;
 import io.fireweed.cli.command.ReaderGoneException;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.etcd.log.MemberLog;
@@ -42,7 +43,7 @@ public final class Etcd {
     takeAnyNameInTls();
     int code;
     try {
-      code = run(List.of(args), Terminal.system());
+      code = run(List.of(ProcessWords.typed(args)), Terminal.system());
     } catch (ReaderGoneException end) {
       code = ReaderGoneException.EXIT_CODE;
     }

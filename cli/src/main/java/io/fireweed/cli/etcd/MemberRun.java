@@ -95,7 +95,7 @@ final class MemberRun {
         .addKeyValue("listen-client-urls", config.urls().listenClient())
         .addKeyValue("listen-metrics-urls", config.urls().listenMetrics())
         .addKeyValue("pre-vote", config.raft().preVote())
-        .addKeyValue("quota-backend-bytes", config.backend().effectiveQuotaBytes())
+        .addKeyValue("quota-backend-bytes", config.backend().shownQuotaBytes())
         .addKeyValue("max-request-bytes", config.limits().maxRequestBytes())
         .log("starting an etcd server");
   }

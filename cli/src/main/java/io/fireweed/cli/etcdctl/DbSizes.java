@@ -13,7 +13,7 @@ record DbSizes(long size, long inUse, long quota) {
   ///
   /// @param quotaDefault what counts as the quota of a member that does not tell it, before 3.6
   static DbSizes of(StatusResponse status, long quotaDefault) {
-    long quota = status.getDbSizeQuota();
+    long quota = status.getDbSizeQuota() < 0 ? Long.MAX_VALUE : status.getDbSizeQuota();
     return new DbSizes(
         status.getDbSize(), status.getDbSizeInUse(), quota > 0 ? quota : quotaDefault);
   }

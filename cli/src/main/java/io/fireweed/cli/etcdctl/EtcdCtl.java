@@ -4,7 +4,7 @@ import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Completion;
 import io.fireweed.cli.command.Dialect;
-import io.fireweed.cli.command.RawWords;
+import io.fireweed.cli.command.ProcessWords;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.etcdutl.ReleaseStyle;
 import io.fireweed.cli.etcdutl.SnapshotRestore;
@@ -37,7 +37,7 @@ public final class EtcdCtl {
     System.setProperty("io.netty.jfr.enabled", "false");
     System.setProperty("io.netty.transport.noNative", "true");
     int code =
-        new CommandLine(program(), Dialect.ETCD, Terminal.system()).run(RawWords.typed(args));
+        new CommandLine(program(), Dialect.ETCD, Terminal.system()).run(ProcessWords.typed(args));
     // Everything is flushed, and an orderly exit would first start the logging system: 15 ms.
     Runtime.getRuntime().halt(code);
   }

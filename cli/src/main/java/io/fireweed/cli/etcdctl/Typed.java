@@ -1,7 +1,7 @@
 package io.fireweed.cli.etcdctl;
 
 import com.google.protobuf.ByteString;
-import io.fireweed.cli.command.RawWords;
+import io.fireweed.format.text.RawWords;
 
 /// What was typed, as the bytes that a member is sent.
 final class Typed {

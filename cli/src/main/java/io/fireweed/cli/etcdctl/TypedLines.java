@@ -1,6 +1,6 @@
 package io.fireweed.cli.etcdctl;
 
-import io.fireweed.cli.command.RawWords;
+import io.fireweed.format.text.RawWords;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

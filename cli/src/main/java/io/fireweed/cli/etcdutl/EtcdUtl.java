@@ -5,7 +5,7 @@ import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Completion;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.Flag;
-import io.fireweed.cli.command.RawWords;
+import io.fireweed.cli.command.ProcessWords;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.format.schema.EtcdRelease;
 import java.util.List;
@@ -17,7 +17,7 @@ public final class EtcdUtl {
   /// Runs one command and exits with its code.
   public static void main(String[] args) {
     int code =
-        new CommandLine(program(), Dialect.ETCD, Terminal.system()).run(RawWords.typed(args));
+        new CommandLine(program(), Dialect.ETCD, Terminal.system()).run(ProcessWords.typed(args));
     // Everything is flushed, and an orderly exit would first start the logging system: 15 ms.
     Runtime.getRuntime().halt(code);
   }

@@ -16,6 +16,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.directory.DirectoryState;
 import io.fireweed.recovery.restore.Bump;
@@ -194,7 +195,7 @@ public final class SnapshotRestore implements Action {
     }
     String name = call.text("name");
     Path dataDir =
-        call.text("data-dir").isEmpty() ? Path.of(name + ".etcd") : call.pathFlag("data-dir");
+        call.text("data-dir").isEmpty() ? RawWords.path(name + ".etcd") : call.pathFlag("data-dir");
     MemberDir places =
         call.text("wal-dir").isEmpty()
             ? MemberDir.of(dataDir)

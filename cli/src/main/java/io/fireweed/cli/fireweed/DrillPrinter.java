@@ -20,8 +20,7 @@ import java.util.Locale;
 /// bytes, sha256_proven, auth_enabled}` (only `origin` if damaged), `etcd {path, version}` if one
 /// was used, `adjusted[]`, `steps[] {step, member, result, detail, seconds, count, lines[]}` with
 /// `result` one of `passed`, `different`, `skipped`, `damaged`, `unhealthy`, `kept` if so asked,
-/// and
-/// `seconds`.
+/// and `seconds`.
 final class DrillPrinter {
   private static final double NANOS_PER_SECOND = 1e9;
 

@@ -10,6 +10,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.client.UserLogin;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.drill.Drill;
 import io.fireweed.recovery.drill.DrillPlan;
 import io.fireweed.recovery.drill.DrillReport;
@@ -100,7 +101,7 @@ final class DrillVerb implements Action {
     Path parent =
         call.isGiven("work-dir")
             ? call.pathFlag("work-dir")
-            : Path.of(
+            : RawWords.path(
                 call.terminal()
                     .environment()
                     .getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
@@ -145,7 +146,7 @@ final class DrillVerb implements Action {
     }
     return Arrays.stream(path.split(":", -1))
         .filter(folder -> !folder.isEmpty())
-        .map(folder -> Path.of(folder, word))
+        .map(folder -> RawWords.path(folder + "/" + word))
         .filter(Files::isExecutable)
         .findFirst();
   }

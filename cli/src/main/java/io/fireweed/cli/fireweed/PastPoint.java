@@ -7,6 +7,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.directory.DirectoryState;
 import io.fireweed.recovery.history.History;
@@ -125,7 +126,7 @@ record PastPoint(History history, long revision, Closeable owned) implements Aut
   static Bytes key(Invocation call, int argument) {
     String word = call.arguments().get(argument);
     if (!call.isOn(HEX)) {
-      return Bytes.ofUtf8(word);
+      return Bytes.of(RawWords.bytes(word));
     }
     try {
       return Bytes.fromHex(word);

@@ -2,11 +2,11 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
-import io.fireweed.cli.command.RawWords;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.directory.DirectoryState;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;

@@ -4,11 +4,13 @@ import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.Meta;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.text.RawWords;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,12 +69,29 @@ final class PackedContent {
   }
 
   private static InputStream openZip(Path path) throws IOException {
-    ZipFile zip = new ZipFile(path.toFile());
+    ZipFile zip = zipFile(path);
     try {
       return new ZipContent(zip, onlyDb(path, zip));
     } catch (IOException | RuntimeException refused) {
       zip.close();
       throw refused;
+    }
+  }
+
+  /// Names inside that are not marked as UTF-8 may be of any code page. The JDK opens a zip only by
+  /// a name that is text, so another one gets a link for the moment.
+  private static ZipFile zipFile(Path path) throws IOException {
+    if (!RawWords.isGarbled(path.toString())) {
+      return new ZipFile(path.toFile(), StandardCharsets.ISO_8859_1);
+    }
+    Path folder = Files.createTempDirectory("fireweed");
+    Path link = folder.resolve("zip");
+    try {
+      Files.createSymbolicLink(link, path.toAbsolutePath());
+      return new ZipFile(link.toFile(), StandardCharsets.ISO_8859_1);
+    } finally {
+      Files.deleteIfExists(link);
+      Files.delete(folder);
     }
   }
 

@@ -16,6 +16,7 @@ import io.fireweed.format.disk.SequentialFile;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.Progress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +71,7 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
     List<Path> folders = new ArrayList<>();
     Optional.ofNullable(call.terminal().environment().get("TMPDIR"))
         .filter(folder -> !folder.isEmpty())
-        .ifPresent(folder -> folders.add(Path.of(folder)));
+        .ifPresent(folder -> folders.add(RawWords.path(folder)));
     for (String flag : List.of("output-dir", "output")) {
       if (call.isGiven(flag)) {
         Path at = call.pathFlag(flag).toAbsolutePath();

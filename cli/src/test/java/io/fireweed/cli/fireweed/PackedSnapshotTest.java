@@ -9,6 +9,7 @@ import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.etcdutl.EtcdUtl;
 import io.fireweed.cli.packed.Packing;
 import io.fireweed.fixtures.Fixtures;
+import io.fireweed.format.text.RawWords;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -99,6 +100,18 @@ class PackedSnapshotTest {
     try (var left = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
       assertThat(left).noneMatch(path -> path.toString().contains(".fireweed-"));
     }
+  }
+
+  @Test
+  void aZipWithNamesOfACodePageIsNotDamaged() throws IOException {
+    String name = scratch + "/" + RawWords.text("März.zip".getBytes(StandardCharsets.ISO_8859_1));
+    try (ZipOutputStream out =
+        new ZipOutputStream(
+            Files.newOutputStream(RawWords.path(name)), StandardCharsets.ISO_8859_1)) {
+      out.putNextEntry(new ZipEntry("März.db"));
+      out.write(SNAPSHOT);
+    }
+    assertThat(FireweedRun.of("verify", name).requireExit(0).err()).contains("packed with zip");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.fireweed.format.disk;
 
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.RawWords;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -13,6 +14,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /// A descriptor that Java does not know of, opened to hold one lock of the kernel.
 ///
@@ -74,8 +76,10 @@ final class LockDescriptor implements AutoCloseable {
       throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(STATE);
-      int number =
-          (int) OPEN.invokeExact(state, arena.allocateFrom(path.toString()), access | O_CLOEXEC);
+      byte[] file = RawWords.bytes(path);
+      MemorySegment ended =
+          arena.allocateFrom(ValueLayout.JAVA_BYTE, Arrays.copyOf(file, file.length + 1));
+      int number = (int) OPEN.invokeExact(state, ended, access | O_CLOEXEC);
       if (number < 0) {
         throw failure(path, "open", errno(state));
       }

@@ -7,8 +7,7 @@ import java.util.Locale;
 /// refuses: `stack_etcd_1`, `etcd-0.1`, `node.7`, as Docker and people make them.
 ///
 /// @param scheme in lower case
-/// @param host a name or an address, the latter perhaps in brackets; the port with its colon
-/// follows
+/// @param host a name or an address, the latter perhaps in brackets, then colon and port
 /// @param path all from the slash behind the host on
 public record UrlParts(String scheme, String host, String path) {
   private static final String UNRESERVED = "-_.~";

@@ -1,6 +1,6 @@
-/// Text that people write for these programs: [HumanText].
+/// Text that people write for these programs: [HumanText] in files, [RawWords] in commands.
 ///
-/// Who may call: whoever reads such a file. Depends on nothing.
+/// Who may call: whoever reads such text. Depends on nothing.
 @NullMarked
 package io.fireweed.format.text;
 

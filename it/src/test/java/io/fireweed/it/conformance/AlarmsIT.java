@@ -141,4 +141,18 @@ class AlarmsIT extends OwnServer {
     client.put("b", "1");
     assertThat(alarms()).isEmpty();
   }
+
+  @Test
+  void aNestedPutDoesNotCrossTheQuota() {
+    if (isBefore(Release.V3_7)) {
+      return; // Counted since 3.5.33, 3.6.14 and 3.7.1.
+    }
+    PutRequest.Builder half =
+        large(0).toBuilder().setValue(ByteString.copyFrom(new byte[1_100_000]));
+    client.call(KVGrpc.getPutMethod(), half.build());
+    restart(); // The put is in the db now.
+    TxnRequest nested = Ask.txn().addSuccess(Ask.op(Ask.txn().addSuccess(Ask.op(half)))).build();
+    client.refuses(EtcdError.NO_SPACE, KVGrpc.getTxnMethod(), nested);
+    assertThat(client.revision()).isEqualTo(2);
+  }
 }

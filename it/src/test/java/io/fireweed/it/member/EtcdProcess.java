@@ -38,6 +38,13 @@ final class EtcdProcess implements AutoCloseable {
     return start(folder, Map.of(), command);
   }
 
+  /// Starts our program as the end of a line of the shell, where it is `"$@"`.
+  static EtcdProcess byShell(Path folder, String line, String... flags) throws IOException {
+    List<String> command = new ArrayList<>(List.of("sh", "-c", line, "sh"));
+    command.addAll(program(flags));
+    return start(folder, Map.of("LC_ALL", "C.UTF-8"), command);
+  }
+
   private static List<String> program(String... flags) {
     List<String> command = OwnJvm.command();
     command.addAll(

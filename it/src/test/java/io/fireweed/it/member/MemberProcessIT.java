@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.it.served.Subject;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -94,6 +97,62 @@ class MemberProcessIT {
           .anyMatch(line -> line.contains(" io.grpc.netty.NettyServerHandler "))
           .anyMatch(line -> line.contains(" io.netty.handler.codec.http.HttpServerCodec "));
       assertThat(etcdctl("get", "", "--prefix", "-w", "json").out()).contains("\"revision\":1,");
+    }
+  }
+
+  /// By flag, by variable and from inside; and where the first release put it.
+  @Test
+  void aDirectoryWhoseNameIsNoUtf8IsFound() throws Exception {
+    String[] flags =
+        Stream.of(flags()).filter(f -> !f.startsWith("--data-dir")).toArray(String[]::new);
+    List<String> lines =
+        List.of(
+            "exec \"$@\" --data-dir $q/d",
+            "export ETCD_DATA_DIR=$q/d; exec \"$@\"",
+            "cd $q && exec \"$@\" --data-dir d",
+            "mv $q $(printf 'q\\357\\277\\275') && exec \"$@\" --data-dir $q/d");
+    for (int life = 0; life < lines.size(); life++) {
+      String line = "q=$(printf 'q\\344'); " + lines.get(life);
+      try (EtcdProcess etcd = EtcdProcess.byShell(folder, line, flags)) {
+        etcd.awaitReady();
+        assertThat(etcdctl("put", "a", "b", "-w", "json").out())
+            .contains("\"revision\":" + (life + 2));
+        etcd.signal("TERM");
+        etcd.awaitEnd();
+      }
+    }
+  }
+
+  @Test
+  void logAndMetricsTellWhatOperatorsToolsLookFor() throws Exception {
+    String line = "exec \"$@\" --quota-backend-bytes=-1 --bootstrap-defrag-threshold-megabytes=9";
+    try (EtcdProcess etcd = EtcdProcess.byShell(folder, line, flags())) {
+      etcd.awaitReady();
+      etcdctl("defrag");
+      assertThat(etcd.log()).contains("Skipping defragmentation", "finished defragmenting");
+      try (InputStream page = URI.create(plan.clientUrl() + "/metrics").toURL().openStream()) {
+        assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
+            .contains(
+                "etcd_server_quota_backend_bytes -1",
+                "etcd_network_known_peers{",
+                "etcd_debugging_server_watch_send_loop_",
+                "etcd_debugging_store_",
+                "promhttp_");
+      }
+      List<String> status = List.of("--endpoints=" + plan.clientUrl(), "endpoint", "status");
+      assertThat(Subject.OURS.programs().etcdctl(status).requireSuccess().out()).contains(", -1");
+    }
+  }
+
+  @Test
+  void aHostWithoutANetworkCardCausesNoWarningOfALibrary() throws Exception {
+    List<String> probe = List.of("sh", "-c", "unshare --net true");
+    assumeTrue(ProgramRun.of(probe, Map.of(), LIMIT).exitCode() == 0, "needs a network namespace");
+    assumeTrue(OwnJvm.command().contains("-XX:-UsePerfData"), "needs the launcher's options");
+    String line =
+        "exec unshare --net \"$@\" --listen-client-urls unix://c:1 --listen-peer-urls unix://p:1";
+    try (EtcdProcess etcd = EtcdProcess.byShell(folder, line, flags())) {
+      assertThat(etcd.awaitReady().log()).doesNotContain("hardware address");
     }
   }
 

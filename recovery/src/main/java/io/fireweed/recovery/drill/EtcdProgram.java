@@ -3,6 +3,7 @@ package io.fireweed.recovery.drill;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.EtcdVersion;
+import io.fireweed.format.text.RawWords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ public record EtcdProgram(Path path, EtcdVersion version, EtcdRelease release, M
 
   private static Optional<Path> onPath(String path) {
     for (String directory : path.split(":", -1)) {
-      Path program = Path.of(directory, "etcd");
+      Path program = RawWords.path(directory).resolve("etcd");
       if (!directory.isEmpty() && isProgram(program)) {
         return Optional.of(program.toAbsolutePath());
       }

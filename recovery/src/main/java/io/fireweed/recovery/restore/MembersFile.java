@@ -3,6 +3,7 @@ package io.fireweed.recovery.restore;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.format.text.RawWords;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -128,8 +129,8 @@ public record MembersFile(Optional<String> token, List<Member> members) {
     return new Member(
         name,
         urls,
-        MembersYaml.findText(fields, "dir", where).map(Path::of),
-        MembersYaml.findText(fields, "walDir", where).map(Path::of));
+        MembersYaml.findText(fields, "dir", where).map(RawWords::path),
+        MembersYaml.findText(fields, "walDir", where).map(RawWords::path));
   }
 
   /// A name becomes a directory below the output directory, and must not lead out of it.

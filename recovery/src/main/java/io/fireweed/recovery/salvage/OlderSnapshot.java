@@ -17,8 +17,7 @@ final class OlderSnapshot {
   /// {@return its state}
   ///
   /// @throws NotFoundException if there is no such file
-  /// @throws CorruptException if pages or rows are damaged, or its digest is not that of its
-  /// content
+  /// @throws CorruptException if pages or rows are damaged, or its digest does not fit
   static DbEvidence.Whole require(Disk disk, Path path) throws IOException {
     if (!disk.exists(path)) {
       throw new NotFoundException(path + ": expected a db snapshot, found no file");

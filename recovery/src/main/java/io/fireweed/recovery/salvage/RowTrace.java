@@ -91,8 +91,7 @@ final class RowTrace {
   ///
   /// @param start index of the first entry whose writes are not in the state that the log began
   ///     with: 1, or the first one behind a restore
-  /// @param last index up to which the entries of the piece are those that led to the db, if any
-  /// did
+  /// @param last index up to which the entries of the piece may have led to the db
   static Verdict of(Disk disk, DbEvidence.Whole db, LogPiece log, long start, long last)
       throws IOException {
     long end = Math.min(Math.min(db.index(), last), log.lastIndex());

@@ -1,13 +1,13 @@
 package io.fireweed.server.auth;
 
 import com.auth0.jwt.algorithms.Algorithm;
+import io.fireweed.format.text.RawWords;
 import io.fireweed.server.config.BadSettingException;
 import io.fireweed.server.config.GoText;
 import io.fireweed.server.config.ListText;
 import io.fireweed.server.config.TokenAuth;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -76,7 +76,7 @@ public final class TokenOptions {
 
   private static byte[] file(Map<String, String> options, String name) throws IOException {
     String path = options.get(name);
-    return path == null ? new byte[0] : Files.readAllBytes(Path.of(path));
+    return path == null ? new byte[0] : Files.readAllBytes(RawWords.path(path));
   }
 
   private static BadSettingException invalid(String what, String which) {

@@ -200,7 +200,7 @@ final class ClientSide {
                 member,
                 rights,
                 state,
-                quotaBytes,
+                config.backend().shownQuotaBytes(),
                 workers,
                 pauses
                     ? () -> standard.pausedFor("defrag is active", state::defragment)

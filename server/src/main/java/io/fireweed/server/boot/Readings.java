@@ -26,7 +26,7 @@ final class Readings {
   /// What the settings say.
   void follow(MemberConfig config) {
     MemberMetrics its = metrics.member();
-    its.quotaBytes().set((double) config.backend().effectiveQuotaBytes());
+    its.quotaBytes().set((double) config.backend().shownQuotaBytes());
     for (FeatureGates.Gate gate : FeatureGates.Gate.values()) {
       its.features()
           .with(gate.text(), gate.stage().name())

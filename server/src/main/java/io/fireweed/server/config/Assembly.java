@@ -4,9 +4,12 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.text.RawWords;
 import io.fireweed.server.config.BackendTuning.Freelist;
 import io.fireweed.server.config.BackendTuning.Fsync;
 import io.fireweed.server.config.Security.TlsVersion;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -61,9 +64,27 @@ final class Assembly {
   }
 
   private Directories directories() {
-    Path data = Path.of(settings.ifAny("data-dir").orElse(settings.text("name") + ".etcd"));
+    Path data = directory(settings.ifAny("data-dir").orElse(settings.text("name") + ".etcd"));
     Directories usual = Directories.under(data);
-    return settings.ifAny("wal-dir").map(wal -> new Directories(data, Path.of(wal))).orElse(usual);
+    return settings
+        .ifAny("wal-dir")
+        .map(wal -> new Directories(data, directory(wal)))
+        .orElse(usual);
+  }
+
+  /// The first release replaced bytes of a name that are no UTF-8. What it stored there is taken.
+  private static Path directory(String name) {
+    Path named = RawWords.path(name);
+    Path garbled = Path.of(new String(RawWords.bytes(name), StandardCharsets.UTF_8));
+    if (named.toAbsolutePath().equals(garbled.toAbsolutePath()) || !Files.exists(garbled)) {
+      return named;
+    }
+    if (Files.exists(named)) {
+      throw new BadSettingException(
+          "expected one directory of that name, found %s and %s: move one of them away"
+              .formatted(named.toUri(), garbled.toUri()));
+    }
+    return garbled;
   }
 
   private Urls urls() {
@@ -222,7 +243,7 @@ final class Assembly {
   }
 
   private Optional<Path> path(String name) {
-    return settings.ifAny(name).map(Path::of);
+    return settings.ifAny(name).map(RawWords::path);
   }
 
   private Optional<TlsVersion> tlsVersion(String name) {

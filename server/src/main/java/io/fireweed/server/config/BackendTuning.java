@@ -8,8 +8,7 @@ import java.time.Duration;
 /// @param freelist how free pages are looked up; told apart for etcd's sake
 /// @param batchInterval the longest time that applied changes wait for a commit
 /// @param batchLimit the most changes that wait for a commit
-/// @param defragThresholdMegabytes free space from which a starting member rewrites its db, 0:
-/// never
+/// @param defragThresholdMegabytes free space from which a start rewrites the db, 0: never
 /// @param lockMemory whether the db's pages are to stay in memory
 /// @param fsync whether writes are made durable: what acknowledging means
 public record BackendTuning(
@@ -37,9 +36,11 @@ public record BackendTuning(
 
   /// {@return the largest size of the db in bytes; [Long#MAX_VALUE] if there is no quota}
   public long effectiveQuotaBytes() {
-    if (quotaBytes < 0) {
-      return Long.MAX_VALUE;
-    }
+    return quotaBytes < 0 ? Long.MAX_VALUE : shownQuotaBytes();
+  }
+
+  /// {@return the quota as status, metrics and log tell it: less than 0 if there is none}
+  public long shownQuotaBytes() {
     return quotaBytes == 0 ? DEFAULT_QUOTA_BYTES : quotaBytes;
   }
 }

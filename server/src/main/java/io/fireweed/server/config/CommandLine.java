@@ -1,8 +1,8 @@
 package io.fireweed.server.config;
 
+import io.fireweed.format.text.RawWords;
 import io.fireweed.server.config.Invocation.Remark;
 import io.fireweed.server.config.LogSettings.Level;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +60,7 @@ public final class CommandLine {
     Settings values = settings;
     Assembly.Source source = Assembly.Source.FLAGS;
     if (file.isPresent()) {
-      values = FileSettings.read(Path.of(file.get()), remarks);
+      values = FileSettings.read(RawWords.path(file.get()), remarks);
       source = Assembly.Source.FILE;
       remarks.add(
           new Remark(

@@ -217,6 +217,7 @@ final class FileSettings {
     return switch (found) {
       case Map<?, ?> map -> "a map";
       case List<?> list -> "a list";
+      case String text -> text + ", which is a text";
       default -> found.toString();
     };
   }

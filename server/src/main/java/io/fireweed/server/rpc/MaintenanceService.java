@@ -69,7 +69,7 @@ public final class MaintenanceService implements BindableService {
     void run() throws IOException;
   }
 
-  /// @param quotaBytes largest size of the db
+  /// @param quotaBytes largest size of the db, less than 0 if there is none
   /// @param workers for what takes long
   public MaintenanceService(
       Member member,

@@ -7,10 +7,8 @@
 /// 2. [Applying] changes them, in memory alone, and tells who watches.
 /// 3. [RangeReader] reads: what is long walks the index in slices and fetches rows without a lock.
 /// 4. [Committer], over a [CommitQueue], brings what has gathered into the db. [CompactionRunner]
-/// and
-///    [Defragmentation] are its other work; [CompactionHashes] run beside. [Turns] says who does
-/// it:
-///    a thread, or whoever drives the state in virtual time.
+///    and [Defragmentation] are its other work; [CompactionHashes] run beside. [Turns] says who
+///    does it: a thread, or whoever drives the state in virtual time.
 /// 5. [Installation] exchanges all of it for a leader's snapshot, whose db is a [ReceivedDb]. A
 ///    [RaftImage] is what this member sends to another.
 ///

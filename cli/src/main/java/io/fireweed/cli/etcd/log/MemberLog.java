@@ -6,6 +6,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import io.fireweed.format.text.RawWords;
 import io.fireweed.server.config.LogSettings;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -77,7 +78,7 @@ public final class MemberLog {
       case "default", "stderr" -> new FileOutputStream(FileDescriptor.err);
       case "stdout" -> new FileOutputStream(FileDescriptor.out);
       default -> {
-        Path file = Path.of(output);
+        Path file = RawWords.path(output);
         if (settings.rotation().isPresent()) {
           yield RotatingFile.open(file, settings.rotation().get());
         }

@@ -1,16 +1,16 @@
-package io.fireweed.cli.command;
+package io.fireweed.format.text;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
+import java.util.HexFormat;
 
-/// Words of the command line whose bytes may not be UTF-8.
+/// Words of a command line, and names of files, whose bytes may not be UTF-8.
 ///
 /// Java replaces such bytes before a program sees them. Here each of them is one character, which
 /// no valid text holds: byte `80` to `ff` is `U+DC80` to `U+DCFF`, so that [#bytes] gives back
@@ -20,44 +20,43 @@ public final class RawWords {
   private static final int HIGH = 0x80;
   private static final int BYTE_MAX = 0xFF;
   private static final char REPLACED = 0xFFFD;
-  private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
 
   private RawWords() {}
 
-  /// {@return the words of this process as they were typed, where the system tells}
-  public static String[] typed(String[] words) {
-    if (Arrays.stream(words).noneMatch(word -> word.indexOf(REPLACED) >= 0)) {
-      return words;
-    }
-    try {
-      List<String> all = split(Files.readAllBytes(COMMAND_LINE));
-      return all.size() < words.length
-          ? words
-          : all.subList(all.size() - words.length, all.size()).toArray(String[]::new);
-    } catch (IOException | UnsupportedOperationException e) {
-      return words;
-    }
+  /// {@return whether Java may have replaced bytes of what it made this text of}
+  public static boolean isGarbled(String text) {
+    return text.indexOf(REPLACED) >= 0;
   }
 
   /// {@return bytes as a text that [#bytes] turns back}
   public static String text(byte[] bytes) {
     String plain = new String(bytes, StandardCharsets.UTF_8);
-    if (plain.indexOf(REPLACED) < 0) {
+    if (!isGarbled(plain)) {
       return plain;
     }
-    StringBuilder text = new StringBuilder(bytes.length);
-    int at = 0;
-    while (at < bytes.length) {
-      int length = GoQuote.sequenceLength(bytes, at);
-      if (length == 0) {
-        text.append((char) (ESCAPE + (bytes[at] & BYTE_MAX)));
-        at++;
-      } else {
-        text.append(new String(bytes, at, length, StandardCharsets.UTF_8));
-        at += length;
-      }
+    CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+    ByteBuffer rest = ByteBuffer.wrap(bytes);
+    CharBuffer text = CharBuffer.allocate(bytes.length);
+    while (decoder.decode(rest, text, true).isError()) {
+      text.put((char) (ESCAPE + (rest.get() & BYTE_MAX)));
     }
-    return text.toString();
+    return text.flip().toString();
+  }
+
+  /// {@return the name of a file as the system knows it}
+  public static byte[] bytes(Path path) {
+    if (!isGarbled(path.toString())) {
+      return bytes(path.toString());
+    }
+    String uri = path.toUri().getRawPath();
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    int at = 0;
+    while (at < uri.length()) {
+      boolean isEscaped = uri.charAt(at) == '%';
+      bytes.write(isEscaped ? HexFormat.fromHexDigits(uri, at + 1, at + 3) : uri.charAt(at));
+      at += isEscaped ? 3 : 1;
+    }
+    return bytes.toByteArray();
   }
 
   /// {@return the bytes that were typed}
@@ -80,13 +79,14 @@ public final class RawWords {
 
   /// {@return the file of that name, whatever its bytes}
   public static Path path(String text) {
-    if (text.chars().noneMatch(RawWords::isEscape)) {
+    boolean isAstray = !text.startsWith("/") && isGarbled(Path.of("").toAbsolutePath().toString());
+    if (!isAstray && text.chars().noneMatch(RawWords::isEscape)) {
       return Path.of(text);
     }
     // Only a URI can give a path bytes that are no text.
     StringBuilder uri = new StringBuilder("file://");
     if (!text.startsWith("/")) {
-      uri.append(Path.of("").toAbsolutePath().toUri().getRawPath());
+      uri.append((isAstray ? workingDirectory() : Path.of("")).toUri().getRawPath());
     }
     for (byte one : bytes(text)) {
       uri.append(one == '/' ? "/" : "%%%02x".formatted(one & BYTE_MAX));
@@ -98,15 +98,12 @@ public final class RawWords {
     return rune >= ESCAPE + HIGH && rune <= ESCAPE + BYTE_MAX;
   }
 
-  private static List<String> split(byte[] line) {
-    List<String> words = new ArrayList<>();
-    int from = 0;
-    for (int at = 0; at < line.length; at++) {
-      if (line[at] == 0) {
-        words.add(text(Arrays.copyOfRange(line, from, at)));
-        from = at + 1;
-      }
+  /// Java takes relative names from a directory of the garbled name, which is another one.
+  private static Path workingDirectory() {
+    try {
+      return Path.of("/proc/self/cwd").toRealPath();
+    } catch (IOException untold) {
+      return Path.of("");
     }
-    return words;
   }
 }

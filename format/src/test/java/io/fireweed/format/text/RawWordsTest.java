@@ -1,4 +1,4 @@
-package io.fireweed.cli.command;
+package io.fireweed.format.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,17 +33,12 @@ class RawWordsTest {
     String word = scratch + "/" + RawWords.text(name);
     Files.writeString(RawWords.path(word), "x");
     assertThat(RawWords.path(word)).exists();
+    assertThat(RawWords.bytes(RawWords.path(word))).endsWith(name);
     try (Stream<Path> files = Files.list(scratch)) {
       assertThat(files)
           .singleElement()
           .satisfies(file -> assertThat(file.toUri().getRawPath()).endsWith("/s%FC%FF%25%20.db"));
     }
     assertThat(RawWords.path(RawWords.text(name))).isAbsolute();
-  }
-
-  @Test
-  void wordsThatJavaUnderstoodAreNotReadAgain() {
-    String[] words = {"put", "ä"};
-    assertThat(RawWords.typed(words)).isSameAs(words);
   }
 }
