@@ -3,18 +3,24 @@ package io.fireweed.cli.fireweed;
 import io.fireweed.cli.print.ShellWord;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.recovery.directory.RevisionCeiling;
+import io.fireweed.recovery.salvage.LogEvidence;
 import io.fireweed.recovery.salvage.SalvageReport;
 import io.fireweed.recovery.salvage.Survivor;
 import io.fireweed.storage.membership.StoredMembership;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The command that makes a cluster of what a salvage wrote: the members that it had, on the
 /// addresses that they had.
@@ -29,15 +35,30 @@ final class RestoreCommand {
     command.append(" --members ").append(ShellWord.of(members(disk, report)));
     if (!report.isProven()) {
       // Clients may have seen revisions that are lost.
-      List<String> evidence =
-          report.survivors().stream().map(survivor -> directory(survivor)).toList();
-      command.append(" --bump auto --evidence ").append(ShellWord.of(String.join(",", evidence)));
+      List<MemberDir> evidence =
+          report.survivors().stream()
+              .filter(survivor -> survivor.log() instanceof LogEvidence.Present)
+              .map(Survivor::place)
+              .toList();
+      Stream<Path> elsewhere =
+          evidence.stream().filter(place -> !isUsual(place)).map(MemberDir::walDir);
+      command
+          .append(" --bump ")
+          .append(evidence.isEmpty() ? Long.toString(RevisionCeiling.MARGIN) : "auto");
+      command.append(flag("evidence", evidence.stream().map(MemberDir::dataDir)));
+      command.append(flag("wal-dir", elsewhere));
     }
     return command.append(" --output-dir restored").toString();
   }
 
-  private static String directory(Survivor survivor) {
-    return survivor.place().dataDir().toString();
+  private static boolean isUsual(MemberDir place) {
+    Path usual = MemberDir.of(place.dataDir()).walDir();
+    return usual.toAbsolutePath().normalize().equals(place.walDir().toAbsolutePath().normalize());
+  }
+
+  private static String flag(String name, Stream<Path> paths) {
+    String list = paths.map(Path::toString).collect(Collectors.joining(","));
+    return list.isEmpty() ? "" : " --" + name + " " + ShellWord.of(list);
   }
 
   private static String members(Disk disk, SalvageReport report) {

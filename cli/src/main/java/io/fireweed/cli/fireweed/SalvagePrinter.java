@@ -5,7 +5,6 @@ import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Table;
 import io.fireweed.format.bbolt.Checker;
 import io.fireweed.format.raftlog.EntryRange;
-import io.fireweed.format.wal.LogMark;
 import io.fireweed.format.wal.WalFinding;
 import io.fireweed.recovery.salvage.BaseCandidate.Source;
 import io.fireweed.recovery.salvage.DbEvidence;
@@ -317,15 +316,7 @@ final class SalvagePrinter {
         case DbEvidence.Absent _, DbEvidence.Blank _ -> {}
       }
     }
-    switch (survivor.mark()) {
-      case MarkEvidence.NoObjection() -> {}
-      case MarkEvidence.EndLost(LogMark mark) ->
-          findings.add(
-              "%s: expected a log that reaches %s, found one that ends before"
-                  .formatted(survivor.place().durableMark(), mark));
-      case MarkEvidence.Damaged(String damage) ->
-          findings.add(damage + "; so the log may have lost its end");
-    }
+    survivor.markObjection().ifPresent(findings::add);
     if (survivor.log() instanceof LogEvidence.Present(var survey, _, _)) {
       survey.worstFirst().stream()
           .limit(Checker.MAX_FINDINGS)

@@ -7,6 +7,7 @@ import io.fireweed.fixtures.Fixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,43 @@ class DeadDirectoryTest {
     assertThat(restore(snapshot(), "--evidence", member, "--wal-dir", log).requireExit(0).err())
         .contains("bump: to revision ");
     restore(snapshot(), "--evidence", member, "--wal-dir", log + "," + log).requireExit(2);
+  }
+
+  @Test
+  void aLogThatEndsBeforeItsMarkIsBelievedByNoVerb() throws IOException {
+    Path copies = CrashedCluster.unpack("first-release", scratch);
+    Path early = copies.resolve("early");
+    FireweedRun.of("doctor", early).requireExit(0);
+    String mark = "member/durable.mark";
+    Files.copy(
+        copies.resolve("m1").resolve(mark),
+        early.resolve(mark),
+        StandardCopyOption.REPLACE_EXISTING);
+    assertThat(FireweedRun.of("doctor", early).requireExit(3).out()).contains(mark);
+    assertThat(FireweedRun.of("ls", early).requireExit(0).err()).contains(mark);
+    assertThat(restore(early).requireExit(4).err()).contains(mark, "fireweed salvage");
+    assertThat(
+            restore(early.resolve("member/snap/db"), "--skip-hash-check", "--evidence", early)
+                .requireExit(0)
+                .err())
+        .contains("1000000000 are added");
+  }
+
+  @Test
+  void logsThatAreOlderThanTheSnapshotProveNoCeiling() {
+    Path copies = CrashedCluster.unpack("first-release", scratch);
+    Path db = copies.resolve("m1/member/snap/db");
+    assertThat(
+            restore(db, "--skip-hash-check", "--evidence", copies.resolve("early"))
+                .requireExit(0)
+                .err())
+        .contains("1000000000 are added, since all logs end before");
+  }
+
+  @Test
+  void keysOfKubernetesAreNamedInTheWarningOfNoBump() {
+    Path early = CrashedCluster.unpack("first-release", scratch).resolve("early");
+    assertThat(restore(early).requireExit(0).err()).contains("Kubernetes", "--bump 1000000000");
   }
 
   @Test

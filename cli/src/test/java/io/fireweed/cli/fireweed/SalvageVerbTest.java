@@ -7,8 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What `salvage` tells a person to type next, and that it works as it was told.
 class SalvageVerbTest {
@@ -24,23 +27,34 @@ class SalvageVerbTest {
     return List.of(line.substring(beginning.length()).strip().split(" ")).stream().skip(1).toList();
   }
 
+  /// Writes are missing in each, so clients have seen revisions that no file tells of.
+  @ParameterizedTest
+  @CsvSource({
+    "last-block-lost-on-two-disks, m1 m2 m3",
+    "stale-copy-counts-as-witness, m1 m1.bak m3",
+    "force-new-cluster-mixed, m1",
+    "stale-copy-counts-as-witness, m1"
+  })
+  void eachResultEndsWithTheRestoreThatFitsIt(String name, String directories) {
+    Path cluster = CrashedCluster.unpack(name, scratch);
+    requireGenerousRestoreAfter(Stream.of(directories.split(" ")).map(cluster::resolve));
+  }
+
   @Test
-  void eachResultEndsWithTheRestoreThatFitsIt() {
-    Path cluster = CrashedCluster.unpack("last-block-lost-on-two-disks", scratch);
-    FireweedRun run =
-        FireweedRun.of(
-                "salvage",
-                cluster.resolve("m1"),
-                cluster.resolve("m2"),
-                cluster.resolve("m3"),
-                "-o",
-                output())
-            .requireExit(3);
+  void theRestoreIsToldWhereTheLogsAre() throws IOException {
+    Path member = CrashedCluster.unpack("last-block-lost-on-two-disks", scratch).resolve("m3");
+    Path log = Files.move(member.resolve("member/wal"), scratch.resolve("wal"));
+    requireGenerousRestoreAfter(Stream.of(member, "--wal-dir", log));
+  }
+
+  private void requireGenerousRestoreAfter(Stream<?> given) {
+    Stream<Object> salvage = Stream.of("salvage", "--uncommitted=keep", "-o", output());
+    FireweedRun run = FireweedRun.of(Stream.concat(salvage, given).toArray()).requireExit(3);
     assertThat(run.lines()).last().asString().startsWith("next      fireweed restore ");
-    List<String> words = new java.util.ArrayList<>(command(run.out(), "next"));
-    words.set(words.size() - 1, scratch.resolve("restored").toString());
-    FireweedRun.of(words.toArray()).requireExit(0);
-    assertThat(scratch.resolve("restored/m3/member/snap/db")).isRegularFile();
+    Object[] words = command(run.out(), "next").toArray();
+    words[words.length - 1] = scratch.resolve("restored");
+    assertThat(FireweedRun.of(words).requireExit(0).out()).contains("moved up to 10000000");
+    assertThat(scratch.resolve("restored/m1/member/snap/db")).isRegularFile();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.CrashedCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.OwnJvm;
@@ -153,6 +154,17 @@ class MemberProcessIT {
         "exec unshare --net \"$@\" --listen-client-urls unix://c:1 --listen-peer-urls unix://p:1";
     try (EtcdProcess etcd = EtcdProcess.byShell(folder, line, flags())) {
       assertThat(etcd.awaitReady().log()).doesNotContain("hardware address");
+    }
+  }
+
+  @Test
+  void aDirectoryOfTheFirstReleaseOpensWhole() throws Exception {
+    Files.move(
+        CrashedCluster.unpack("first-release", folder).resolve("m1"), folder.resolve("data"));
+    try (EtcdProcess etcd = member(Map.of())) {
+      etcd.awaitReady();
+      assertThat(etcdctl("get", "/registry/", "--prefix", "--print-value-only").out().lines())
+          .containsExactly("1", "2", "3", "4", "5", "6");
     }
   }
 

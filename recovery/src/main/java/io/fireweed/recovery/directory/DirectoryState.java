@@ -141,7 +141,8 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
   public void requireNothingBeyond() {
     String found = place.dataDir() + ": expected a db that holds every write of its log, found: ";
     String flag = beyond instanceof Beyond.DamagedDb ? "--accept-damage" : "--skip-hash-check";
-    String alone = "; the db by itself: fireweed restore " + db + " " + flag;
+    String alone =
+        "; the db by itself: fireweed restore " + db + " " + flag + " --members M --output-dir NEW";
     switch (beyond) {
       case Beyond.Nothing _ -> {}
       case Beyond.NoLog _ ->
@@ -177,7 +178,7 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
     if (!(survivor.log() instanceof LogEvidence.Present present)) {
       return new Beyond.NoLog(survivor.place().walDir());
     }
-    Optional<String> damage = damage(present.survey());
+    Optional<String> damage = damage(present.survey()).or(survivor::markObjection);
     if (damage.isPresent()) {
       return new Beyond.Damaged(damage.get());
     }

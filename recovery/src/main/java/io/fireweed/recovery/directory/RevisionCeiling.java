@@ -20,6 +20,7 @@ import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalSurvey;
 import io.fireweed.format.wire.Origin;
+import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -75,7 +76,7 @@ public record RevisionCeiling(long proven, String reason, Optional<String> missi
   private record Db(Path path, long revision, long index, Set<MemberId> voters) {}
 
   /// A log that was looked at.
-  private record Log(Path directory, WalSurvey survey, Optional<String> damage) {}
+  private record Log(MemberDir place, WalSurvey survey, Optional<String> damage) {}
 
   /// Looks at directories and files of one cluster, without changing them.
   ///
@@ -154,9 +155,13 @@ public record RevisionCeiling(long proven, String reason, Optional<String> missi
     if (newest.voters.isEmpty() || hasChangesAfter(disk, newest.index, logs)) {
       return Optional.of("the files do not tell who the last voters were");
     }
-    return absent.isEmpty()
-        ? Optional.empty()
-        : Optional.of("the logs of these members are not here: " + absent);
+    if (!absent.isEmpty()) {
+      return Optional.of("the logs of these members are not here: " + absent);
+    }
+    if (logs.stream().allMatch(log -> log.survey.log().lastIndex() < newest.index)) {
+      return Optional.of("all logs end before " + newest.path);
+    }
+    return Inquest.doubtOfLogs(disk, logs.stream().map(Log::place).toList());
   }
 
   private static boolean hasChangesAfter(Disk disk, long index, List<Log> logs) throws IOException {
@@ -187,7 +192,7 @@ public record RevisionCeiling(long proven, String reason, Optional<String> missi
               + " directory out and give its db as a file: --evidence "
               + place.db());
     }
-    return new Log(place.walDir(), survey.get(), DirectoryState.damage(survey.get()));
+    return new Log(place, survey.get(), DirectoryState.damage(survey.get()));
   }
 
   private static Db read(Disk disk, Path path) throws IOException {

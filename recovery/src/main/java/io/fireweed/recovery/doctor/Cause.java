@@ -32,6 +32,8 @@ public enum Cause {
   WAL_CUT,
   /// The log ends before the db does.
   WAL_BEHIND_DB,
+  /// The log ends before its `durable.mark`, or that cannot be read.
+  WAL_BEHIND_MARK,
   /// The log begins after the state that a member would start from.
   WAL_GAP,
   /// The log is of a member that the db does not know.

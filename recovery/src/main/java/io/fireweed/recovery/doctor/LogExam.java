@@ -48,6 +48,14 @@ final class LogExam {
       case LogEvidence.Present(WalSurvey survey, var metadata, _) -> {
         findings(survey);
         room(survey);
+        survivor
+            .markObjection()
+            .ifPresent(
+                objection ->
+                    chart.damage(
+                        Cause.WAL_BEHIND_MARK,
+                        objection,
+                        "do not start etcd on it: " + chart.salvage()));
         start(survey, survivor.raftSnapshots());
         if (survivor.dbs().getFirst()
             instanceof DbEvidence.Foreign(Path path, _, _, String reason)) {

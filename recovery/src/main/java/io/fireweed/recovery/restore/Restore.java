@@ -173,7 +173,7 @@ public final class Restore {
     return "use another snapshot, or what is left of the members: fireweed salvage DIR... --output"
         + " FILE; to restore this one without what it lacks: fireweed restore "
         + plan.source()
-        + " --accept-damage";
+        + " --accept-damage --members M --output-dir NEW";
   }
 
   private static RestoreOutcome.DigestMismatch mismatch(

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.salvage;
 
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.ConfState;
@@ -7,6 +8,7 @@ import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.HardState;
 import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wal.WalFinding;
+import io.fireweed.recovery.Progress;
 import io.fireweed.recovery.salvage.BaseCandidate.Lineage;
 import io.fireweed.recovery.salvage.BaseCandidate.Source;
 import java.io.IOException;
@@ -38,6 +40,24 @@ public record Inquest(
   /// Of directories that are known to be of one history.
   public Inquest(Disk disk, List<Survivor> survivors, Optional<DbEvidence.Whole> snapshot) {
     this(disk, survivors, snapshot, Histories.ONE, List.of());
+  }
+
+  /// {@return why the logs of these directories may not be all that their members ever wrote}
+  public static Optional<String> doubtOfLogs(Disk disk, List<MemberDir> places) throws IOException {
+    List<Survivor> survivors = new ArrayList<>();
+    for (MemberDir place : places) {
+      survivors.add(Survivor.look(disk, survivors.size(), place));
+      if (!survivors.getLast().isWitness()) {
+        return Optional.of("the log of " + place.dataDir() + " may have lost its end");
+      }
+    }
+    Histories histories = Histories.of(disk, survivors, Progress.NONE);
+    try {
+      Inquest inquest = new Inquest(disk, survivors, Optional.empty(), histories, List.of());
+      return inquest.evidence().doubts().stream().findFirst().map(Loss::message);
+    } catch (RefusedException several) {
+      return Optional.of(String.valueOf(several.getMessage()));
+    }
   }
 
   /// {@return the directories of each history, one group if there is but one}

@@ -115,6 +115,19 @@ public record Survivor(
         : Optional.empty();
   }
 
+  /// {@return what its mark has against its log, if anything}
+  public Optional<String> markObjection() {
+    return switch (mark) {
+      case MarkEvidence.NoObjection() -> Optional.empty();
+      case MarkEvidence.EndLost(LogMark lost) ->
+          Optional.of(
+              "%s: expected a log that reaches %s, found one that ends before"
+                  .formatted(place.durableMark(), lost));
+      case MarkEvidence.Damaged(String damage) ->
+          Optional.of(damage + "; so the log may have lost its end");
+    };
+  }
+
   /// {@return the whole states among its dbs}
   List<DbEvidence.Whole> wholeDbs() {
     return dbs.stream()
