@@ -63,8 +63,10 @@ class HeavyLoadIT {
   @Test
   void anEmptyMemberJoinsAGibibyteUnderLoad() {
     String quota = "--quota-backend-bytes=" + (8L << 30);
-    try (Cluster cluster = Cluster.found(temporary, List.of(OURS, OURS, OURS), quota)) {
+    try (Cluster cluster =
+        Cluster.found(temporary, List.of(OURS, OURS, OURS), quota, "--snapshot-count=1000")) {
       fillBig(cluster);
+      cluster.fill("small/", 7000); // The log keeps 5,000 entries for members that are behind.
       long term = cluster.awaitLeader().status().getRaftTerm();
       AtomicLong writes = new AtomicLong();
       AtomicBoolean over = new AtomicBoolean();
@@ -78,6 +80,7 @@ class HeavyLoadIT {
       assertThat(cluster.agree()).isPositive();
       assertThat(cluster.awaitLeader().status().getRaftTerm()).as("term").isEqualTo(term);
       assertThat(joiner.status().getDbSize()).isGreaterThan(1L << 30);
+      assertThat(cluster.awaitLeader().running().logText()).contains("sent database snapshot");
     }
   }
 

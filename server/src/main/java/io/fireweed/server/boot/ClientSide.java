@@ -1,6 +1,5 @@
 package io.fireweed.server.boot;
 
-import io.fireweed.format.schema.LeaseRow;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.server.auth.CallOrigin;
 import io.fireweed.server.auth.LiveRights;
@@ -28,9 +27,7 @@ import io.fireweed.server.http.RouteTable;
 import io.fireweed.server.lease.LeaseRules;
 import io.fireweed.server.lease.LeaseTimer;
 import io.fireweed.server.lease.Lessor;
-import io.fireweed.server.lease.ProposedLeases;
 import io.fireweed.server.member.LiveMember;
-import io.fireweed.server.member.StateListener;
 import io.fireweed.server.metrics.Metrics;
 import io.fireweed.server.peer.PeerClient;
 import io.fireweed.server.rpc.AuthService;
@@ -129,16 +126,7 @@ final class ClientSide {
         new LeaseRules(
             config.raft().election(),
             checkpoints ? LeaseRules.Checkpointing.ON : LeaseRules.Checkpointing.OFF);
-    List<LeaseRow> known = state.look(tables -> tables.leases().rows());
-    Lessor made = new Lessor(rules, new ProposedLeases(member), System::nanoTime, known);
-    member.tell(made);
-    member.tell(
-        new StateListener() {
-          @Override
-          public void installed() {
-            made.replace(state.look(tables -> tables.leases().rows()));
-          }
-        });
+    Lessor made = Lessor.of(member, rules, System::nanoTime);
     member.tell(readings.follow(made));
     return made;
   }

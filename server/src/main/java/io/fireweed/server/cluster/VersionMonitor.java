@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
 /// lead. It blocks until the others have answered and the change is applied.
 public final class VersionMonitor {
   private static final Logger log = LoggerFactory.getLogger(VersionMonitor.class);
+  private static final EtcdVersion NEXT_RELEASE =
+      new EtcdVersion(Release.SERVER.major(), Release.SERVER.minor() + 1, 0);
 
   private final Member member;
   private final Release release;
@@ -49,6 +51,9 @@ public final class VersionMonitor {
     if (!leads()) {
       return;
     }
+    others.ofGo().stream()
+        .filter(version -> version.compareTo(NEXT_RELEASE) >= 0)
+        .forEach(VersionMonitor::tellNewer);
     Optional<EtcdVersion> cluster = release.cluster();
     if (cluster.isEmpty() && !others.isComplete() && !hasWaited) {
       hasWaited = true;
@@ -67,6 +72,13 @@ public final class VersionMonitor {
           InternalRaftRequest.newBuilder()
               .setDowngradeInfoSet(DowngradeInfoSetRequest.newBuilder().setEnabled(false)));
     }
+  }
+
+  private static void tellNewer(EtcdVersion version) {
+    log.atWarn()
+        .addKeyValue("local-member-version", Release.SERVER)
+        .addKeyValue("remote-member-version", version)
+        .log("leader found higher-versioned member");
   }
 
   private boolean leads() {

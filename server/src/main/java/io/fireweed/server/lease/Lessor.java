@@ -1,6 +1,7 @@
 package io.fireweed.server.lease;
 
 import io.fireweed.format.schema.LeaseRow;
+import io.fireweed.server.member.LiveMember;
 import io.fireweed.server.member.StateListener;
 import io.fireweed.storage.apply.Answered;
 import io.fireweed.storage.apply.ApplyResult;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Knows every lease and, while this member leads, when each ends.
@@ -85,6 +87,21 @@ public final class Lessor implements StateListener {
     this.confirmedMillis = -rules.extension().toMillis();
     this.checkpoints = new CheckpointQueue(rules.checkpoints());
     add(known);
+  }
+
+  /// {@return a lessor in step with a member, which must not have begun}
+  public static Lessor of(LiveMember member, LeaseRules rules, LongSupplier nanoClock) {
+    Supplier<List<LeaseRow>> stored = () -> member.state().look(tables -> tables.leases().rows());
+    Lessor lessor = new Lessor(rules, new ProposedLeases(member), nanoClock, stored.get());
+    member.tell(lessor);
+    member.tell(
+        new StateListener() {
+          @Override
+          public void installed() {
+            lessor.replace(stored.get());
+          }
+        });
+    return lessor;
   }
 
   /// The state was replaced: these are the leases now.

@@ -16,7 +16,7 @@ public final class Metrics {
   private final NetworkMetrics network = NetworkMetrics.in(registry);
   private final MemberMetrics member = MemberMetrics.in(registry);
   private final HealthMetrics health = HealthMetrics.in(registry);
-  private final WatchMetrics watches = WatchMetrics.in(registry);
+  private final WatchMetrics watches = WatchMetrics.in(registry, network);
   private final ScrapeMetrics scrapes = ScrapeMetrics.in(registry);
   private final CallMetrics calls;
   private final List<Runnable> refreshing = new CopyOnWriteArrayList<>();

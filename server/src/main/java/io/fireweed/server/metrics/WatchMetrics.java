@@ -6,11 +6,12 @@ package io.fireweed.server.metrics;
 /// @param event the same for each of them
 /// @param control seconds for an answer that says of a watch that it is there, or no longer
 /// @param progress seconds for an answer that tells of progress
+/// @param failures streams that were ended because an answer could not be sent
 public record WatchMetrics(
-    Histogram events, Histogram event, Histogram control, Histogram progress) {
+    Histogram events, Histogram event, Histogram control, Histogram progress, Counter failures) {
   private static final String LOOP = "etcd_debugging_server_watch_send_loop_";
 
-  static WatchMetrics in(Registry registry) {
+  static WatchMetrics in(Registry registry, NetworkMetrics network) {
     return new WatchMetrics(
         registry.histogram(
             LOOP + "watch_stream_duration_seconds",
@@ -27,6 +28,7 @@ public record WatchMetrics(
         registry.histogram(
             LOOP + "progress_duration_seconds",
             "How long it takes to tell of progress.",
-            Buckets.disk()));
+            Buckets.disk()),
+        network.streamFailures().with("watch", "send"));
   }
 }

@@ -56,7 +56,7 @@ final class WatchSender implements AutoCloseable {
       stream.send(writer);
     } catch (RuntimeException failed) {
       log.atError().setCause(failed).log("failed to send watch response to gRPC stream");
-      stream.abandon();
+      stream.fail();
     }
   }
 

@@ -37,7 +37,7 @@ public final class WatchService implements BindableService, AutoCloseable {
 
   private final WatchHub hub;
   private final Rights rights;
-  private final ProgressTimes progress;
+  private final WatchTurns turns;
   private final WatchTicker ticker;
   private final List<WatchSender> senders = new ArrayList<>();
   private final SendBudget budget = new SendBudget();
@@ -57,8 +57,8 @@ public final class WatchService implements BindableService, AutoCloseable {
     this.hub = hub;
     this.metrics = metrics;
     this.rights = rights;
-    this.progress = new ProgressTimes(limits.progressInterval().toNanos(), random);
-    this.ticker = new WatchTicker(hub, history, progress);
+    this.turns = new WatchTurns(hub, history, limits.progressInterval(), System::nanoTime, random);
+    this.ticker = new WatchTicker(turns);
     int count = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MAX_SENDERS);
     for (int i = 0; i < count; i++) {
       ReplyWriter writer = new ReplyWriter(member, history, limits.fragmentBytes());
@@ -145,14 +145,14 @@ public final class WatchService implements BindableService, AutoCloseable {
   }
 
   void progress(WatchStream stream) {
-    if (progress.add(stream, System.nanoTime())) {
+    if (turns.add(stream)) {
       ticker.wake();
     }
   }
 
   void forget(WatchStream stream) {
     streams.remove(stream);
-    progress.remove(stream);
+    turns.remove(stream);
   }
 
   /// Ends all streams, as a member that stops does, and the threads.

@@ -163,8 +163,18 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> implements Rec
     schedule();
   }
 
+  /// Something could not be sent. The client must learn it, and goes on from what it has.
+  void fail() {
+    if (cut) {
+      abandon();
+    } else {
+      service.metrics().failures().increment();
+      end(Status.UNAVAILABLE.withDescription("etcdserver: failed to send watch response"));
+    }
+  }
+
   /// Lets go of everything: nobody listens.
-  void abandon() {
+  private void abandon() {
     ended = true;
     group.close();
     service.forget(this);

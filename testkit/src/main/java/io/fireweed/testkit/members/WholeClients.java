@@ -81,6 +81,7 @@ final class WholeClients {
   private final List<Long> leases = new ArrayList<>();
   private long newest;
   private long count;
+  private boolean hasEnded;
 
   /// @param label that every value begins with
   WholeClients(WholeCluster cluster, String label, Load load) {
@@ -95,7 +96,14 @@ final class WholeClients {
     }
   }
 
+  void end() {
+    hasEnded = true;
+  }
+
   private void again() {
+    if (hasEnded) {
+      return;
+    }
     cluster.time().after(1 + cluster.random().nextLong(2 * load.pauseNanos()), this::call);
   }
 

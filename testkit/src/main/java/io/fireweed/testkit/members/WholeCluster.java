@@ -20,8 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Whole members in virtual time: their loops, logs and states as they run, on disks whose power
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// must have everything. What must hold:
 ///
 /// - nothing acknowledged is lost, no read is stale (see [WholeClients]);
+/// - watches are told everything once ([WholeWatcher]), leases end in time ([LeaseHolders]);
 /// - members that have applied equally much have equal revisions, and equal hashes of their keys.
 public final class WholeCluster {
   private static final long LOOK_NANOS = 100_000_000;
@@ -43,6 +46,7 @@ public final class WholeCluster {
   private static final long STATE_STALLS = 3;
 
   private static final long HURRY_NANOS = 20_000_000;
+  private static final int WATCHERS = 4;
   private static final Load LOAD = new Load(16, 10_000_000);
 
   private final SplittableRandom random;
@@ -54,6 +58,7 @@ public final class WholeCluster {
   private final CommittedLog committed;
   private final ClusterChanges changes;
   private final WholeClients clients;
+  private final LeaseHolders holders = new LeaseHolders(this);
   private final Digest digest = new Digest();
   private final Map<String, Long> counts = new TreeMap<>();
   private final Map<Long, Long> revisions = new HashMap<>();
@@ -153,18 +158,33 @@ public final class WholeCluster {
 
   private Summary run(long micros) {
     begin();
+    holders.turn();
+    List<WholeWatcher> watchers =
+        Stream.generate(() -> new WholeWatcher(this)).limit(WATCHERS).toList();
+    watchers.forEach(WholeWatcher::turn);
     runUntil(micros * 1000);
     calm();
-    long until = time.nowNanos() + HEALING_NANOS;
     long wanted = clients.newest() + 1;
-    while (!isEqual(wanted)) {
+    heal("no progress", () -> isEqual(wanted));
+    current().forEach(member -> clients.requireAllIn(state(member)));
+    clients.end();
+    heal("a watch is behind", () -> watchers.stream().allMatch(one -> one.hasSeen(wanted)));
+    heal("a lease does not end", holders::haveAllEnded);
+    holders.requirePromisesKept();
+    KeyModel model = new KeyModel().apply(committed.entries().values());
+    watchers.forEach(one -> one.requireEventsOf(model));
+    end();
+    return new Summary(digest.value(), counts);
+  }
+
+  private void heal(String otherwise, BooleanSupplier isHealed) {
+    long until = time.nowNanos() + HEALING_NANOS;
+    while (!isHealed.getAsBoolean()) {
       if (time.nowNanos() > until) {
-        throw new AssertionError("no progress without faults: " + describe());
+        throw new AssertionError(otherwise + " without faults: " + describe());
       }
       runUntil(time.nowNanos() + LOOK_NANOS);
     }
-    current().forEach(member -> clients.requireAllIn(state(member)));
-    return new Summary(digest.value(), counts);
   }
 
   /// Starts members, clients and faults.
@@ -408,6 +428,10 @@ public final class WholeCluster {
 
   WholeClients clients() {
     return clients;
+  }
+
+  LeaseHolders holders() {
+    return holders;
   }
 
   boolean isCalm() {

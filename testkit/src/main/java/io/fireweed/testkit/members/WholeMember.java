@@ -23,6 +23,9 @@ import io.fireweed.raft.ReadMode;
 import io.fireweed.raft.Switch;
 import io.fireweed.raft.log.LogPosition;
 import io.fireweed.raft.trace.Trace;
+import io.fireweed.server.lease.LeaseRules;
+import io.fireweed.server.lease.LeaseTimer;
+import io.fireweed.server.lease.Lessor;
 import io.fireweed.server.log.DurableLog;
 import io.fireweed.server.log.LogOptions;
 import io.fireweed.server.log.LogRoom;
@@ -33,7 +36,9 @@ import io.fireweed.server.state.LiveState;
 import io.fireweed.server.state.ReceivedDb;
 import io.fireweed.server.state.StateOptions;
 import io.fireweed.server.state.StoredPlace;
+import io.fireweed.server.watch.WatchTurns;
 import io.fireweed.storage.apply.ApplyRules;
+import io.fireweed.storage.watch.WatchHub;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -58,6 +63,9 @@ final class WholeMember {
 
   private static final MemberLimits MEMBER =
       new MemberLimits(Duration.ofNanos(TICK_NANOS), 10, 1 << 20, 60);
+  private static final LeaseRules LEASES =
+      new LeaseRules(
+          MEMBER.tick().multipliedBy(MEMBER.electionTicks()), LeaseRules.Checkpointing.OFF);
 
   private final WholeCluster cluster;
   private final long id;
@@ -74,7 +82,8 @@ final class WholeMember {
   private boolean mustStandAlone;
 
   /// One run of the program.
-  record Life(LiveMember member, LiveState state, TurnedLoop loop) {}
+  record Life(
+      LiveMember member, LiveState state, TurnedLoop loop, Lessor lessor, WatchHub watches) {}
 
   WholeMember(WholeCluster cluster, long id, VirtualDisk disk) {
     this.cluster = cluster;
@@ -230,12 +239,20 @@ final class WholeMember {
               made.add(loop);
               return loop;
             });
-    life = Optional.of(new Life(member, state, made.getFirst()));
+    Lessor lessor = Lessor.of(member, LEASES, cluster.time()::nowNanos);
+    member.tell(cluster.holders());
+    WatchHub hub = new WatchHub(state.revision(), state.compactRevision());
+    state.listen(hub);
+    life = Optional.of(new Life(member, state, made.getFirst(), lessor, hub));
     int born = lives;
     var _ = member.ended().thenRun(() -> leave(born));
     member.start();
     repeat(TICK_NANOS, made.getFirst()::tick);
     repeat(LiveMember.SWEEP_PERIOD.toNanos(), member::sweep);
+    repeat(LeaseTimer.PERIOD.toNanos(), lessor::check);
+    drive(
+        new WatchTurns(
+            hub, state, Duration.ofSeconds(1), cluster.time()::nowNanos, cluster.random()));
     repeat(
         STEP_NANOS,
         () -> {
@@ -243,6 +260,10 @@ final class WholeMember {
             // There is more to do at once.
           }
         });
+  }
+
+  private void drive(WatchTurns watches) {
+    plan(1 + watches.turn(), () -> drive(watches));
   }
 
   private void repeat(long periodNanos, TurnedLoop.Turn turn) {

@@ -33,6 +33,7 @@ class WholeClusterTest {
   void theSameSeedGivesTheSameRun() {
     WholeCluster.Summary first = WholeCluster.run(GATE_SEED, 3, MICROS);
     assertThat(WholeCluster.run(GATE_SEED, 3, MICROS)).isEqualTo(first);
+    assertThat(first.counts()).containsKeys("events told", "leases renewed", "leases expired");
     assertThat(WholeCluster.run(GATE_SEED + 1, 3, MICROS).digest()).isNotEqualTo(first.digest());
   }
 
