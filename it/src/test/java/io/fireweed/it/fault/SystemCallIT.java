@@ -92,6 +92,15 @@ class SystemCallIT {
         Trial.Likeness.ROWS);
   }
 
+  /// Else every sweep would pass.
+  @Test
+  void aKillArrives() {
+    backup(folder);
+    Point first = new Point("openat", folder.resolve("backup.db"), 1);
+    List<String> command = Program.ETCDUTL.command(List.of("hashkv", at("backup.db")));
+    assertThat(Traces.disturbed(command, first, Disturbance.KILL).exitCode()).isEqualTo(137);
+  }
+
   @Test
   void whatOnlyReadsWritesNothing() {
     backup(folder);

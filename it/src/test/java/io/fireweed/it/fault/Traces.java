@@ -108,9 +108,11 @@ final class Traces {
 
   /// {@return the run of a program with one call disturbed}
   static ProgramRun disturbed(List<String> command, Point point, Disturbance how) {
-    List<String> traced =
-        new ArrayList<>(List.of("strace", "-f", "--seccomp-bpf", "-qq", "-o", "/dev/null", "-P"));
+    List<String> traced = new ArrayList<>(List.of("strace", "-f", "-qq", "-o", "/dev/null", "-P"));
     traced.add(point.path().toString());
+    if (how == Disturbance.ERROR) {
+      traced.add("--seccomp-bpf"); // Faster, but no signal arrives with it.
+    }
     traced.addAll(List.of("-e", "trace=" + point.call(), "-e", how.words(point)));
     traced.addAll(command);
     return ProgramRun.of(traced, Program.environment(), Program.LIMIT);
