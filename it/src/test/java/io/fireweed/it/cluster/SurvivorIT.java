@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.it.served.Ask;
+import io.fireweed.it.served.Client;
+import io.fireweed.it.served.WatchStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,8 +27,14 @@ class SurvivorIT {
     try (Cluster cluster = Cluster.found(temporary, List.of(Kind.OURS, Kind.OURS, Kind.OURS))) {
       cluster.fill("k", 100);
       cluster.agree();
-      cluster.members().forEach(Member::kill);
       Member left = cluster.members().getFirst();
+      try (Client client = left.connect();
+          WatchStream watch = client.with("hasleader", "true").watch()) {
+        watch.created(Ask.watchPrefix("w"));
+        cluster.members().stream().skip(1).forEach(Member::kill);
+        assertThat(watch.end().toString()).contains("etcdserver: no leader");
+      }
+      left.kill();
       left.restart();
 
       ProgramRun[] read = new ProgramRun[1];

@@ -5,6 +5,7 @@ import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.cluster.ClusterRoutes;
 import io.fireweed.server.cluster.CorruptionChecks;
+import io.fireweed.server.cluster.DowngradeReadiness;
 import io.fireweed.server.cluster.EntryForm;
 import io.fireweed.server.cluster.LeaseTimes;
 import io.fireweed.server.cluster.MemberChanges;
@@ -81,7 +82,9 @@ final class Dialogue {
         new VersionMonitor(member, survey(requestTimeout), founded(config, member), wanted);
     ReadableLog log = new ReadableLog(running.log(), running.state(), survey(requestTimeout));
     OutdatedChecks checks = new OutdatedChecks(member, survey(requestTimeout));
-    member.tell(parts.opened(VersionTimer.start(versions, log, checks)));
+    DowngradeReadiness downgrade = new DowngradeReadiness(member, running.state());
+    member.tell(downgrade);
+    member.tell(parts.opened(VersionTimer.start(versions, log, checks, downgrade)));
   }
 
   /// {@return what the cluster begins with if it has no version} Restored data does not say which

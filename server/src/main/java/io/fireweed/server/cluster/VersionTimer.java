@@ -21,19 +21,28 @@ public final class VersionTimer implements StateListener, AutoCloseable {
   private final VersionMonitor monitor;
   private final ReadableLog readable;
   private final OutdatedChecks checks;
+  private final DowngradeReadiness downgrade;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("versions").daemon().factory());
 
-  private VersionTimer(VersionMonitor monitor, ReadableLog readable, OutdatedChecks checks) {
+  private VersionTimer(
+      VersionMonitor monitor,
+      ReadableLog readable,
+      OutdatedChecks checks,
+      DowngradeReadiness downgrade) {
     this.monitor = monitor;
     this.readable = readable;
     this.checks = checks;
+    this.downgrade = downgrade;
   }
 
   public static VersionTimer start(
-      VersionMonitor monitor, ReadableLog readable, OutdatedChecks checks) {
-    VersionTimer timer = new VersionTimer(monitor, readable, checks);
+      VersionMonitor monitor,
+      ReadableLog readable,
+      OutdatedChecks checks,
+      DowngradeReadiness downgrade) {
+    VersionTimer timer = new VersionTimer(monitor, readable, checks, downgrade);
     long period = PERIOD.toMillis();
     var _ = timer.thread.scheduleWithFixedDelay(timer::look, period, period, TimeUnit.MILLISECONDS);
     return timer;
@@ -53,6 +62,7 @@ public final class VersionTimer implements StateListener, AutoCloseable {
   private void look() {
     try {
       monitor.look();
+      downgrade.look();
       readable.look();
       checks.look();
     } catch (IOException | RuntimeException failure) {

@@ -8,6 +8,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.ConfChange;
 import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.raftlog.Dialect;
+import io.fireweed.format.raftlog.RaftSnapshot;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.wire.Bytes;
@@ -383,6 +384,13 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
     transfers.add(transfer);
     order(node -> node.transferLeadership(target));
     return transfer.done();
+  }
+
+  /// Notes in the log that the db holds everything up to a snapshot of this member's own state.
+  ///
+  /// @return whether it was noted: not while the state is ahead of the log
+  public CompletableFuture<Boolean> keep(RaftSnapshot taken) {
+    return loop.takeSnapshot(taken.index(), taken.confState(), taken.data());
   }
 
   /// Hands leadership to the voter that has been reached for longest, if this member leads and

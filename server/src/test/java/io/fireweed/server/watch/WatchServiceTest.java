@@ -300,4 +300,16 @@ class WatchServiceTest {
       assertThat(session.quiet(A_WHILE).lines()).endsWith("quiet");
     }
   }
+
+  @Test
+  void aStreamWhoseAnswerCannotBeMadeIsEndedAndCounted() throws IOException {
+    try (WatchServer server = WatchServer.start()) {
+      server.peer.write(put("unreadable", "1"));
+      WatchSession session = WatchSession.open(server.peer);
+      session.create("unreadable", c -> c.setPrevKv(true)).expect(1);
+      server.peer.write(put("unreadable", "2"));
+      assertThat(session.nextStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      assertThat(server.service.metrics().failures().count()).isEqualTo(1);
+    }
+  }
 }

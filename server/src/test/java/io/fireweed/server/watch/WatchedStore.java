@@ -101,6 +101,9 @@ final class WatchedStore implements History {
 
   @Override
   public synchronized Optional<Bytes> rowAt(Bytes key, long at) {
+    if (key.equals(Bytes.ofUtf8("unreadable"))) {
+      throw new IllegalStateException("the disk fails");
+    }
     if (at < compactRevision) {
       return Optional.empty();
     }

@@ -1,0 +1,40 @@
+package io.fireweed.it.cluster;
+
+import static io.fireweed.it.cluster.Kind.GO_3_5;
+import static io.fireweed.it.cluster.Kind.OURS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.Eventually;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A cluster that began at 3.7 goes down release by release, until Go's 3.5 takes its directories.
+class DowngradeIT {
+  @TempDir Path temporary;
+
+  @Test
+  void theOlderReleaseStartsWhereMembersSaidThatTheyAreReady() {
+    GO_3_5.programs();
+    try (Cluster cluster = Cluster.found(temporary, List.of(OURS, OURS, OURS))) {
+      cluster.fill("k", 50);
+      for (String target : List.of("3.6", "3.5")) {
+        String ready = "The server is ready to downgrade\",\"target-version\":\"" + target;
+        cluster.insist("downgrade", "validate", target);
+        cluster.etcdctl("downgrade", "enable", target).requireSuccess();
+        for (Member member : cluster.members()) {
+          Eventually.within(
+              Member.PATIENCE, member::lastWords, () -> member.running().logText().contains(ready));
+        }
+      }
+      long revision = cluster.agree();
+      for (Member member : cluster.members()) {
+        member.kill();
+        member.become(GO_3_5);
+        member.restart();
+        assertThat(cluster.agree()).isEqualTo(revision);
+      }
+    }
+  }
+}
