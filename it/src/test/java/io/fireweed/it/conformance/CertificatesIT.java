@@ -8,8 +8,12 @@ import static io.fireweed.it.conformance.Accounts.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.error.EtcdError;
+import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.ClusterGrpc;
 import io.fireweed.api.rpc.KVGrpc;
+import io.fireweed.api.rpc.LeaseGrpc;
+import io.fireweed.api.rpc.LeaseLeasesRequest;
+import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.PutResponse;
@@ -77,6 +81,16 @@ class CertificatesIT {
       assertThat(stranger.grant(7, 1000).getTTL()).isEqualTo(1000); // a name is enough
       assertThat(stranger.call(ClusterGrpc.getMemberListMethod(), MEMBERS).getMembersCount())
           .isOne();
+      assertThat(
+              stranger
+                  .call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
+                  .getLeasesCount())
+          .isOne();
+      assertThat(
+              stranger
+                  .call(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance())
+                  .getAlarmsList())
+          .isEmpty();
       Identity nameless = authority.issueUnnamed();
       Client unnamed = server.as(nameless);
       PUT.refusedTo(unnamed, EtcdError.PERMISSION_DENIED);

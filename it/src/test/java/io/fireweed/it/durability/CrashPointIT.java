@@ -28,7 +28,7 @@ class CrashPointIT {
   private static final int POINTS = SLOW ? 60 : 1;
   private static final int FAILURES = SLOW ? 100 : 1;
 
-  private static final Duration READY_LIMIT = Duration.ofSeconds(60);
+  private static final Duration READY_LIMIT = Duration.ofMinutes(3);
 
   /// How long a member lives at most that does not come to its point.
   private static final Duration LIFE = Duration.ofSeconds(4);

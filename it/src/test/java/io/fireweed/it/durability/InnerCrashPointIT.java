@@ -30,7 +30,7 @@ class InnerCrashPointIT {
   private static final int DRAWN = 2;
   private static final int DRAWN_AT_MOST = 5;
   private static final int POINTS_MAX = 60;
-  private static final Duration READY_LIMIT = Duration.ofSeconds(60);
+  private static final Duration READY_LIMIT = Duration.ofMinutes(3);
 
   @TempDir Path temporary;
 

@@ -32,9 +32,10 @@ final class Traced {
   static EtcdPrograms disturbed(EtcdPrograms programs, String call, String how, Path folder)
       throws IOException {
     // With -D the process that is started is the server itself, so that signals reach it.
+    String filter = how.startsWith("signal") ? "" : "--seccomp-bpf"; // With it none would arrive.
     String tracer =
-        "strace -D -f --seccomp-bpf -qq -o /dev/null -e trace=%1$s -e inject=%1$s:%2$s"
-            .formatted(call, how);
+        "strace -D -f %3$s -qq -o /dev/null -e trace=%1$s -e inject=%1$s:%2$s"
+            .formatted(call, how, filter);
     return script(programs, "exec " + tracer, folder);
   }
 

@@ -3,6 +3,7 @@ package io.fireweed.it.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fireweed.api.error.EtcdError;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.CrashedCluster;
 import io.fireweed.fixtures.EtcdPrograms;
@@ -165,6 +166,30 @@ class MemberProcessIT {
       etcd.awaitReady();
       assertThat(etcdctl("get", "/registry/", "--prefix", "--print-value-only").out().lines())
           .containsExactly("1", "2", "3", "4", "5", "6");
+    }
+  }
+
+  @Test
+  void etcdctlNamesTheReasonOfAFailure() throws Exception {
+    String secure = plan.clientUrl().replace("http:", "https:");
+    String line = "exec \"$@\" --auto-tls --listen-client-urls " + secure;
+    try (EtcdProcess etcd = EtcdProcess.byShell(folder, line, flags())) {
+      etcd.awaitReady();
+      EtcdPrograms ours = Subject.OURS.programs();
+      String at = "--endpoints=" + secure;
+      assertThat(ours.etcdctl(List.of(at, "snapshot", "save", folder + "/s.db")).err())
+          .contains("certif");
+      assertThat(
+              ours.etcdctl(
+                      List.of(
+                          at,
+                          "--insecure-skip-tls-verify",
+                          "get",
+                          "k",
+                          "--stream",
+                          "--order=DESCEND"))
+                  .err())
+          .contains(EtcdError.RANGE_STREAM_SORT.text());
     }
   }
 

@@ -9,6 +9,7 @@ import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.format.bbolt.Db;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,5 +79,18 @@ class ApplyRulesTest {
     }
     content.accept(request);
     return applier.apply(RequestStream.entry(++index, request.build()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3.4.44, false",
+    "3.5.30, false",
+    "3.5.31, true",
+    "3.6.11, false",
+    "3.6.12, true",
+    "3.7.0, true"
+  })
+  void anUpdateKeepsALearnerFromThesePatchesOn(String version, boolean keeps) {
+    assertThat(Replay.rules(version).keepsLearners(Optional.empty())).isEqualTo(keeps);
   }
 }
