@@ -28,7 +28,7 @@ public final class LiveRights implements Rights {
     USERS
   }
 
-  private static final Logger log = LoggerFactory.getLogger(LiveRights.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LiveRights.class);
 
   private final StateReads state;
   private final Tokens tokens;
@@ -69,7 +69,7 @@ public final class LiveRights implements Rights {
               .find(text, authRevision)
               .orElseThrow(
                   () -> {
-                    log.atWarn().log("invalid auth token");
+                    LOG.atWarn().log("invalid auth token");
                     return new RefusedCall(EtcdError.INVALID_AUTH_TOKEN);
                   });
       case Credentials.Certificate(String commonName) ->

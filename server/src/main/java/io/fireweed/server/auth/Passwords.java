@@ -44,7 +44,7 @@ public final class Passwords implements AutoCloseable {
   private static final String NOBODYS_SALT_AND_HASH = ".".repeat(53);
   private static final String ADMINISTRATION = "administration";
 
-  private static final Logger log = LoggerFactory.getLogger(Passwords.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Passwords.class);
 
   private final BcryptHasher hasher;
   private final Bytes nobodysHash;
@@ -84,7 +84,7 @@ public final class Passwords implements AutoCloseable {
     if (cost >= MIN_COST && cost <= MAX_COST) {
       return cost;
     }
-    log.atWarn()
+    LOG.atWarn()
         .addKeyValue("min-cost", MIN_COST)
         .addKeyValue("max-cost", MAX_COST)
         .addKeyValue("default-cost", BcryptHasher.DEFAULT_COST)

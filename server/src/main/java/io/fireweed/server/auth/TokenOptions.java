@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Source: etcd auth/jwt.go and options.go, 3.7.1.
 public final class TokenOptions {
-  private static final Logger log = LoggerFactory.getLogger(TokenOptions.class);
+  private static final Logger LOG = LoggerFactory.getLogger(TokenOptions.class);
 
   private TokenOptions() {}
 
@@ -38,7 +38,7 @@ public final class TokenOptions {
     return switch (parts.getFirst()) {
       case "" -> new NoTokens();
       case "simple" -> {
-        log.atWarn().log("simple token is not cryptographically signed");
+        LOG.atWarn().log("simple token is not cryptographically signed");
         yield new SimpleTokens(new SecureRandom(), System::nanoTime, settings.tokenTtl());
       }
       case "jwt" -> jwt(options(parts.subList(1, parts.size())));
@@ -80,7 +80,7 @@ public final class TokenOptions {
   }
 
   private static BadSettingException invalid(String what, String which) {
-    log.atError().addKeyValue("error", which).log(what);
+    LOG.atError().addKeyValue("error", which).log(what);
     return new BadSettingException("auth: invalid auth options");
   }
 }

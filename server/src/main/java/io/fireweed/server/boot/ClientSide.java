@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
 
 /// Everything that faces clients: services, what they keep beside the state, and ports.
 final class ClientSide {
-  private static final Logger log = LoggerFactory.getLogger(ClientSide.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ClientSide.class);
   private static final int WORKERS = 4;
   private static final Duration GRACE = Duration.ofSeconds(5);
   private static final long MAX_HALT_SECONDS = 5;
@@ -267,7 +267,7 @@ final class ClientSide {
   }
 
   private void tell() {
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("local-member-id", new MemberId(member.id()))
         .addKeyValue("initial-advertise-peer-urls", config.urls().advertisePeer())
         .addKeyValue("listen-peer-urls", config.urls().listenPeer())
@@ -278,7 +278,7 @@ final class ClientSide {
     List<MemberUrl> urls = config.urls().listenClient();
     for (int at = 0; at < urls.size(); at++) {
       boolean secure = urls.get(at).scheme().secure();
-      log.atInfo()
+      LOG.atInfo()
           .addKeyValue("traffic", "grpc+http")
           .addKeyValue("address", Doors.text(port.addresses().get(at)))
           .log(
@@ -286,7 +286,7 @@ final class ClientSide {
                   ? "serving client traffic securely"
                   : "serving client traffic insecurely; this is strongly discouraged!");
       if (!secure && config.security().client().clientAuth()) {
-        log.atWarn()
+        LOG.atWarn()
             .addKeyValue("client-url", urls.get(at))
             .log(
                 "scheme is http or unix while --client-cert-auth is enabled; ignoring client cert"

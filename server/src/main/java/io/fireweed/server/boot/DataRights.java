@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /// Who may look into a data directory: it holds every key, and the hashes of passwords.
 final class DataRights {
-  private static final Logger log = LoggerFactory.getLogger(DataRights.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DataRights.class);
 
   private static final String RECOMMENDED = "rwx------";
 
@@ -23,7 +23,7 @@ final class DataRights {
     findTooWide(directory)
         .ifPresent(
             found ->
-                log.atWarn()
+                LOG.atWarn()
                     .addKeyValue("path", directory)
                     .addKeyValue("permission", found)
                     .addKeyValue("recommended", RECOMMENDED)

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// said must be in a form that all of them read: one that cannot would end at it, and again at each
 /// of its starts. So nothing is proposed before this member knows the others and who leads them.
 final class Introduction {
-  private static final Logger log = LoggerFactory.getLogger(Introduction.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Introduction.class);
 
   /// Longer than a member waits for its cluster: a proposal has failed before it is made again.
   private static final Duration ATTEMPT = Duration.ofSeconds(60);
@@ -58,7 +58,7 @@ final class Introduction {
     MemberId self = new MemberId(member.id());
     ClusterId cluster = new ClusterId(member.clusterId());
     publish(self, attributes);
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("local-member-id", self)
         .addKeyValue(
             "local-member-attributes",
@@ -94,7 +94,7 @@ final class Introduction {
                 .get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
         return;
       } catch (ExecutionException | TimeoutException notYet) {
-        log.atWarn()
+        LOG.atWarn()
             .addKeyValue("local-member-id", self)
             .addKeyValue("error", String.valueOf(notYet.getMessage()))
             .log("failed to publish local member to cluster through raft");
@@ -119,7 +119,7 @@ final class Introduction {
     } catch (TimeoutException alive) {
       return;
     } catch (ExecutionException failed) {
-      log.atDebug().log("the member has ended by a failure");
+      LOG.atDebug().log("the member has ended by a failure");
     }
     if (ended.isCompletedExceptionally()) {
       switch (ended.exceptionNow()) {

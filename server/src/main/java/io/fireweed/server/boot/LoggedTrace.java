@@ -7,16 +7,16 @@ import org.slf4j.LoggerFactory;
 
 /// Sends the lines of the consensus core to the log.
 final class LoggedTrace implements Trace {
-  private static final Logger log = LoggerFactory.getLogger(LoggedTrace.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LoggedTrace.class);
 
   @Override
   public boolean hears(Level level) {
-    return log.isEnabledForLevel(of(level));
+    return LOG.isEnabledForLevel(of(level));
   }
 
   @Override
   public void line(Level level, String text) {
-    log.atLevel(of(level)).log(text);
+    LOG.atLevel(of(level)).log(text);
   }
 
   private static org.slf4j.event.Level of(Level level) {

@@ -30,7 +30,7 @@ final class Neighbours {
     T ask(String url) throws IOException;
   }
 
-  private static final Logger log = LoggerFactory.getLogger(Neighbours.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Neighbours.class);
 
   /// Members that do not answer in this time may not have begun either.
   private static final Duration GLANCE = Duration.ofSeconds(1);
@@ -119,7 +119,7 @@ final class Neighbours {
   }
 
   private static void tell(String url, IOException silent) {
-    log.atWarn()
+    LOG.atWarn()
         .addKeyValue("address", url)
         .addKeyValue("error", String.valueOf(silent.getMessage()))
         .log("failed to get cluster response");

@@ -39,7 +39,7 @@ final class NewcomerGate implements Inbox {
     NEW
   }
 
-  private static final Logger log = LoggerFactory.getLogger(NewcomerGate.class);
+  private static final Logger LOG = LoggerFactory.getLogger(NewcomerGate.class);
 
   private final Inbox member;
   private final long founded;
@@ -115,7 +115,7 @@ final class NewcomerGate implements Inbox {
       told = Standing.ASKING;
       ending.accept(known);
     } catch (IOException silent) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("error", String.valueOf(silent.getMessage()))
           .log("cannot take part yet: nobody says whether this member is new");
     } catch (InterruptedException e) {

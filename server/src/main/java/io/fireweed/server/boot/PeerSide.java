@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// soon as there is a member, which need not have a leader: members that start together find theirs
 /// over these ports.
 final class PeerSide implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(PeerSide.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PeerSide.class);
 
   private final MemberConfig config;
   private final PeerTls tls;
@@ -80,7 +80,7 @@ final class PeerSide implements AutoCloseable {
   void serve(PeerTransport transport, HttpRoutes routes) {
     port.serve(transport, routes);
     for (SocketAddress address : port.addresses()) {
-      log.atInfo().addKeyValue("address", Doors.text(address)).log("serving peer traffic");
+      LOG.atInfo().addKeyValue("address", Doors.text(address)).log("serving peer traffic");
     }
   }
 

@@ -81,7 +81,7 @@ final class Startup {
     }
   }
 
-  private static final Logger log = LoggerFactory.getLogger(Startup.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
   private static final Limits LIMITS = LogRoom.HEAP.coreLimits();
   private static final Duration GLANCE = Duration.ofSeconds(1);
   private static final Trace TRACE = new LoggedTrace();
@@ -131,7 +131,7 @@ final class Startup {
             config.urls());
       }
       defragment(state);
-      DurableLog durable = parts.opened(log(found));
+      DurableLog durable = parts.opened(writable(found));
       durable.beginAt(at.applied(), at.atApplied());
       if (at.applied().index() > 0) {
         // Twice: whom the db calls removed would not be taken in again.
@@ -260,7 +260,7 @@ final class Startup {
       state.defragment();
       return;
     }
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("current-db-size-bytes", state.sizeBytes())
         .addKeyValue("current-db-size-in-use-bytes", state.sizeInUseBytes())
         .addKeyValue("bootstrap-defrag-threshold-bytes", threshold)
@@ -268,10 +268,10 @@ final class Startup {
   }
 
   /// {@return the member's log, open for writing}
-  private DurableLog log(StandingLog found) throws IOException {
+  private DurableLog writable(StandingLog found) throws IOException {
     OpenLog open = found.open();
     if (open.repair() instanceof WalRepair.Repaired(var tail, Path broken, long keptBytes)) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("path", places.walDir())
           .addKeyValue("broken-copy", broken)
           .addKeyValue("kept-bytes", keptBytes)
@@ -292,11 +292,11 @@ final class Startup {
             new BcryptHasher(new SecureRandom(), BcryptHasher.DEFAULT_COST),
             StateSettings.of(config),
             new StateMeters(metrics, config.telemetry().warnApply()));
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("path", places.db())
         .addKeyValue("took", Duration.ofNanos(System.nanoTime() - began))
         .log("opened backend db");
-    log.atInfo().addKeyValue("current-rev", state.revision()).log("kvstore restored");
+    LOG.atInfo().addKeyValue("current-rev", state.revision()).log("kvstore restored");
     return state;
   }
 
@@ -350,7 +350,7 @@ final class Startup {
     } else if (state.appliedIndex() == 0) {
       words = "starting local member";
     }
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("cluster-id", new ClusterId(durable.metadata().clusterId()))
         .addKeyValue("local-member-id", new MemberId(durable.metadata().nodeId()))
         .addKeyValue("commit-index", durable.hardState().commit())

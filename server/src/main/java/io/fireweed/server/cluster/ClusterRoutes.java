@@ -60,7 +60,7 @@ public final class ClusterRoutes {
   static final String DOWNGRADE = "/downgrade/enabled";
   static final String MISMATCH = "cluster ID mismatch";
 
-  private static final Logger log = LoggerFactory.getLogger(ClusterRoutes.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterRoutes.class);
   private static final int MAX_BODY_BYTES = 64 << 10;
   private static final String UNREADABLE = "error unmarshalling request";
   private static final String NOT_PRIMARY = "not a primary lessor";
@@ -150,7 +150,7 @@ public final class ClusterRoutes {
                   if (failure == null) {
                     reply.send(made);
                   } else {
-                    log.atError().setCause(failure).log("failed to answer another member");
+                    LOG.atError().setCause(failure).log("failed to answer another member");
                     reply.send(internalError());
                   }
                 });
@@ -290,7 +290,7 @@ public final class ClusterRoutes {
       case MEMBER_NOT_LEARNER -> HttpAnswer.error(412, MemberChanges.NOT_LEARNER);
       case LEARNER_NOT_READY -> HttpAnswer.error(412, MemberChanges.NOT_READY);
       default -> {
-        log.atWarn().addKeyValue("error", error.text()).log("failed to promote a member");
+        LOG.atWarn().addKeyValue("error", error.text()).log("failed to promote a member");
         yield internalError();
       }
     };

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Source: etcd server/etcdserver/corrupt.go, 3.4.23 to 3.7.1, its behaviour.
 public final class CorruptionChecks {
-  private static final Logger log = LoggerFactory.getLogger(CorruptionChecks.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CorruptionChecks.class);
 
   /// The member of an alarm that nobody can be named for.
   private static final long NOBODY = 0;
@@ -78,7 +78,7 @@ public final class CorruptionChecks {
   /// @throws RefusedException if one of them holds something else
   public void requireEqual() throws IOException {
     MemberId self = new MemberId(member.id());
-    log.atInfo().addKeyValue("local-member-id", self).log("starting initial corruption check");
+    LOG.atInfo().addKeyValue("local-member-id", self).log("starting initial corruption check");
     KeyspaceHash own = upkeep.hashKv(0);
     Map<MemberId, PeerHash> others = ask(own.currentRevision());
     List<MemberId> different =
@@ -96,7 +96,7 @@ public final class CorruptionChecks {
           "if the others agree, this member's data is damaged: remove it, add it anew, and start it"
               + " on an empty directory");
     }
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("local-member-id", self)
         .log("initial corruption checking passed; no corruption");
   }
@@ -128,7 +128,7 @@ public final class CorruptionChecks {
       }
     }
     suspect.ifPresent(found -> raise(found.value(), before.currentRevision()));
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("number-of-peers-checked", others.size())
         .log("finished peer corruption check");
   }
@@ -156,7 +156,7 @@ public final class CorruptionChecks {
         break;
       }
     }
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("number-of-hashes-checked", checked)
         .addKeyValue("revision", comparedRevision)
         .log("finished compaction hash check");
@@ -213,7 +213,7 @@ public final class CorruptionChecks {
       try {
         return Optional.of(questions.hash(url, new ClusterId(member.clusterId()), revision, limit));
       } catch (IOException | RefusedCall none) {
-        log.atWarn()
+        LOG.atWarn()
             .addKeyValue("local-member-id", new MemberId(member.id()))
             .addKeyValue("revision", revision)
             .addKeyValue("remote-peer-id", other.id())
@@ -226,7 +226,7 @@ public final class CorruptionChecks {
   }
 
   private void raise(long suspect, long revision) {
-    log.atError()
+    LOG.atError()
         .addKeyValue("member-id", new MemberId(suspect))
         .addKeyValue("revision", revision)
         .log("found hash mismatch");
@@ -240,7 +240,7 @@ public final class CorruptionChecks {
       var _ =
           member.propose(InternalRaftRequest.newBuilder().setAlarm(alarm), Caller.NOBODY).join();
     } catch (CompletionException notNow) {
-      log.atError().setCause(notNow).log("failed to raise the alarm; the next check tries again");
+      LOG.atError().setCause(notNow).log("failed to raise the alarm; the next check tries again");
     }
   }
 }

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /// The thread that lets the members be compared now and then.
 public final class CorruptionTimer implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(CorruptionTimer.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CorruptionTimer.class);
 
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
@@ -34,11 +34,11 @@ public final class CorruptionTimer implements AutoCloseable {
     try {
       check.run();
     } catch (IOException | CompletionException notNow) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("error", notNow.getMessage())
           .log("failed to compare the members; the next check tries again");
     } catch (RuntimeException failure) {
-      log.atError().setCause(failure).log("failed to compare the members");
+      LOG.atError().setCause(failure).log("failed to compare the members");
     }
   }
 

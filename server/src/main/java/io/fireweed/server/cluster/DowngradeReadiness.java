@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// Takes a raft snapshot once a downgrade has lowered the cluster's version, and says so. The older
 /// release reads the log from the newest snapshot on, and ends at a version above its own.
 public final class DowngradeReadiness implements StateListener {
-  private static final Logger log = LoggerFactory.getLogger(DowngradeReadiness.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DowngradeReadiness.class);
 
   private final LiveMember member;
   private final Upkeep upkeep;
@@ -68,7 +68,7 @@ public final class DowngradeReadiness implements StateListener {
       taken = image.raft();
     }
     if (member.keep(taken).join() && owed.compareAndSet(target, Optional.empty())) {
-      log.atInfo()
+      LOG.atInfo()
           .addKeyValue("target-version", target.get())
           .addKeyValue("server-version", Release.SERVER)
           .log("The server is ready to downgrade");

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Source: etcd server/etcdserver/v3_server.go, 3.7.1.
 public final class LeaderCalls {
-  private static final Logger log = LoggerFactory.getLogger(LeaderCalls.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderCalls.class);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private final Member member;
@@ -78,7 +78,7 @@ public final class LeaderCalls {
       try {
         return Optional.of(question.at(url, left));
       } catch (IOException noAnswer) {
-        log.atDebug().addKeyValue("url", url).setCause(noAnswer).log("the leader did not answer");
+        LOG.atDebug().addKeyValue("url", url).setCause(noAnswer).log("the leader did not answer");
       }
     }
     return Optional.empty();

@@ -49,7 +49,7 @@ public final class MemberChanges {
   static final String NOT_READY =
       "etcdserver: can only promote a learner member which is in sync with leader";
 
-  private static final Logger log = LoggerFactory.getLogger(MemberChanges.class);
+  private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
   private static final int PRECONDITION_FAILED = 412;
@@ -210,7 +210,7 @@ public final class MemberChanges {
           match(status, id.value()).orElseThrow(() -> new RefusedCall(EtcdError.MEMBER_NOT_FOUND));
       long whole = match(status, member.id()).orElse(status.lastIndex());
       if (match < whole * READY) {
-        log.atWarn()
+        LOG.atWarn()
             .addKeyValue("learner-ready-percent", (double) match / whole)
             .addKeyValue("ready-percent-threshold", READY)
             .log("rejecting promote learner: learner is not ready");
@@ -260,7 +260,7 @@ public final class MemberChanges {
 
   private void refuse(Optional<EtcdError> refused, String change, MemberId id) {
     if (rules.check() == QuorumCheck.STRICT && refused.isPresent()) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("local-member-id", new MemberId(member.id()))
           .addKeyValue("requested-member-" + change, id)
           .addKeyValue("error", refused.get().text())

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A step that somebody else takes. It blocks until the others have answered.
 public final class OutdatedChecks {
-  private static final Logger log = LoggerFactory.getLogger(OutdatedChecks.class);
+  private static final Logger LOG = LoggerFactory.getLogger(OutdatedChecks.class);
 
   private final Member member;
   private final VersionSurvey survey;
@@ -60,7 +60,7 @@ public final class OutdatedChecks {
           case OURS -> List.of();
         };
     if (isNew && !outdated.isEmpty()) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("remote-peer-id", who)
           .addKeyValue("remote-server-version", version.server())
           .addKeyValue("local-server-version", Release.SERVER)

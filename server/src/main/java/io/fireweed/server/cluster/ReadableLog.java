@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A step that somebody else takes. It blocks until the others have answered.
 public final class ReadableLog {
-  private static final Logger log = LoggerFactory.getLogger(ReadableLog.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ReadableLog.class);
 
   private final DurableLog entries;
   private final LiveState state;
@@ -42,7 +42,7 @@ public final class ReadableLog {
     try (RaftImage image = state.raftImage()) {
       taken = image.raft();
     }
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("last-v2-entry", last)
         .addKeyValue("snapshot-index", taken.index())
         .log("letting go of entries that etcd 3.7 cannot read");

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// A step that somebody else takes, every [VersionTimer#PERIOD] and when this member begins to
 /// lead. It blocks until the others have answered and the change is applied.
 public final class VersionMonitor {
-  private static final Logger log = LoggerFactory.getLogger(VersionMonitor.class);
+  private static final Logger LOG = LoggerFactory.getLogger(VersionMonitor.class);
   private static final EtcdVersion NEXT_RELEASE =
       new EtcdVersion(Release.SERVER.major(), Release.SERVER.minor() + 1, 0);
 
@@ -65,7 +65,7 @@ public final class VersionMonitor {
     if (next.isPresent()) {
       set(cluster, next.get(), EntryForm.of(others, cluster));
     } else if (target.isPresent() && target.equals(cluster) && isReached(target.get(), others)) {
-      log.atInfo()
+      LOG.atInfo()
           .addKeyValue("cluster-version", target.get())
           .log("the cluster has been downgraded");
       propose(
@@ -75,7 +75,7 @@ public final class VersionMonitor {
   }
 
   private static void tellNewer(EtcdVersion version) {
-    log.atWarn()
+    LOG.atWarn()
         .addKeyValue("local-member-version", Release.SERVER)
         .addKeyValue("remote-member-version", version)
         .log("leader found higher-versioned member");
@@ -95,7 +95,7 @@ public final class VersionMonitor {
 
   private void set(Optional<EtcdVersion> from, EtcdVersion to, EntryForm form) {
     String shown = to.major() + "." + to.minor();
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("cluster-version", shown)
         .log(
             from.isEmpty()
@@ -103,7 +103,7 @@ public final class VersionMonitor {
                 : "updating cluster version using {} API",
             form.name().toLowerCase(Locale.ROOT));
     if (propose(form.clusterVersion(to))) {
-      log.atInfo()
+      LOG.atInfo()
           .addKeyValue("from", from.map(EtcdVersion::toString).orElse("not_decided"))
           .addKeyValue("cluster-version", shown)
           .log(from.isEmpty() ? "set initial cluster version" : "cluster version is updated");
@@ -116,7 +116,7 @@ public final class VersionMonitor {
       var _ = member.propose(request, Caller.NOBODY).join();
       return true;
     } catch (CompletionException | RefusedCall notNow) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("error", notNow.getMessage())
           .log("failed to update cluster version");
       return false;

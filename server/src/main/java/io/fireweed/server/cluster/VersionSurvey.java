@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /// Asks all other members at the same time which release they are.
 public final class VersionSurvey {
-  private static final Logger log = LoggerFactory.getLogger(VersionSurvey.class);
+  private static final Logger LOG = LoggerFactory.getLogger(VersionSurvey.class);
 
   private final Member member;
   private final PeerQuestions questions;
@@ -89,7 +89,7 @@ public final class VersionSurvey {
       try {
         return Optional.of(questions.version(url, limit));
       } catch (IOException silent) {
-        log.atDebug()
+        LOG.atDebug()
             .addKeyValue("remote-member-id", other.id())
             .addKeyValue("address", url + "/version")
             .setCause(silent)

@@ -16,7 +16,7 @@ public final class VersionTimer implements StateListener, AutoCloseable {
   /// How often versions are looked at.
   public static final Duration PERIOD = Duration.ofSeconds(4);
 
-  private static final Logger log = LoggerFactory.getLogger(VersionTimer.class);
+  private static final Logger LOG = LoggerFactory.getLogger(VersionTimer.class);
 
   private final VersionMonitor monitor;
   private final ReadableLog readable;
@@ -54,7 +54,7 @@ public final class VersionTimer implements StateListener, AutoCloseable {
     try {
       thread.execute(this::look);
     } catch (RejectedExecutionException ended) {
-      log.atDebug().log("leads, but ends");
+      LOG.atDebug().log("leads, but ends");
     }
   }
 
@@ -66,7 +66,7 @@ public final class VersionTimer implements StateListener, AutoCloseable {
       readable.look();
       checks.look();
     } catch (IOException | RuntimeException failure) {
-      log.atError().setCause(failure).log("failed to look at the members' versions");
+      LOG.atError().setCause(failure).log("failed to look at the members' versions");
     }
   }
 

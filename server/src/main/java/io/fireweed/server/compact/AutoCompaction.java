@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /// Proposes the compactions of a plan while this member leads.
 public final class AutoCompaction implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(AutoCompaction.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
 
   private final Member member;
   private final CompactionPlan plan;
@@ -44,7 +44,7 @@ public final class AutoCompaction implements AutoCloseable {
   }
 
   private void compact(long revision) {
-    log.atInfo().addKeyValue("revision", revision).log("starting auto periodic compaction");
+    LOG.atInfo().addKeyValue("revision", revision).log("starting auto periodic compaction");
     CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();
     var _ =
         member
@@ -59,9 +59,9 @@ public final class AutoCompaction implements AutoCloseable {
             && error != EtcdError.COMPACTED;
     if (failure == null && !refused) {
       plan.done();
-      log.atInfo().addKeyValue("revision", revision).log("completed auto compaction");
+      LOG.atInfo().addKeyValue("revision", revision).log("completed auto compaction");
     } else {
-      log.atWarn().addKeyValue("revision", revision).log("failed auto compaction");
+      LOG.atWarn().addKeyValue("revision", revision).log("failed auto compaction");
     }
   }
 

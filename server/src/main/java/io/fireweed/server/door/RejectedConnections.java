@@ -11,11 +11,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param endpoint `client` or `peer`
 record RejectedConnections(String endpoint) {
-  private static final Logger log = LoggerFactory.getLogger(RejectedConnections.class);
+  private static final Logger LOG = LoggerFactory.getLogger(RejectedConnections.class);
 
   /// @param host that the client called, empty if it did not say
   void log(Channel channel, String host, Throwable cause) {
-    log.atWarn()
+    LOG.atWarn()
         .addKeyValue("remote-addr", addressOf(channel))
         .addKeyValue("server-name", host)
         .addKeyValue("error", words(cause))

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param warning how long is long
 record SlowCalls(Duration warning) {
-  private static final Logger log = LoggerFactory.getLogger(SlowCalls.class);
+  private static final Logger LOG = LoggerFactory.getLogger(SlowCalls.class);
 
   boolean isSlow(long tookNanos) {
     return tookNanos > warning.toNanos();
@@ -23,7 +23,7 @@ record SlowCalls(Duration warning) {
   void log(
       String method, String remote, long tookNanos, @Nullable Object request, int responseBytes) {
     Duration took = Duration.ofNanos(tookNanos);
-    log.atWarn()
+    LOG.atWarn()
         .addKeyValue("start time", Instant.now().minus(took))
         .addKeyValue("time spent", tookNanos / 1e6 + "ms")
         .addKeyValue("remote", remote)

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /// The services that every gRPC tool knows: `grpc.health.v1.Health`, serving under the empty name,
 /// and reflection in its current and its earlier form, which etcd does not have.
 public final class StandardServices implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(StandardServices.class);
+  private static final Logger LOG = LoggerFactory.getLogger(StandardServices.class);
 
   /// What may fail while it is done.
   @FunctionalInterface
@@ -49,7 +49,7 @@ public final class StandardServices implements AutoCloseable {
 
   private void tell(ServingStatus status, String why) {
     health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("service", HealthStatusManager.SERVICE_NAME_ALL_SERVICES)
         .addKeyValue("status", status)
         .addKeyValue("reason", why)

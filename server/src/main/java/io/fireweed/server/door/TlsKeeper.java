@@ -26,7 +26,7 @@ final class TlsKeeper {
   static final String HTTP2 = "h2";
   static final String HTTP1 = "http/1.1";
 
-  private static final Logger log = LoggerFactory.getLogger(TlsKeeper.class);
+  private static final Logger LOG = LoggerFactory.getLogger(TlsKeeper.class);
 
   private final TlsOptions options;
   private final List<Path> files;
@@ -56,12 +56,12 @@ final class TlsKeeper {
       stamps = now;
       try {
         context = read(options);
-        log.atInfo()
+        LOG.atInfo()
             .addKeyValue("cert-file", options.certificate())
             .addKeyValue("key-file", options.key())
             .log("reloaded TLS certificates");
       } catch (IOException e) {
-        log.atWarn()
+        LOG.atWarn()
             .addKeyValue("cert-file", options.certificate())
             .addKeyValue("key-file", options.key())
             .addKeyValue("error", e.getMessage())

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /// @param head of the request
 /// @param exchange its answer
 record WebAccess(Port port, HttpHead head, HttpExchange exchange) {
-  private static final Logger log = LoggerFactory.getLogger(WebAccess.class);
+  private static final Logger LOG = LoggerFactory.getLogger(WebAccess.class);
 
   /// How the gateway's paths began in earlier releases.
   private static final List<String> OLDER = List.of("/v3beta/", "/v3alpha/");
@@ -27,7 +27,7 @@ record WebAccess(Port port, HttpHead head, HttpExchange exchange) {
   HttpBody begin() {
     String host = hostname(head.header("host").orElse(""));
     if (!port.url().scheme().secure() && !port.web().allowsHost(host)) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("host", host)
           .log("rejecting HTTP request to prevent DNS rebinding attacks");
       return answer(HttpAnswer.error(421, unknownHost(host)));

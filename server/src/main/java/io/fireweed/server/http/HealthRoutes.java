@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Source: etcd server/etcdserver/api/etcdhttp, 3.7.1, and the answers of 3.5.
 public final class HealthRoutes {
-  private static final Logger log = LoggerFactory.getLogger(HealthRoutes.class);
+  private static final Logger LOG = LoggerFactory.getLogger(HealthRoutes.class);
 
   private final HealthChecks checks;
   private final HealthMetrics metrics;
@@ -71,7 +71,7 @@ public final class HealthRoutes {
     }
     metrics.failures().increment();
     String output = "{\"health\":\"false\",\"reason\":" + quoted + "}";
-    log.atWarn().addKeyValue("output", output).addKeyValue("status-code", 503).log("/health error");
+    LOG.atWarn().addKeyValue("output", output).addKeyValue("status-code", 503).log("/health error");
     return HttpAnswer.error(503, output);
   }
 
@@ -113,7 +113,7 @@ public final class HealthRoutes {
       lines.append(line);
     }
     if (failed) {
-      log.atWarn().addKeyValue("output", lines.toString()).log("Health check error");
+      LOG.atWarn().addKeyValue("output", lines.toString()).log("Health check error");
       return HttpAnswer.error(503, lines.toString());
     }
     return HttpAnswer.error(200, verbose ? lines + "ok" : "ok");

@@ -12,7 +12,7 @@ public final class LeaseTimer implements AutoCloseable {
   /// How often leases are looked at.
   public static final Duration PERIOD = Duration.ofMillis(500);
 
-  private static final Logger log = LoggerFactory.getLogger(LeaseTimer.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseTimer.class);
 
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
@@ -34,7 +34,7 @@ public final class LeaseTimer implements AutoCloseable {
     try {
       lessor.check();
     } catch (RuntimeException failure) {
-      log.atError().setCause(failure).log("failed to look for expired leases");
+      LOG.atError().setCause(failure).log("failed to look for expired leases");
     }
   }
 

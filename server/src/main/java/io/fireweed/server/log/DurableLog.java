@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// After an [IOException] nobody knows what is durable, so the log refuses to write any more;
 /// opening it again tells.
 public final class DurableLog implements Storage, AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(DurableLog.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DurableLog.class);
 
   private final LogOptions options;
   private final WalMetadata metadata;
@@ -234,7 +234,7 @@ public final class DurableLog implements Storage, AutoCloseable {
       view.compact(upTo);
       files.needFrom(view.firstIndex());
       v2.forget(view.firstIndex());
-      log.atInfo().addKeyValue("compact-index", upTo).log("compacted Raft logs");
+      LOG.atInfo().addKeyValue("compact-index", upTo).log("compacted Raft logs");
     }
   }
 

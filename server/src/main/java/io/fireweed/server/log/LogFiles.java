@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// After an [IOException] nobody knows what is durable, so everything but [#close()] is refused.
 final class LogFiles implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(LogFiles.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 
   private final Disk disk;
   private final MemberDir member;
@@ -188,7 +188,7 @@ final class LogFiles implements AutoCloseable {
         return;
       }
       disk.delete(member.walDir().resolve(first.fileName()));
-      log.atInfo().addKeyValue("path", member.walDir().resolve(first.fileName())).log("purged");
+      LOG.atInfo().addKeyValue("path", member.walDir().resolve(first.fileName())).log("purged");
       disk.forceDirectory(member.walDir());
     }
   }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// To be called by the core's thread, but for [#lateCount].
 final class HeartbeatPace {
-  private static final Logger log = LoggerFactory.getLogger(HeartbeatPace.class);
+  private static final Logger LOG = LoggerFactory.getLogger(HeartbeatPace.class);
 
   private final Duration interval;
   private final LongSupplier nanoClock;
@@ -54,7 +54,7 @@ final class HeartbeatPace {
     Duration limit = interval.multipliedBy(2);
     if (before != null && now - before > limit.toNanos()) {
       late.increment();
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("to", new MemberId(member))
           .addKeyValue("heartbeat-interval", interval)
           .addKeyValue("expected-duration", limit)

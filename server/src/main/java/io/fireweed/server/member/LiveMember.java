@@ -77,7 +77,7 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
   /// the heap.
   private static final long MAX_WAITING_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
-  private static final Logger log = LoggerFactory.getLogger(LiveMember.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LiveMember.class);
   private static final CompletableFuture<Void> PASSED = CompletableFuture.completedFuture(null);
 
   private final long clusterId;
@@ -375,7 +375,7 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
     if (!application.members().voters().contains(target)) {
       return CompletableFuture.failedFuture(new RefusedCall(EtcdError.BAD_LEADER_TRANSFEREE));
     }
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("local-member-id", new MemberId(id))
         .addKeyValue("current-leader-member-id", new MemberId(id))
         .addKeyValue("transferee-member-id", new MemberId(target))
@@ -444,10 +444,10 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
 
   @Override
   public void removed() {
-    log.atWarn()
+    LOG.atWarn()
         .addKeyValue("local-member-id", new MemberId(id))
         .log("the member has been permanently removed from the cluster");
-    log.atWarn()
+    LOG.atWarn()
         .addKeyValue("local-member-id", new MemberId(id))
         .log("data-dir used by this member must be removed");
     ended.complete(true);
@@ -544,7 +544,7 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
     for (Transfer transfer : transfers) {
       if (application.view().leader() == transfer.target()) {
         over.add(transfer);
-        log.atInfo()
+        LOG.atInfo()
             .addKeyValue("local-member-id", new MemberId(id))
             .addKeyValue("old-leader-member-id", new MemberId(id))
             .addKeyValue("new-leader-member-id", new MemberId(transfer.target()))

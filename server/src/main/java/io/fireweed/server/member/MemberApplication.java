@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /// What a member does with its log's committed entries: the state first, then those who wait.
 final class MemberApplication implements Application {
-  private static final Logger log = LoggerFactory.getLogger(MemberApplication.class);
+  private static final Logger LOG = LoggerFactory.getLogger(MemberApplication.class);
   private static final int HEADER_FIELD = 100;
 
   private final long self;
@@ -191,7 +191,7 @@ final class MemberApplication implements Application {
 
   @Override
   public void install(RaftSnapshot snapshot) throws IOException {
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("current-snapshot-index", snapshotIndex)
         .addKeyValue("current-applied-index", state.appliedIndex())
         .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
@@ -205,7 +205,7 @@ final class MemberApplication implements Application {
     snapshotIndex = snapshot.index();
     followAll();
     listeners.forEach(StateListener::installed);
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("current-snapshot-index", snapshotIndex)
         .addKeyValue("current-applied-index", state.appliedIndex())
         .log("applied snapshot");
@@ -306,7 +306,7 @@ final class MemberApplication implements Application {
 
   /// In the words of etcd, which tests look for.
   private void tellLog(MemberId who, ApplyResult.MemberEvent event) {
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("local-member-id", new MemberId(self))
         .addKeyValue("peer-id", who)
         .log(
@@ -375,7 +375,7 @@ final class MemberApplication implements Application {
     if (durable - snapshotIndex < snapshotEntries || durable < membersIndex) {
       return;
     }
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("local-member-id", new MemberId(self))
         .addKeyValue("local-member-applied-index", durable)
         .addKeyValue("local-member-snapshot-index", snapshotIndex)
@@ -387,6 +387,6 @@ final class MemberApplication implements Application {
         loop.orElseThrow()
             .takeSnapshot(durable, members, store)
             .thenRun(
-                () -> log.atInfo().addKeyValue("snapshot-index", durable).log("saved snapshot"));
+                () -> LOG.atInfo().addKeyValue("snapshot-index", durable).log("saved snapshot"));
   }
 }

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /// The thread that makes a member look at the clock.
 public final class MemberClock implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(MemberClock.class);
+  private static final Logger LOG = LoggerFactory.getLogger(MemberClock.class);
 
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
@@ -30,7 +30,7 @@ public final class MemberClock implements AutoCloseable {
     try {
       member.sweep();
     } catch (RuntimeException failure) {
-      log.atError().setCause(failure).log("failed to look at those who wait");
+      LOG.atError().setCause(failure).log("failed to look at those who wait");
     }
   }
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// How a call ends. Nothing else may be between what a call waits for and its client: an exception
 /// in a completion or on a worker reaches nobody, and its call would stay open for good.
 public final class Ending {
-  private static final Logger log = LoggerFactory.getLogger(Ending.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Ending.class);
 
   private Ending() {}
 
@@ -66,12 +66,12 @@ public final class Ending {
   public static void refuse(StreamObserver<?> call, Throwable failure) {
     Status status = status(failure);
     if (status.getCode() == Status.Code.INTERNAL) {
-      log.atError().setCause(failure).log("failed to answer a request");
+      LOG.atError().setCause(failure).log("failed to answer a request");
     }
     try {
       call.onError(status.asRuntimeException());
     } catch (IllegalStateException | StatusRuntimeException over) {
-      log.atDebug().setCause(over).log("a call that failed had ended before");
+      LOG.atDebug().setCause(over).log("a call that failed had ended before");
     }
   }
 

@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 
 /// etcd's Maintenance service. What is slow runs on a pool; the snapshot is sent as bytes.
 public final class MaintenanceService implements BindableService {
-  private static final Logger log = LoggerFactory.getLogger(MaintenanceService.class);
+  private static final Logger LOG = LoggerFactory.getLogger(MaintenanceService.class);
 
   private final Member member;
   private final Rights rights;
@@ -252,14 +252,14 @@ public final class MaintenanceService implements BindableService {
       slow(
           call,
           () -> {
-            log.atInfo().log("starting defragment");
+            LOG.atInfo().log("starting defragment");
             try {
               defragmenter.run();
             } catch (IOException | RuntimeException failed) {
-              log.atWarn().addKeyValue("error", failed.getMessage()).log("failed to defragment");
+              LOG.atWarn().addKeyValue("error", failed.getMessage()).log("failed to defragment");
               throw failed;
             }
-            log.atInfo().log("finished defragment");
+            LOG.atInfo().log("finished defragment");
             Ending.with(call, DefragmentResponse.getDefaultInstance());
           });
     }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A hash is computed beside everything else, on rows that are pinned meanwhile.
 final class CompactionHashes {
-  private static final Logger log = LoggerFactory.getLogger(CompactionHashes.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CompactionHashes.class);
   private static final int KEPT = 10;
 
   private final Executor background;
@@ -43,7 +43,7 @@ final class CompactionHashes {
     try (rows) {
       keep(HashKv.computeAs(rows.committed(), target, compactBefore), era);
     } catch (RuntimeException refused) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("compact-revision", target)
           .setCause(refused)
           .log("failed to hash the keys of a compaction");

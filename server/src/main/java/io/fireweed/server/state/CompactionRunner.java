@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /// Carries out compactions one after another, in small steps between commits.
 final class CompactionRunner {
-  private static final Logger log = LoggerFactory.getLogger(CompactionRunner.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CompactionRunner.class);
 
   private static final double NANOS_PER_MILLI = 1e6;
 
@@ -169,7 +169,7 @@ final class CompactionRunner {
     long tookNanos = queue.now() - compaction.beganNanos();
     metrics.compactionTotal().observe(tookNanos / NANOS_PER_MILLI);
     metrics.lastCompaction().set((double) wallClock.instant().getEpochSecond());
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("compact-revision", compaction.target())
         .addKeyValue("took", Duration.ofNanos(tookNanos))
         .addKeyValue("deleted-rows", compaction.rowCount())

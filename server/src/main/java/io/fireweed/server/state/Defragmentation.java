@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// holds what the old one held. No commit is made meanwhile; reads and applying go on until too
 /// much waits for a commit.
 final class Defragmentation {
-  private static final Logger log = LoggerFactory.getLogger(Defragmentation.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Defragmentation.class);
   private static final String PREFIX = "db.tmp.";
 
   private final Disk disk;
@@ -80,7 +80,7 @@ final class Defragmentation {
   private void replace(Committer committer) throws IOException {
     long began = System.nanoTime();
     long before = committer.sizeBytes();
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("path", path)
         .addKeyValue("current-db-size-bytes", before)
         .addKeyValue("current-db-size-in-use-bytes", before - committer.freeBytes())
@@ -97,7 +97,7 @@ final class Defragmentation {
       throw trouble;
     }
     metrics.defrag().observeSince(began);
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("path", path)
         .addKeyValue("current-db-size-bytes-diff", committer.sizeBytes() - before)
         .addKeyValue("current-db-size-bytes", committer.sizeBytes())

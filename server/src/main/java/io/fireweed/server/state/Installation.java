@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// For the thread that applies. Memory: both indexes while the new one is read.
 final class Installation {
-  private static final Logger log = LoggerFactory.getLogger(Installation.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Installation.class);
 
   private final Disk disk;
   private final Path path;
@@ -82,7 +82,7 @@ final class Installation {
               return true;
             });
     received.deleteOlder();
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("snapshot-index", snapshot.index())
         .addKeyValue("took", Duration.ofNanos(queue.now() - began))
         .log("exchanged the db for that of a snapshot");

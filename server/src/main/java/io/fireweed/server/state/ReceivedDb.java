@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /// Voters are those of the snapshot, never guessed from rows. Members are those that its text
 /// names: of etcd up to 3.5 the rows can be wrong, and newer releases make the text from the rows.
 public final class ReceivedDb {
-  private static final Logger log = LoggerFactory.getLogger(ReceivedDb.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ReceivedDb.class);
   private static final String SUFFIX = ".snap.db";
 
   /// For a member that cannot go on without it.
@@ -80,7 +80,7 @@ public final class ReceivedDb {
   /// {@return whether anything was changed}
   private boolean settle(StoredPlace place) throws IOException {
     if (Long.compareUnsigned(place.index(), snapshot.index()) < 0 && disk.exists(file)) {
-      log.atInfo().addKeyValue("path", file).log("Recovering from snapshot backend");
+      LOG.atInfo().addKeyValue("path", file).log("Recovering from snapshot backend");
       open(Durability.EACH_COMMIT).close();
       publish();
       return true;
@@ -129,7 +129,7 @@ public final class ReceivedDb {
       backend.commit();
     }
     StoredPlace settled = StoredPlace.read(disk, db);
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("path", db)
         .addKeyValue("found", hex(place.members()))
         .addKeyValue("members", hex(settled.members()))
@@ -208,7 +208,7 @@ public final class ReceivedDb {
     try {
       return Optional.of(Membership.decode(snapshot.data().segment(), where));
     } catch (CorruptException unreadable) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("snapshot-index", snapshot.index())
           .addKeyValue("error", unreadable.getMessage())
           .log("the members are taken from the db, as the text of the snapshot is unreadable");

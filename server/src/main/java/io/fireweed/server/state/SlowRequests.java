@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /// Tells the log of requests that took long, in etcd's words, and counts them.
 final class SlowRequests {
-  private static final Logger log = LoggerFactory.getLogger(SlowRequests.class);
+  private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
 
   private final Counter count;
   private final Duration limit;
@@ -28,7 +28,7 @@ final class SlowRequests {
       return;
     }
     count.increment();
-    log.atWarn()
+    LOG.atWarn()
         .addKeyValue("took", Duration.ofNanos(tookNanos))
         .addKeyValue("expected-duration", limit)
         .addKeyValue("prefix", prefix)

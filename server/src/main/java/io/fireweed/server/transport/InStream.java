@@ -40,7 +40,7 @@ final class InStream {
     void notReached();
   }
 
-  private static final Logger log = LoggerFactory.getLogger(InStream.class);
+  private static final Logger LOG = LoggerFactory.getLogger(InStream.class);
 
   /// Between two attempts.
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -121,7 +121,7 @@ final class InStream {
       return;
     }
     try {
-      tell(log.atInfo(), "established TCP streaming connection with remote peer");
+      tell(LOG.atInfo(), "established TCP streaming connection with remote peer");
       receive(body);
     } catch (IOException | RuntimeException e) {
       lost(e);
@@ -143,7 +143,7 @@ final class InStream {
       return;
     }
     tell(
-        log.atWarn().addKeyValue("error", Words.of(why)),
+        LOG.atWarn().addKeyValue("error", Words.of(why)),
         "lost TCP streaming connection with remote peer");
     if (why instanceof EOFException) {
       // Ended as it should: whoever restarts does that.
@@ -202,7 +202,7 @@ final class InStream {
     ClusterId own = here.options().cluster();
     boolean isOurs = head.header("x-etcd-cluster-id").filter(own.toString()::equals).isPresent();
     if (code == 410 && isOurs) {
-      log.atError()
+      LOG.atError()
           .addKeyValue("local-member-id", here.self())
           .addKeyValue("remote-peer-id", member)
           .log("the member has been permanently removed from the cluster");

@@ -28,7 +28,7 @@ final class OutStream {
     ENDED
   }
 
-  private static final Logger log = LoggerFactory.getLogger(OutStream.class);
+  private static final Logger LOG = LoggerFactory.getLogger(OutStream.class);
 
   private static final int MAX_WAITING = 4096;
 
@@ -110,7 +110,7 @@ final class OutStream {
         lost(e);
       }
     } catch (RuntimeException e) {
-      log.atError()
+      LOG.atError()
           .addKeyValue("remote-peer-id", member)
           .setCause(e)
           .log("cannot write a message to a peer");
@@ -125,7 +125,7 @@ final class OutStream {
   }
 
   private void lost(Exception why) {
-    log.atWarn()
+    LOG.atWarn()
         .addKeyValue("stream-writer-type", kind.label())
         .addKeyValue("local-member-id", here.self())
         .addKeyValue("remote-peer-id", member)

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// reads from there falls silent, and when heartbeats stay unanswered for too long; then the
 /// pipeline, which is answered, takes over until the other side opens the next stream.
 final class Peer {
-  private static final Logger log = LoggerFactory.getLogger(Peer.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
 
   /// After this long without any sign of life a member is no longer busy, but gone.
   private static final Duration LOST = Duration.ofSeconds(30);
@@ -90,7 +90,7 @@ final class Peer {
     appendsIn.start();
     messagesIn.start();
     prober.start();
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("local-member-id", here.self())
         .addKeyValue("remote-peer-id", member)
         .addKeyValue("remote-peer-urls", urls.all())
@@ -100,7 +100,7 @@ final class Peer {
   void update(List<String> peerUrls) {
     if (!urls.all().equals(peerUrls.stream().sorted().toList())) {
       urls.update(peerUrls);
-      log.atInfo()
+      LOG.atInfo()
           .addKeyValue("local-member-id", here.self())
           .addKeyValue("remote-peer-id", member)
           .addKeyValue("updated-remote-peer-urls", urls.all())
@@ -118,7 +118,7 @@ final class Peer {
     end(appends);
     end(messages);
     status.gone();
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("local-member-id", here.self())
         .addKeyValue("removed-remote-peer-id", member)
         .log("removed remote peer");
@@ -161,7 +161,7 @@ final class Peer {
           }
         };
     if (OutStream.isLive(before)) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("stream-writer-type", kind.label())
           .addKeyValue("local-member-id", here.self())
           .addKeyValue("remote-peer-id", member)
@@ -173,7 +173,7 @@ final class Peer {
       stream.end();
     }
     status.succeeded();
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("stream-writer-type", kind.label())
         .addKeyValue("local-member-id", here.self())
         .addKeyValue("remote-peer-id", member)
@@ -210,7 +210,7 @@ final class Peer {
 
   private void dropped(PeerMessage message) {
     here.metrics().peerSentFailures().with(member.toString()).increment();
-    log.atDebug()
+    LOG.atDebug()
         .addKeyValue("message-type", message.type().label())
         .addKeyValue("local-member-id", here.self())
         .addKeyValue("remote-peer-id", member)
@@ -236,7 +236,7 @@ final class Peer {
     end(appends);
     end(messages);
     if (hadStream) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("local-member-id", here.self())
           .addKeyValue("remote-peer-id", member)
           .addKeyValue("reason", why)

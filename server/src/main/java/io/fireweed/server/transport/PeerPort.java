@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// HTTP/1.1 alone, one thread a connection. A single read or write that takes longer than the
 /// settings allow ends a connection, so a body may last as long as it moves.
 public final class PeerPort implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(PeerPort.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
 
   private static final Duration IDLE = Duration.ofSeconds(10);
   private static final Duration HEAD = Duration.ofSeconds(20);
@@ -143,7 +143,7 @@ public final class PeerPort implements AutoCloseable {
       try {
         Socket socket = port.listener().accept();
         if (connections.size() >= MAX_CONNECTIONS) {
-          log.atWarn().addKeyValue("limit", MAX_CONNECTIONS).log("too many connections of peers");
+          LOG.atWarn().addKeyValue("limit", MAX_CONNECTIONS).log("too many connections of peers");
           socket.close();
           continue;
         }
@@ -152,7 +152,7 @@ public final class PeerPort implements AutoCloseable {
       } catch (IOException e) {
         if (!closed) {
           // Out of descriptors, perhaps: others may give some back.
-          log.atWarn().addKeyValue("error", Words.of(e)).log("cannot accept a peer's connection");
+          LOG.atWarn().addKeyValue("error", Words.of(e)).log("cannot accept a peer's connection");
           LockSupport.parkNanos(ACCEPT_PAUSE_NANOS);
         }
       }
@@ -174,9 +174,9 @@ public final class PeerPort implements AutoCloseable {
         connections.remove(connection);
       }
     } catch (IOException e) {
-      log.atDebug().addKeyValue("error", Words.of(e)).log("a peer's connection ended");
+      LOG.atDebug().addKeyValue("error", Words.of(e)).log("a peer's connection ended");
     } catch (RuntimeException e) {
-      log.atError().setCause(e).log("cannot answer a peer");
+      LOG.atError().setCause(e).log("cannot answer a peer");
     }
   }
 
@@ -196,7 +196,7 @@ public final class PeerPort implements AutoCloseable {
       }
       return true;
     } catch (IOException | CertificateException e) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("remote-addr", connection.remoteText())
           .addKeyValue("ip-addresses", caller.map(CertificateNames::addresses).orElse(List.of()))
           .addKeyValue("dns-names", caller.map(CertificateNames::dnsNames).orElse(List.of()))
@@ -300,7 +300,7 @@ public final class PeerPort implements AutoCloseable {
       try {
         port.listener().close();
       } catch (IOException e) {
-        log.atDebug().addKeyValue("error", Words.of(e)).log("cannot close a peer port");
+        LOG.atDebug().addKeyValue("error", Words.of(e)).log("cannot close a peer port");
       }
     }
     connections.forEach(Connection::close);

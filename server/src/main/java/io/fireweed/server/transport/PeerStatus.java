@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /// Whether messages get through to a member: from the first success until something fails.
 final class PeerStatus {
-  private static final Logger log = LoggerFactory.getLogger(PeerStatus.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PeerStatus.class);
 
   private final MemberId member;
   private final Surroundings here;
@@ -29,13 +29,13 @@ final class PeerStatus {
     isActive = true;
     sinceNanos = System.nanoTime();
     gauge(1);
-    log.atInfo().addKeyValue("peer-id", member).log("peer became active");
+    LOG.atInfo().addKeyValue("peer-id", member).log("peer became active");
   }
 
   /// @param what was being done, such as `dial`
   synchronized void failed(String what, Throwable why) {
     if (!isActive) {
-      log.atDebug()
+      LOG.atDebug()
           .addKeyValue("peer-id", member)
           .addKeyValue("error", words(what, why))
           .log("peer deactivated again");
@@ -45,7 +45,7 @@ final class PeerStatus {
     sinceNanos = System.nanoTime();
     gauge(0);
     here.metrics().disconnectedPeers().with(here.self(), member.toString()).increment();
-    log.atWarn()
+    LOG.atWarn()
         .addKeyValue("peer-id", member)
         .addKeyValue("error", words(what, why))
         .log("peer became inactive (message send to peer failed)");

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /// them is enough. No protocol is ever offered over ALPN: members speak HTTP/1.1, and those of
 /// etcd agree on `h2` and then do not speak it.
 public final class PeerTls {
-  private static final Logger log = LoggerFactory.getLogger(PeerTls.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PeerTls.class);
   private static final String HTTP1 = "http/1.1";
 
   private record Contexts(SSLContext answering, SSLContext calling) {}
@@ -142,9 +142,9 @@ public final class PeerTls {
       stamps = now;
       try {
         contexts = read(settings);
-        log.atInfo().addKeyValue("files", files).log("reloaded TLS certificates of peers");
+        LOG.atInfo().addKeyValue("files", files).log("reloaded TLS certificates of peers");
       } catch (IOException e) {
-        log.atWarn()
+        LOG.atWarn()
             .addKeyValue("error", e.getMessage())
             .log("failed to reload TLS certificates of peers; the earlier ones stay in use");
       }

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 /// Before [#begin] nobody is called and what is sent is dropped. Whoever applies the log calls
 /// [#put] and [#remove]; after a snapshot from a leader, [#replaceAll].
 public final class PeerTransport implements Transport, AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(PeerTransport.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
 
   /// More than the members of any cluster; whoever calls can make this member remember one.
   private static final int MAX_REMOTES = 32;
@@ -241,13 +241,13 @@ public final class PeerTransport implements Transport, AutoCloseable {
       List<String> urls = MemberUrl.list(peerUrls).stream().map(MemberUrl::toString).toList();
       MemberId id = new MemberId(member);
       remotes.put(member, Remote.of(id, urls, begun.get().here()));
-      log.atInfo()
+      LOG.atInfo()
           .addKeyValue("local-member-id", options.member())
           .addKeyValue("remote-peer-id", id)
           .addKeyValue("remote-peer-urls", urls)
           .log("added new remote peer");
     } catch (BadSettingException e) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("remote-peer-urls", peerUrls)
           .addKeyValue("error", e.getMessage())
           .log("cannot answer a member that is not known");

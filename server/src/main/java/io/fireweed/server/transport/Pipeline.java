@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Its threads live while there is something to send.
 final class Pipeline {
-  private static final Logger log = LoggerFactory.getLogger(Pipeline.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);
 
   private static final int MAX_WAITING = 64;
   private static final int MAX_WORKERS = 4;
@@ -112,7 +112,7 @@ final class Pipeline {
           case Gate.OTHER_CLUSTER -> "cluster ID mismatch";
           default -> text;
         };
-    log.atWarn()
+    LOG.atWarn()
         .addKeyValue("remote-peer-id", member)
         .addKeyValue("remote-peer-url", url)
         .addKeyValue("local-member-id", here.self())

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// Asks a member every few seconds whether it is there and what time it has there. Nothing depends
 /// on the answers but metrics and the log.
 final class Prober {
-  private static final Logger log = LoggerFactory.getLogger(Prober.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Prober.class);
   private static final JsonFactory JSON = new JsonFactory();
 
   private static final Duration PERIOD = Duration.ofSeconds(4);
@@ -70,7 +70,7 @@ final class Prober {
       here.metrics().peerRoundTrip().with(member.toString()).observe(took / 1e9);
       Duration drift = Duration.between(there, clock.instant().minusNanos(took / 2)).abs();
       if (drift.compareTo(MAX_DRIFT) > 0 && isTime(TELL_NANOS)) {
-        log.atWarn()
+        LOG.atWarn()
             .addKeyValue("remote-peer-id", member)
             .addKeyValue("clock-drift", drift)
             .addKeyValue("rtt", Duration.ofNanos(took))
@@ -78,7 +78,7 @@ final class Prober {
       }
     } catch (IOException | RuntimeException e) {
       if (isTime(TELL_FAILURE_NANOS)) {
-        log.atWarn()
+        LOG.atWarn()
             .addKeyValue("remote-peer-id", member)
             .addKeyValue("error", Words.of(e))
             .log("prober detected unhealthy status");

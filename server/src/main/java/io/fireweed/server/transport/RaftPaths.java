@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Source: etcd rafthttp http.go, 3.4.23 to 3.7.1.
 final class RaftPaths {
-  private static final Logger log = LoggerFactory.getLogger(RaftPaths.class);
+  private static final Logger LOG = LoggerFactory.getLogger(RaftPaths.class);
 
   private static final String ROOT = "/raft";
   private static final String SNAPSHOT = "/raft/snapshot";
@@ -74,7 +74,7 @@ final class RaftPaths {
     }
     HttpText head = exchange.head();
     var event =
-        log.atWarn()
+        LOG.atWarn()
             .addKeyValue("local-member-id", own.member())
             .addKeyValue("local-member-cluster-id", own.cluster())
             .addKeyValue("remote-peer-id", head.header("x-server-from").orElse(""))
@@ -132,7 +132,7 @@ final class RaftPaths {
     try {
       message = MessageCodec.decode(MemorySegment.ofArray(bytes), new Origin("raft message", 0));
     } catch (Fault e) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("local-member-id", transport.options().member())
           .addKeyValue("error", e.getMessage())
           .log("failed to unmarshal Raft message");
@@ -156,14 +156,14 @@ final class RaftPaths {
   /// {@return whether nobody here may hear a message: its sender is gone, or it is for another}
   boolean isForeign(PeerMessage message) {
     if (transport.wasRemoved(message.from())) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("local-member-id", transport.options().member())
           .addKeyValue("removed-member-id", new MemberId(message.from()))
           .log("rejected Raft message from removed member");
       return true;
     }
     if (message.to() != transport.options().member().value()) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("local-member-id", transport.options().member())
           .addKeyValue("mismatch-member-id", new MemberId(message.to()))
           .log("rejected Raft message to mismatch member");
@@ -200,7 +200,7 @@ final class RaftPaths {
       return;
     }
     if (transport.wasRemoved(from.get())) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("local-member-id", own.member())
           .addKeyValue("remote-peer-id-from", new MemberId(from.get()))
           .log("rejected stream from remote peer because it was removed");

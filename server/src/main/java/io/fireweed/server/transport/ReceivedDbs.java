@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A db needs as much memory as one piece of it, however large it is.
 public final class ReceivedDbs {
-  private static final Logger log = LoggerFactory.getLogger(ReceivedDbs.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ReceivedDbs.class);
 
   private static final int PIECE_BYTES = 1 << 20;
 
@@ -105,7 +105,7 @@ public final class ReceivedDbs {
       prove(part.file().path(), index);
       part.publish();
       metrics.snapDbSave().observeSince(began);
-      log.atInfo()
+      LOG.atInfo()
           .addKeyValue("path", target)
           .addKeyValue("bytes", size)
           .addKeyValue("snapshot-index", index)

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// That of a later leader ends the one of an earlier leader, which may go on sending for a long
 /// time after it was replaced.
 final class SnapshotReceiver {
-  private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
 
   /// Of the message in front of the db, which holds the members as JSON.
   private static final int MAX_MESSAGE_BYTES = 64 << 20;
@@ -44,7 +44,7 @@ final class SnapshotReceiver {
     try {
       PeerMessage first = readMessage(exchange);
       if (!(first instanceof InstallSnapshot found)) {
-        log.atWarn()
+        LOG.atWarn()
             .addKeyValue("message-type", first.type().label())
             .log("unexpected Raft message type");
         exchange.refuse(400, "wrong raft message type");
@@ -119,7 +119,7 @@ final class SnapshotReceiver {
     long index = message.snapshot().index();
     long began = System.nanoTime();
     metrics.snapshotReceiptsInflight().with(from).add(1);
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("local-member-id", transport.options().member())
         .addKeyValue("remote-snapshot-sender-id", from)
         .addKeyValue("incoming-snapshot-index", index)
@@ -129,7 +129,7 @@ final class SnapshotReceiver {
       size = transport.dbs().save(index, exchange.body());
     } catch (IOException | Fault e) {
       metrics.snapshotReceiptFailures().with(from).increment();
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("remote-snapshot-sender-id", from)
           .addKeyValue("incoming-snapshot-index", index)
           .addKeyValue("error", Words.of(e))
@@ -145,7 +145,7 @@ final class SnapshotReceiver {
     exchange.answer(204, Map.of(), new byte[0]);
     metrics.snapshotReceipts().with(from).increment();
     metrics.snapshotReceiptSeconds().with(from).observeSince(began);
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("local-member-id", transport.options().member())
         .addKeyValue("remote-snapshot-sender-id", from)
         .addKeyValue("incoming-snapshot-index", index)

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Source: etcd rafthttp snapshot_sender.go and snap/message.go, 3.4.23 to 3.7.1.
 final class SnapshotSender {
-  private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
 
   /// How long a receiver may take to answer: it may have to force gigabytes before. Whether it is
   /// there at all, its streams tell much earlier.
@@ -108,7 +108,7 @@ final class SnapshotSender {
       metrics.snapshotSends().with(to).increment();
       metrics.snapshotSendSeconds().with(to).observeSince(began);
     } catch (IOException | RuntimeException e) {
-      log.atWarn()
+      LOG.atWarn()
           .addKeyValue("remote-peer-id", member)
           .addKeyValue("error", Words.of(e))
           .log("failed to send database snapshot");
@@ -164,7 +164,7 @@ final class SnapshotSender {
   }
 
   private void tell(String text, RaftImage image) {
-    log.atInfo()
+    LOG.atInfo()
         .addKeyValue("snapshot-index", image.raft().index())
         .addKeyValue("remote-peer-id", member)
         .addKeyValue("bytes", image.db().sizeBytes())

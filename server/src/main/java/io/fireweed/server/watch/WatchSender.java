@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /// A thread that sends what its streams have been told, and nobody else does. It may wait for the
 /// disk, for the rows that events replaced; a client it never waits for.
 final class WatchSender implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(WatchSender.class);
+  private static final Logger LOG = LoggerFactory.getLogger(WatchSender.class);
 
   private final Queue<WatchStream> streams = new ConcurrentLinkedQueue<>();
   private final ReplyWriter writer;
@@ -55,7 +55,7 @@ final class WatchSender implements AutoCloseable {
     try {
       stream.send(writer);
     } catch (RuntimeException failed) {
-      log.atError().setCause(failed).log("failed to send watch response to gRPC stream");
+      LOG.atError().setCause(failed).log("failed to send watch response to gRPC stream");
       stream.fail();
     }
   }

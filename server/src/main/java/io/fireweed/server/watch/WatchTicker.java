@@ -6,7 +6,7 @@ import org.slf4j.LoggerFactory;
 
 /// The thread that takes the [WatchTurns] of a running member.
 final class WatchTicker implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(WatchTicker.class);
+  private static final Logger LOG = LoggerFactory.getLogger(WatchTicker.class);
 
   private final WatchTurns turns;
   private final Thread thread;
@@ -31,7 +31,7 @@ final class WatchTicker implements AutoCloseable {
       try {
         LockSupport.parkNanos(this, turns.turn());
       } catch (RuntimeException failed) {
-        log.atError().setCause(failed).log("failed to read history for watchers");
+        LOG.atError().setCause(failed).log("failed to read history for watchers");
         LockSupport.parkNanos(this, WatchTurns.IDLE_NANOS);
       }
     }
