@@ -6,12 +6,14 @@ import static io.fireweed.it.cluster.Kind.GO_3_7;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.it.history.History;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.WatchStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BehindMemberIT {
   /// More than the 5000 that etcd keeps for members that are behind.
   private static final int ENTRIES = 6000;
+
+  /// More than a leader sends without an answer. They wait in the socket, so they must hold little.
+  private static final int MESSAGES = 520;
 
   private static final String SENT = "sent database snapshot";
 
@@ -50,14 +55,14 @@ class BehindMemberIT {
           WatchStream watch = client.watch()) {
         watch.created(Ask.watchPrefix("a/"));
         away.freeze();
+        cluster.fill("a/first", MESSAGES, 1);
         cluster.fill("a/", ENTRIES);
         away.thaw();
-        cluster.agree();
-        assertThat(snapshotsSent(cluster)).as("snapshots sent").isPositive();
-        assertThat(watch.events(ENTRIES))
-            .extracting(event -> event.getKv().getKey())
-            .doesNotHaveDuplicates()
-            .hasSize(ENTRIES);
+        long revision = cluster.agree();
+        awaitMoreSnapshots(cluster, 0);
+        assertThat(watch.events((int) revision - 1))
+            .extracting(event -> event.getKv().getModRevision())
+            .isEqualTo(LongStream.rangeClosed(2, revision).boxed().toList());
       }
 
       // What was received must hold everything that a start needs.
@@ -72,12 +77,16 @@ class BehindMemberIT {
         joiner = cluster.join(receiver);
       }
       cluster.agree();
-      assertThat(snapshotsSent(cluster)).as("snapshots sent").isGreaterThan(before);
+      awaitMoreSnapshots(cluster, before);
       joiner.kill();
       cluster.fill("b/", 1);
       joiner.restart();
       cluster.agree();
     }
+  }
+
+  private static void awaitMoreSnapshots(Cluster cluster, int before) {
+    Eventually.within(Member.PATIENCE, () -> SENT, () -> snapshotsSent(cluster) > before);
   }
 
   private static int snapshotsSent(Cluster cluster) {

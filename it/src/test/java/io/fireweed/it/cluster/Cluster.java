@@ -161,10 +161,7 @@ final class Cluster implements AutoCloseable {
   long agree() {
     awaitReady();
     awaitLeader();
-    long revision;
-    try (Client client = members.getFirst().connect()) {
-      revision = client.revision();
-    }
+    long revision = members.getFirst().catchUp();
     Map<String, String> hashes = new LinkedHashMap<>();
     for (Member member : members) {
       Eventually.within(
@@ -195,8 +192,7 @@ final class Cluster implements AutoCloseable {
 
   /// {@return the id of a member, as etcdctl wants it}
   String idOf(Member member) {
-    return etcdctl("member", "list")
-        .requireSuccess()
+    return insist("member", "list")
         .out()
         .lines()
         .filter(line -> line.contains(member.place().peerUrl()))
@@ -214,16 +210,43 @@ final class Cluster implements AutoCloseable {
         () -> "etcdctl " + String.join(" ", words) + ": " + last[0] + "\n" + lastWords(),
         () -> {
           last[0] = etcdctl(words);
-          return last[0].exitCode() == 0;
+          return last[0].exitCode() == 0 || wasDone(String.join(" ", words), last[0]);
         });
     return last[0];
+  }
+
+  /// {@return whether a change was refused because an earlier try made it, whose answer got lost}
+  static boolean wasDone(String command, ProgramRun run) {
+    return (command.contains("member add") && run.err().contains("Peer URLs already exists"))
+        || (command.contains("member remove") && run.err().contains("member not found"))
+        || (command.contains("member promote") && run.err().contains("promote a learner member\n"));
+  }
+
+  /// Moves leadership there, again if an election comes between.
+  ProgramRun makeLeader(Member next) {
+    String id = idOf(next);
+    ProgramRun[] last = new ProgramRun[1];
+    Eventually.within(
+        Member.PATIENCE,
+        () -> next.name() + " leads: " + last[0] + "\n" + lastWords(),
+        () -> {
+          last[0] = etcdctl("move-leader", id);
+          return last[0].exitCode() == 0 && awaitLeader() == next;
+        });
+    return last[0];
+  }
+
+  /// Starts a member that was added, once all know of it: it ends if it asks one that does not.
+  void startAdded(Member member) {
+    members.stream().filter(Member::isAwake).forEach(Member::catchUp);
+    member.start(present(), "existing");
   }
 
   /// Adds a member to the cluster, starts it and waits until it serves.
   Member join(Kind kind) {
     Member member = place(kind);
     insist("member", "add", member.name(), "--peer-urls=" + member.place().peerUrl());
-    member.start(present(), "existing");
+    startAdded(member);
     awaitReady();
     return member;
   }
@@ -232,7 +255,9 @@ final class Cluster implements AutoCloseable {
   void leave(Member member) {
     insist("member", "remove", idOf(member));
     awaitEnd(member);
-    assertThat(member.running().exitCode()).as(member::lastWords).isZero();
+    if (member.kind() == Kind.OURS) {
+      assertThat(member.running().exitCode()).as(member::lastWords).isZero();
+    }
     forget(member);
   }
 
@@ -246,6 +271,10 @@ final class Cluster implements AutoCloseable {
   /// Puts that many keys, hundreds at a time. What is refused is put again: a member that has just
   /// started on a busy machine may not do all of them in the time of one call.
   void fill(String prefix, int count) {
+    fill(prefix, count, FILL_AT_ONCE);
+  }
+
+  void fill(String prefix, int count, int atOnce) {
     try (Client client = awaitLeader().connect()) {
       Deque<Integer> left = new ArrayDeque<>();
       IntStream.range(0, count).forEach(left::add);
@@ -254,7 +283,7 @@ final class Cluster implements AutoCloseable {
           () -> left.size() + " of " + count + " keys are still to put\n" + lastWords(),
           () -> {
             while (!left.isEmpty()) {
-              putSome(client, prefix, left);
+              putSome(client, prefix, left, atOnce);
             }
             return true;
           });
@@ -262,9 +291,10 @@ final class Cluster implements AutoCloseable {
   }
 
   /// Takes away what was put.
-  private static void putSome(Client client, String prefix, Deque<Integer> left) throws Exception {
+  private static void putSome(Client client, String prefix, Deque<Integer> left, int atOnce)
+      throws Exception {
     Map<Integer, ListenableFuture<PutResponse>> answers = new LinkedHashMap<>();
-    while (!left.isEmpty() && answers.size() < FILL_AT_ONCE) {
+    while (!left.isEmpty() && answers.size() < atOnce) {
       int key = left.remove();
       answers.put(
           key,

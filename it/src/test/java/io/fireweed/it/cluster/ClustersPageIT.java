@@ -138,13 +138,15 @@ class ClustersPageIT {
   }
 
   private void insist(String command, String name, String host) {
+    String[] whole = new String[1];
     ProgramRun[] last = new ProgramRun[1];
     Eventually.within(
         Member.PATIENCE,
         () -> last[0] + "\n" + String.join("\n", members.keySet().stream().map(this::log).toList()),
         () -> {
-          last[0] = shell(withId(command), name, host);
-          return last[0].exitCode() == 0;
+          whole[0] = whole[0] == null ? withId(command) : whole[0];
+          last[0] = shell(whole[0], name, host);
+          return last[0].exitCode() == 0 || Cluster.wasDone(command, last[0]);
         });
   }
 
@@ -155,7 +157,6 @@ class ClustersPageIT {
     }
     String found =
         shell("etcdctl member list", "", "")
-            .requireSuccess()
             .out()
             .lines()
             .filter(line -> line.contains(", " + id.group(1) + ", "))

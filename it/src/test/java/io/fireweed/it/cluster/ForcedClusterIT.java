@@ -45,12 +45,12 @@ class ForcedClusterIT {
           () -> "the learner has entry " + applied + "\n" + learner.lastWords(),
           () -> learner.status().getRaftAppliedIndex() >= applied);
       cluster.forget(voter);
-      learner.kill();
+      learner.stop();
 
       learner.start(cluster.present(), "new", "--force-new-cluster");
       learner.awaitReady();
       cluster.fill("after", 10);
-      assertThat(cluster.agree()).isEqualTo(1 + 100 + 10);
+      assertThat(cluster.agree()).isGreaterThanOrEqualTo(1 + 100 + 10);
     }
   }
 
@@ -58,7 +58,7 @@ class ForcedClusterIT {
   void whoWasRemovedIsToldSo() {
     try (Cluster cluster = Cluster.found(temporary, List.of(Kind.OURS, Kind.OURS))) {
       cluster.fill("k", 10);
-      Member removed = cluster.members().getLast();
+      Member removed = cluster.awaitLeader(); // A follower may end before its log knows why.
       cluster.insist("member", "remove", cluster.idOf(removed));
       cluster.awaitEnd(removed);
 

@@ -78,9 +78,9 @@ class GuideIT {
     Process guide;
     try (Cluster cluster = Cluster.found(temporary, List.of(kind, kind, kind))) {
       cluster.fill("registry/pods/", 300);
-      String granted = cluster.etcdctl("lease", "grant", "3600").requireSuccess().out();
-      cluster.etcdctl("put", "--lease=" + granted.split(" ", -1)[1], "leased", "for an hour");
-      cluster.etcdctl("del", "registry/pods/7").requireSuccess();
+      String granted = cluster.insist("lease", "grant", "3600").out();
+      cluster.insist("put", "--lease=" + granted.split(" ", -1)[1], "leased", "for an hour");
+      cluster.insist("del", "registry/pods/7");
       lost = State.of(cluster.members().getFirst().place().clientUrl());
       guide = start(kind, cluster, restored);
       Eventually.within(
@@ -167,7 +167,9 @@ class GuideIT {
     Path members = temporary.resolve("guide/members");
     if (Files.exists(members)) {
       for (String line : Files.readAllLines(members)) {
-        ProcessHandle.of(Long.parseLong(line.strip())).ifPresent(ProcessHandle::destroyForcibly);
+        ProcessHandle.of(Long.parseLong(line.strip()))
+            .filter(ProcessHandle::destroyForcibly)
+            .ifPresent(member -> member.onExit().join());
       }
     }
     guide.destroy();

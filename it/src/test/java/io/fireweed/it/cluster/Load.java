@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /// Clients that put, read and swap through all members, until they are told to stop. Where one gets
 /// no answer it goes on at another member, as etcd's client does.
@@ -24,6 +25,9 @@ final class Load implements AutoCloseable {
   private static final int CALLS_OF_MEMBER = 50;
 
   private static final Duration CALL_LIMIT = Duration.ofSeconds(4);
+
+  /// Before each new connection: members that start need the processor.
+  private static final Duration BACKOFF = Duration.ofMillis(50);
 
   private final Cluster cluster;
   private final String round;
@@ -65,8 +69,8 @@ final class Load implements AutoCloseable {
     for (int turn = number, i = 0; !over; turn++) {
       List<Member> members = List.copyOf(cluster.members());
       Member member = members.get(turn % members.size());
+      LockSupport.parkNanos(BACKOFF.toNanos());
       if (!member.isRunning()) {
-        Thread.onSpinWait();
         continue;
       }
       try (Client connection = member.connect()) {

@@ -38,7 +38,7 @@ class LostDirectoryIT {
 
       cluster.insist("member", "remove", id);
       cluster.insist("member", "add", lost.name(), "--peer-urls=" + lost.place().peerUrl());
-      lost.start(cluster.present(), "existing");
+      cluster.startAdded(lost);
       assertThat(cluster.agree()).isPositive();
       assertThat(cluster.idOf(lost)).isNotEqualTo(id);
     }
@@ -53,19 +53,21 @@ class LostDirectoryIT {
       cluster.members().forEach(Member::kill);
       Member lost = cluster.members().getLast();
       new LocalDisk().deleteTree(lost.directory());
+      int before = lost.running().logText().length();
       lost.start(cluster.present(), "new");
       Eventually.within(
           Member.PATIENCE,
           () -> "a new log\n" + lost.lastWords(),
-          () -> lost.server().logText().contains("serving peer traffic"));
+          () -> lost.running().logText().indexOf("serving peer traffic", before) > 0);
 
       Member candidate = cluster.members().getFirst();
+      int logged = candidate.running().logText().length();
       candidate.restart();
       cluster.awaitEnd(lost);
       assertThat(lost.lastWords())
           .contains(
               "member " + id + " has already been bootstrapped", "delete " + lost.directory());
-      assertThat(candidate.server().logText()).doesNotContain("became leader at term 3");
+      assertThat(candidate.running().logText().substring(logged)).doesNotContain("became leader");
       lost.restart();
       cluster.awaitEnd(lost);
       cluster.members().get(1).restart();

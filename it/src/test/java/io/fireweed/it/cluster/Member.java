@@ -2,6 +2,7 @@ package io.fireweed.it.cluster;
 
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.it.served.Client;
@@ -94,6 +95,23 @@ final class Member implements AutoCloseable {
   /// Waits until the member serves, with a leader.
   void awaitReady() {
     running().awaitReady(PATIENCE);
+    // It is healthy a moment before it has told the others who it is, and lets clients in.
+    Eventually.within(PATIENCE, this::lastWords, () -> status().hasHeader());
+  }
+
+  /// Waits until it has applied all that is committed by now. {@return its revision}
+  long catchUp() {
+    long[] revision = new long[1];
+    Eventually.within(
+        PATIENCE,
+        this::lastWords,
+        () -> {
+          try (Client client = connect()) {
+            revision[0] = client.revision();
+            return true;
+          }
+        });
+    return revision[0];
   }
 
   boolean isRunning() {

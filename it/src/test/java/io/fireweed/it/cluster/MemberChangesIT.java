@@ -52,7 +52,7 @@ class MemberChangesIT {
   }
 
   private static List<String> list(Cluster cluster) {
-    return cluster.etcdctl("member", "list").requireSuccess().out().lines().toList();
+    return cluster.insist("member", "list").out().lines().toList();
   }
 
   private static Member addLearner(Cluster cluster, Kind kind) {
@@ -73,7 +73,7 @@ class MemberChangesIT {
         .contains(learner.name() + "=" + learner.place().peerUrl())
         .contains("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
     assertThat(list(cluster)).hasSize(before + 1).anyMatch(line -> line.contains(", unstarted,"));
-    learner.start(cluster.present(), "existing");
+    cluster.startAdded(learner);
     return learner;
   }
 
@@ -81,15 +81,13 @@ class MemberChangesIT {
   private static void promote(Cluster cluster, Member learner) {
     String id = cluster.idOf(learner);
     assertThat(cluster.insist("member", "promote", id).out())
-        .contains("Member " + id + " promoted in cluster ");
+        .containsPattern("Member +" + id + " promoted in cluster ");
     assertThat(list(cluster)).allMatch(line -> line.endsWith(", false"));
     cluster.awaitReady();
   }
 
   private static void moveLeader(Cluster cluster, Member next) {
-    assertThat(cluster.insist("move-leader", cluster.idOf(next)).out())
-        .contains("Leadership transferred from ");
-    assertThat(cluster.awaitLeader()).isSameAs(next);
+    assertThat(cluster.makeLeader(next).out()).contains("Leadership transferred from ");
   }
 
   /// The leader: it hands over before it ends.
@@ -97,7 +95,10 @@ class MemberChangesIT {
     String url = "http://127.0.0.1:" + FreePorts.one();
     String id = cluster.idOf(member);
     assertThat(cluster.insist("member", "update", id, "--peer-urls=" + url).out())
-        .contains("Member " + id + " updated in cluster ");
+        .containsPattern("Member +" + id + " updated in cluster ");
+    if (cluster.awaitLeader() != member) {
+      cluster.makeLeader(member);
+    }
     member.stop();
     assertThat(member.running().logText()).contains("leadership transfer finished");
     member.listenAt(url);

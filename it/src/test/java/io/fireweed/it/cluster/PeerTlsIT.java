@@ -29,11 +29,10 @@ class PeerTlsIT {
             "--peer-key-file=" + member.keyFile())) {
       for (Member leader : cluster.members().subList(0, 2)) {
         if (cluster.awaitLeader() != leader) {
-          cluster.insist("move-leader", cluster.idOf(leader));
+          cluster.makeLeader(leader);
         }
-        assertThat(cluster.awaitLeader()).isSameAs(leader);
         cluster.fill(leader.name() + "/", 100);
-        cluster.agree();
+        assertThat(cluster.agree()).isGreaterThan(100);
       }
     }
   }
