@@ -48,6 +48,7 @@ class FailoverTest {
 
   private final List<AutoCloseable> opened = new ArrayList<>();
   private Duration greeting = Duration.ZERO;
+  private Duration dialLimit = Duration.ofSeconds(3);
 
   @AfterEach
   void closeAll() throws Exception {
@@ -59,6 +60,7 @@ class FailoverTest {
   @ParameterizedTest
   @EnumSource(names = {"UNAVAILABLE", "FAILED_PRECONDITION"})
   void aLearnerIsPassedOverByCallsAndStreams(Status.Code code) throws Exception {
+    dialLimit = PATIENCE; // Nobody hangs here, and the first connection of a JVM is slow.
     Status refusal = code.toStatus().withDescription(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text());
     int learner = member(FreePorts.one(), refusal);
     int voter = member(FreePorts.one(), Status.OK);
@@ -113,8 +115,7 @@ class FailoverTest {
   private EtcdClient client(int... ports) {
     String[] urls = Arrays.stream(ports).mapToObj(p -> "127.0.0.1:" + p).toArray(String[]::new);
     EtcdClient client =
-        EtcdClient.open(
-            ClientOptions.of(urls).withCallLimit(PATIENCE).withDialLimit(Duration.ofSeconds(3)));
+        EtcdClient.open(ClientOptions.of(urls).withCallLimit(PATIENCE).withDialLimit(dialLimit));
     opened.add(client);
     return client;
   }

@@ -39,17 +39,17 @@ class PlannedRestartIT {
     List<Process> clients = new ArrayList<>();
     try (RealEtcd member = RealEtcd.start(Subject.OURS.programs(), temporary.resolve("m"))) {
       String lease = member.etcdctl("lease", "grant", "600").requireSuccess().out().split(" ")[1];
-      clients.add(start(theirs, member, "watch", "watch", "--prefix", "k"));
+      // The first put may come before the watch.
+      clients.add(start(theirs, member, "watch", "watch", "--rev=1", "--prefix", "k"));
       clients.add(start(theirs, member, "renewals", "lease", "keep-alive", lease));
       clients.add(start(theirs, member, "leader", "elect", "house", "one"));
       for (int life = 0; life < 3; life++) {
         String key = "k" + life;
-        int before = renewals();
         member.etcdctl("put", key, "v").requireSuccess();
         await("watch", key);
         if (life == 0) {
           await("leader", "one");
-          Eventually.within(LIMIT, () -> "a renewal", () -> renewals() > before);
+          await("renewals", "keepalived");
         }
         member.stop();
         member.restart();
@@ -98,6 +98,7 @@ class PlannedRestartIT {
     List<String> command = new ArrayList<>();
     command.add(programs.etcdctl().toString());
     command.add("--endpoints=" + member.clientUrl());
+    command.add("--dial-timeout=60s"); // Also how long the first renewal may take.
     command.addAll(List.of(words));
     ProcessBuilder builder =
         new ProcessBuilder(command)
@@ -105,10 +106,6 @@ class PlannedRestartIT {
             .redirectOutput(temporary.resolve(name).toFile());
     builder.environment().put("ETCDCTL_API", "3");
     return builder.start();
-  }
-
-  private int renewals() throws IOException {
-    return output("renewals").split("keepalived", -1).length - 1;
   }
 
   private void await(String name, String words) {

@@ -10,8 +10,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,7 +31,7 @@ class RunClusterIT {
 
   @TempDir Path temporary;
 
-  private final int port = FreePorts.one();
+  private final int port = firstPort();
   private int runs;
 
   @Test
@@ -44,6 +47,7 @@ class RunClusterIT {
       ProgramRun.of(List.of("kill", "-9", kill.group(1)), Map.of(), PATIENCE).requireSuccess();
       assertThat(etcdctl("get", "greeting").out()).isEqualTo("greeting\nhello\n");
       await(output, "m1 was killed; started again as ");
+      var _ = etcdctl("endpoint", "health");
     } finally {
       interrupt(script);
     }
@@ -62,6 +66,19 @@ class RunClusterIT {
     assertThat(other.exitValue()).isEqualTo(4);
     assertThat(Files.readString(temporary.resolve("output-3")))
         .contains("holds a cluster of 3 members");
+  }
+
+  /// The script takes three ports in a row for clients, and those 100 higher for peers.
+  private static int firstPort() {
+    Set<Integer> ours = new HashSet<>();
+    while (true) {
+      int last = FreePorts.one();
+      ours.add(last);
+      int first = last - 102;
+      if (ours.containsAll(List.of(first, first + 1, first + 2, first + 100, first + 101))) {
+        return first;
+      }
+    }
   }
 
   private Process run(String... members) throws IOException {
@@ -85,17 +102,24 @@ class RunClusterIT {
     return temporary.resolve("a cluster");
   }
 
+  /// Asks until it succeeds: a call may meet an election.
   private ProgramRun etcdctl(String... words) {
     String endpoints = "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 1, port + 2);
     String etcdctl = Checkout.root().resolve("bin/etcdctl").toString();
-    return ProgramRun.of(
-            Stream.concat(
-                    Stream.of(etcdctl, "--endpoints=" + endpoints, "--command-timeout=60s"),
-                    Stream.of(words))
-                .toList(),
-            Map.of(),
-            PATIENCE)
-        .requireSuccess();
+    List<String> command =
+        Stream.concat(
+                Stream.of(etcdctl, "--endpoints=" + endpoints, "--command-timeout=60s"),
+                Stream.of(words))
+            .toList();
+    List<ProgramRun> tries = new ArrayList<>();
+    Eventually.within(
+        PATIENCE,
+        () -> "success among " + tries,
+        () -> {
+          tries.add(ProgramRun.of(command, Map.of(), PATIENCE));
+          return tries.getLast().exitCode() == 0;
+        });
+    return tries.getLast();
   }
 
   private static void await(Path output, String text) {

@@ -6,6 +6,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.recovery.Progress;
@@ -60,7 +61,7 @@ class OldMemberIT {
           () -> "the old member is told that it belongs elsewhere",
           () -> forgotten.logText().contains("cluster ID mismatch"));
       put(one, "after", "1");
-      assertThat(two.etcdctl("get", "", "--prefix", "--keys-only").out().split("\\s+"))
+      assertThat(insist(two, "get", "", "--prefix", "--keys-only").out().split("\\s+"))
           .containsExactly("after", "kept");
       assertThat(forgotten.etcdctl("--command-timeout=2s", "get", "after").exitCode()).isNotZero();
     } finally {
@@ -77,6 +78,19 @@ class OldMemberIT {
   }
 
   private static void put(RealEtcd member, String key, String value) {
-    assertThat(member.etcdctl("put", key, value).exitCode()).isZero();
+    var _ = insist(member, "put", key, value);
+  }
+
+  /// {@return the first run that succeeds} One that meets an election does not.
+  private static ProgramRun insist(RealEtcd member, String... words) {
+    List<ProgramRun> tries = new ArrayList<>();
+    Eventually.within(
+        LIMIT,
+        () -> "success among " + tries,
+        () -> {
+          tries.add(member.etcdctl(words));
+          return tries.getLast().exitCode() == 0;
+        });
+    return tries.getLast();
   }
 }

@@ -1,7 +1,6 @@
 package io.fireweed.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
@@ -23,12 +22,14 @@ import io.fireweed.api.rpc.LeaseTimeToLiveResponse;
 import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.MemberAddRequest;
+import io.fireweed.api.rpc.MemberAddResponse;
 import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.api.rpc.MemberPromoteRequest;
 import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.api.rpc.MemberUpdateRequest;
 import io.fireweed.api.rpc.MoveLeaderRequest;
 import io.fireweed.api.rpc.PutRequest;
+import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
@@ -53,10 +54,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,25 +141,22 @@ class MixedCallsIT {
   }
 
   private void grantAndAttach() {
+    ManagedChannel channel = channels.getFirst();
+    LeaseGrantRequest grant =
+        LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(TTL_SECONDS).build();
     var _ =
-        LeaseGrpc.newBlockingStub(channels.getFirst())
-            .leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(TTL_SECONDS).build());
-    var _ =
-        KVGrpc.newBlockingStub(channels.getFirst())
-            .put(
-                PutRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("a"))
-                    .setLease(LEASE)
-                    .build());
+        once(() -> LeaseGrpc.newBlockingStub(channel).leaseGrant(grant), EtcdError.LEASE_EXISTS);
+    PutRequest put =
+        PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).setLease(LEASE).build();
+    var _ = insist(() -> KVGrpc.newBlockingStub(channel).put(put));
   }
 
   /// Hands leadership on. {@return the id of the member that leads now}
   private long leadBy(int target) {
+    MaintenanceGrpc.MaintenanceBlockingStub next =
+        MaintenanceGrpc.newBlockingStub(channels.get(target));
     long id =
-        MaintenanceGrpc.newBlockingStub(channels.get(target))
-            .status(StatusRequest.getDefaultInstance())
-            .getHeader()
-            .getMemberId();
+        insist(() -> next.status(StatusRequest.getDefaultInstance())).getHeader().getMemberId();
     Eventually.within(
         PATIENCE,
         () -> "leadership of m" + (target + 1),
@@ -183,26 +183,36 @@ class MixedCallsIT {
     return id;
   }
 
-  private void leasesAreKnownEverywhere() throws InterruptedException {
+  private void leasesAreKnownEverywhere() {
+    etcdCatchesUp();
     for (ManagedChannel channel : channels) {
       assertThat(renew(channel, LEASE)).isEqualTo(TTL_SECONDS);
       assertThat(renew(channel, 99)).isZero();
-      LeaseTimeToLiveResponse left =
-          LeaseGrpc.newBlockingStub(channel)
-              .leaseTimeToLive(
-                  LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build());
+      LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(channel);
+      LeaseTimeToLiveRequest known =
+          LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build();
+      LeaseTimeToLiveResponse left = insist(() -> leases.leaseTimeToLive(known));
       assertThat(left.getGrantedTTL()).isEqualTo(TTL_SECONDS);
       assertThat(left.getTTL()).isBetween(TTL_SECONDS - 300, TTL_SECONDS);
       assertThat(left.getKeysList()).containsExactly(ByteString.copyFromUtf8("a"));
-      assertThat(
-              LeaseGrpc.newBlockingStub(channel)
-                  .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(99).build())
-                  .getTTL())
-          .isEqualTo(-1);
+      LeaseTimeToLiveRequest unknown = LeaseTimeToLiveRequest.newBuilder().setID(99).build();
+      assertThat(insist(() -> leases.leaseTimeToLive(unknown)).getTTL()).isEqualTo(-1);
     }
   }
 
-  private static long renew(ManagedChannel channel, long lease) throws InterruptedException {
+  private static long renew(ManagedChannel channel, long lease) {
+    List<Long> ttls = new ArrayList<>();
+    Eventually.within(
+        PATIENCE,
+        () -> "an answer to a renewal",
+        () -> {
+          ttls.add(tryToRenew(channel, lease));
+          return ttls.getLast() != Long.MIN_VALUE;
+        });
+    return ttls.getLast();
+  }
+
+  private static long tryToRenew(ManagedChannel channel, long lease) throws InterruptedException {
     BlockingQueue<Long> ttls = new LinkedBlockingQueue<>();
     StreamObserver<LeaseKeepAliveRequest> call =
         LeaseGrpc.newStub(channel)
@@ -235,17 +245,20 @@ class MixedCallsIT {
             .addPeerURLs("http://127.0.0.1:" + (round + 1))
             .setIsLearner(true)
             .build();
-    List<Member> added = new ArrayList<>();
     // Right after an election not everybody has been reached for 5 s.
-    Eventually.within(
-        PATIENCE, () -> "a learner", () -> added.add(cluster.memberAdd(add).getMember()));
-    long id = added.getFirst().getID();
+    long id =
+        once(() -> cluster.memberAdd(add), EtcdError.PEER_URL_EXISTS)
+            .map(MemberAddResponse::getMember)
+            .or(() -> listed(channels.getFirst()).stream().filter(Member::getIsLearner).findAny())
+            .orElseThrow()
+            .getID();
     MemberUpdateRequest update =
         MemberUpdateRequest.newBuilder()
             .setID(id)
             .addPeerURLs("http://127.0.0.1:" + (round + 11))
             .build();
-    var _ = insist(() -> cluster.memberUpdate(update));
+    var _ = once(() -> cluster.memberUpdate(update), EtcdError.PEER_URL_EXISTS);
+    etcdCatchesUp();
     for (ManagedChannel channel : channels) {
       assertThat(listed(channel))
           .hasSize(4)
@@ -256,20 +269,38 @@ class MixedCallsIT {
                 assertThat(member.getIsLearner()).isTrue();
                 assertThat(member.getPeerURLs(0)).endsWith(":" + (round + 11));
               });
-      assertThatThrownBy(
-              () ->
-                  ClusterGrpc.newBlockingStub(channel)
-                      .memberPromote(MemberPromoteRequest.newBuilder().setID(id).build()))
-          .isInstanceOfSatisfying(
-              StatusRuntimeException.class,
-              refused ->
-                  assertThat(EtcdError.find(refused.getStatus()))
-                      .contains(EtcdError.LEARNER_NOT_READY));
+      promotionIsRefused(channel, id);
     }
-    var _ = cluster.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+    MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(id).build();
+    var _ = once(() -> cluster.memberRemove(remove), EtcdError.MEMBER_NOT_FOUND);
+    etcdCatchesUp();
     for (ManagedChannel channel : channels) {
       assertThat(listed(channel)).hasSize(3).noneMatch(member -> member.getName().isEmpty());
     }
+  }
+
+  private static void promotionIsRefused(ManagedChannel channel, long id) {
+    MemberPromoteRequest promote = MemberPromoteRequest.newBuilder().setID(id).build();
+    Eventually.within(
+        PATIENCE,
+        () -> "the refusal of a learner that is not ready",
+        () -> {
+          try {
+            var _ = ClusterGrpc.newBlockingStub(channel).memberPromote(promote);
+          } catch (StatusRuntimeException refused) {
+            if (says(refused, EtcdError.LEARNER_NOT_READY)) {
+              return true;
+            }
+            throw refused;
+          }
+          throw new AssertionError("a learner that never ran was promoted");
+        });
+  }
+
+  /// Etcd 3.4 tells of members and leases from what it has applied. A read of keys waits for all.
+  private void etcdCatchesUp() {
+    RangeRequest read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
+    var _ = insist(() -> KVGrpc.newBlockingStub(channels.getLast()).range(read));
   }
 
   private static List<Member> listed(ManagedChannel channel) {
@@ -282,6 +313,35 @@ class MixedCallsIT {
     List<T> answers = new ArrayList<>();
     Eventually.within(PATIENCE, () -> "an answer", () -> answers.add(call.get()));
     return answers.getFirst();
+  }
+
+  /// Insists on a call that cannot succeed twice.
+  ///
+  /// @param done what a repetition is told when an earlier try took effect
+  /// @return the answer, nothing if it was lost
+  private static <T> Optional<T> once(Supplier<T> call, EtcdError done) {
+    List<T> answers = new ArrayList<>();
+    AtomicInteger failures = new AtomicInteger();
+    Eventually.within(
+        PATIENCE,
+        () -> "an answer",
+        () -> {
+          try {
+            return answers.add(call.get());
+          } catch (StatusRuntimeException refused) {
+            if (!says(refused, done)) {
+              failures.incrementAndGet();
+              throw refused;
+            }
+            assertThat(failures.get()).as("tries before %s", done).isPositive();
+            return true;
+          }
+        });
+    return answers.stream().findFirst();
+  }
+
+  private static boolean says(StatusRuntimeException refused, EtcdError error) {
+    return EtcdError.find(refused.getStatus()).equals(Optional.of(error));
   }
 
   private void hashesAreEqual() {
@@ -297,11 +357,14 @@ class MixedCallsIT {
 
   private void tokensAreGoodEverywhere() {
     AuthGrpc.AuthBlockingStub auth = AuthGrpc.newBlockingStub(channels.getFirst());
-    var _ = auth.userAdd(AuthUserAddRequest.newBuilder().setName("root").setPassword("x").build());
+    AuthUserAddRequest root =
+        AuthUserAddRequest.newBuilder().setName("root").setPassword("x").build();
+    var _ = once(() -> auth.userAdd(root), EtcdError.USER_ALREADY_EXISTS);
+    AuthUserGrantRoleRequest role =
+        AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build();
+    var _ = insist(() -> auth.userGrantRole(role));
     var _ =
-        auth.userGrantRole(
-            AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build());
-    var _ = auth.authEnable(AuthEnableRequest.getDefaultInstance());
+        once(() -> auth.authEnable(AuthEnableRequest.getDefaultInstance()), EtcdError.USER_EMPTY);
     for (ManagedChannel giving : channels) {
       List<String> tokens = new ArrayList<>();
       Eventually.within(

@@ -180,7 +180,8 @@ class PeerAnswersIT {
     }
     text.append(", of a cluster=").append(answer.headers().containsKey("x-etcd-cluster-id"));
     String body = new String(answer.body(), StandardCharsets.ISO_8859_1);
-    // A second may pass between the two questions.
-    return text + ": " + body.replace("\u0018\u0087'", "\u0018\u0088'").strip();
+    // Time passes since the renewal: 4864 to 4999 seconds left, as a varint, count as 5000.
+    String timeless = body.replaceAll("\\x18(?:[\\x80-\\x87]'|[\\x80-\\xff]&)", "\u0018\u0088'");
+    return text + ": " + timeless.strip();
   }
 }

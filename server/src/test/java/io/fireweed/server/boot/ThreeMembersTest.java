@@ -7,14 +7,17 @@ import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.server.config.MemberConfig;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,26 +67,26 @@ class ThreeMembersTest {
   }
 
   private static void put(ClusterPlan.Member at, String key) {
-    ManagedChannel channel = channel(at);
-    try {
-      var _ =
-          KVGrpc.newBlockingStub(channel)
-              .withWaitForReady()
-              .withDeadlineAfter(1, TimeUnit.MINUTES)
-              .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
-    } finally {
-      channel.shutdownNow();
-    }
+    PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+    var _ = insist(at, keys -> keys.put(put));
   }
 
   private static long count(ClusterPlan.Member at, String key) {
+    RangeRequest range = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+    return insist(at, keys -> keys.range(range)).getCount();
+  }
+
+  /// {@return the first answer} A call that meets an election gets none.
+  private static <T> T insist(ClusterPlan.Member at, Function<KVGrpc.KVBlockingStub, T> call) {
     ManagedChannel channel = channel(at);
     try {
-      return KVGrpc.newBlockingStub(channel)
-          .withWaitForReady()
-          .withDeadlineAfter(1, TimeUnit.MINUTES)
-          .range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build())
-          .getCount();
+      KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(channel).withWaitForReady();
+      List<T> answers = new ArrayList<>();
+      Eventually.within(
+          Duration.ofMinutes(2),
+          () -> "an answer of " + at.name(),
+          () -> answers.add(call.apply(keys.withDeadlineAfter(1, TimeUnit.MINUTES))));
+      return answers.getFirst();
     } finally {
       channel.shutdownNow();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.api.rpc.PutRequest;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.raftlog.ConfChange;
@@ -35,15 +36,17 @@ import io.fireweed.storage.mvcc.RangeQuery;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,19 +143,31 @@ class ThreeMembersTest {
     throw new AssertionError("no leader");
   }
 
-  private void put(long id, String key, String value) throws Exception {
+  /// A busy machine may have an election at any time, and a call that meets one fails.
+  private static void insist(Supplier<Future<?>> call) {
+    Eventually.within(
+        Duration.ofSeconds(PATIENCE_SECONDS),
+        () -> "an answer",
+        () -> {
+          call.get().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+          return true;
+        });
+  }
+
+  private void put(long id, String key, String value) {
     InternalRaftRequest.Builder request =
         InternalRaftRequest.newBuilder()
             .setPut(
                 PutRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8(key))
                     .setValue(ByteString.copyFromUtf8(value)));
-    parts.get(id).member().propose(request, Caller.NOBODY).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    Part part = parts.get(id);
+    insist(() -> part.member().propose(request.clone(), Caller.NOBODY));
   }
 
   private long count(long id) throws Exception {
     Part part = parts.get(id);
-    part.member().readBarrier().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    insist(() -> part.member().readBarrier());
     return part.state().range(RangeQuery.of(new KeyRange.From(Bytes.ofUtf8("k")), 0)).count();
   }
 
@@ -194,11 +209,7 @@ class ThreeMembersTest {
     }
     long leader = awaitLeader();
     long target = leader % COUNT + 1;
-    try {
-      parts.get(leader).member().moveLeader(target).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException elsewhere) {
-      throw new AssertionError(elsewhere.getCause());
-    }
+    insist(() -> parts.get(awaitLeader()).member().moveLeader(target));
     put(leader, "k", "v");
     assertThat(count(target)).isEqualTo(1);
   }

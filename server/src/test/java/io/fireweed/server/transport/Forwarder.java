@@ -24,6 +24,7 @@ final class Forwarder implements AutoCloseable {
   private final int target;
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
   private volatile Mode mode = Mode.PASS;
+  private volatile long allowedBytes = Long.MAX_VALUE;
 
   Forwarder(int port, int target) throws IOException {
     this.entry = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
@@ -33,6 +34,11 @@ final class Forwarder implements AutoCloseable {
 
   void become(Mode next) {
     mode = next;
+  }
+
+  /// Each direction of a connection stands still once it has passed on so much.
+  void standStillAfter(long bytes) {
+    allowedBytes = bytes;
   }
 
   /// Ends all connections there are.
@@ -66,13 +72,15 @@ final class Forwarder implements AutoCloseable {
     try {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
+      long passed = 0;
       for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-        while (mode == Mode.STAND_STILL && !from.isClosed()) {
+        while ((mode == Mode.STAND_STILL || passed >= allowedBytes) && !from.isClosed()) {
           Thread.onSpinWait();
           java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
         }
         if (mode == Mode.PASS) {
           out.write(piece, 0, count);
+          passed += count;
         }
       }
     } catch (IOException e) {

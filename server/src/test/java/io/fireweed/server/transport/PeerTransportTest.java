@@ -178,8 +178,10 @@ class PeerTransportTest {
       between.become(Mode.STAND_STILL);
       long longest = 0;
       for (int index = 1; index <= 100; index++) {
+        // Made before the clock runs: it may take a collection.
+        List<Message> large = List.of(append(2, index, 1 << 20));
         long began = System.nanoTime();
-        one.transport.send(List.of(append(2, index, 1 << 20)));
+        one.transport.send(large);
         longest = Math.max(longest, System.nanoTime() - began);
       }
       assertThat(Duration.ofNanos(longest)).isLessThan(Duration.ofMillis(500));

@@ -70,9 +70,9 @@ class RealMembersIT {
     try (Speaker ours = Speaker.at(port, leader, cluster, work)) {
       ours.begin(ours.inbox, db::open, cluster(cluster, leader, a, follower, b));
       ours.transport.put(follower, List.of(b.peerUrl()));
-      try (RealEtcd real =
-          RealEtcd.launch(
-              programs, plan, b, work.resolve("b"), List.of("--initial-cluster-state=existing"))) {
+      // Without pre-vote, a second without heartbeats takes 3.4 to a term beyond the script's.
+      List<String> flags = List.of("--initial-cluster-state=existing", "--pre-vote=true");
+      try (RealEtcd real = RealEtcd.launch(programs, plan, b, work.resolve("b"), flags)) {
         Eventually.within(
             SOON,
             () -> "it follows: " + ours.inbox.messages + real.logText(),
@@ -90,6 +90,7 @@ class RealMembersIT {
         AppendAccepted installed = new AppendAccepted(leader, follower, TERM, SNAPSHOT_INDEX);
         Eventually.within(
             SOON, () -> "it has the snapshot", () -> ours.inbox.messages.contains(installed));
+        Eventually.within(SOON, () -> "an outcome", () -> !ours.inbox.outcomes.isEmpty());
         assertThat(ours.inbox.outcomes).containsExactly(SnapshotOutcome.ARRIVED);
         appendTo(ours, leader, follower, renaming(leader, a));
         Eventually.within(
@@ -101,8 +102,15 @@ class RealMembersIT {
               return members(b).contains("\"name\":\"renamed\"");
             });
         assertThat(members(b)).contains(Long.toUnsignedString(follower));
-        assertThat(ours.inbox.messages).anyMatch(Propose.class::isInstance);
-        assertThat(real.logText()).contains("established").doesNotContain("panic");
+        Eventually.within(
+            SOON,
+            () -> "a proposal and a stream: " + real.logText(),
+            () -> {
+              ours.transport.send(List.of(new Heartbeat(follower, leader, TERM, 0, Bytes.EMPTY)));
+              return ours.inbox.messages.stream().anyMatch(Propose.class::isInstance)
+                  && real.logText().contains("established");
+            });
+        assertThat(real.logText()).doesNotContain("panic");
       }
     }
   }

@@ -9,7 +9,6 @@ import io.fireweed.format.raftlog.RaftSnapshot;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.raft.SnapshotOutcome;
 import io.fireweed.raft.message.LogMessage.InstallSnapshot;
-import io.fireweed.server.transport.Forwarder.Mode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,8 +67,9 @@ class SnapshotTest {
         assertThat(there.db().sizeBytes()).isEqualTo(Files.size(received(10)));
       }
       // The same again: the one that is there may be named by the log already.
+      // In a later term, for the receiver answers a moment before it is free for the same one.
       leader.inbox.outcomes.clear();
-      leader.transport.send(List.of(TRIGGER));
+      leader.transport.send(List.of(new InstallSnapshot(2, 1, 6, TRIGGER.snapshot())));
       awaitOutcome(leader, SnapshotOutcome.ARRIVED);
       assertThat(leftBehind()).containsExactly(received(10));
     }
@@ -98,16 +98,12 @@ class SnapshotTest {
         Speaker behind = Speaker.of(2, work).begin();
         Forwarder between = new Forwarder(entry, behind.port)) {
       leader.transport.put(2, List.of("http://127.0.0.1:" + entry));
-      between.become(Mode.STAND_STILL);
+      between.standStillAfter(4 << 20);
       leader.transport.send(List.of(TRIGGER));
       Eventually.within(
           SOON,
           () -> "a transfer",
-          () -> {
-            between.become(Mode.PASS);
-            between.become(Mode.STAND_STILL);
-            return !leftBehind().isEmpty() || !leader.inbox.outcomes.isEmpty();
-          });
+          () -> !leftBehind().isEmpty() || !leader.inbox.outcomes.isEmpty());
       between.cut();
       awaitOutcome(leader, SnapshotOutcome.FAILED);
       Eventually.within(SOON, () -> "no files left", () -> leftBehind().isEmpty());
