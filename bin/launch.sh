@@ -284,6 +284,12 @@ choose_flags() {
     server)
       tuning='-XX:+UseG1GC -Xms32m -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError
         -XX:TrimNativeHeapInterval=10000 -Dio.netty.leakDetection.level=disabled'
+      # Left alone, G1 doubles a small heap whenever it works for 1 % of the time, and keeps it. So
+      # the heap grows region by region, and is given back half a minute after the load has gone.
+      tuning="$tuning -XX:G1HeapRegionSize=4m -XX:G1PeriodicGCInterval=15000
+        -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40"
+      [ "$feature" -ne 25 ] || tuning="$tuning -XX:GCTimeRatio=1
+        -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0"
       export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
       ;;
   esac
