@@ -40,7 +40,7 @@
     <!-- Most tests wait for processes and disks, so two classes of a module run at a time. -->
     <test.forks>2</test.forks>
     <test.limit>10 m</test.limit>
-    <test.fork.seconds>2400</test.fork.seconds>
+    <test.fork.seconds>4200</test.fork.seconds>
     <jackson.version>2.22.4</jackson.version>
     <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.85.1</grpc.version>

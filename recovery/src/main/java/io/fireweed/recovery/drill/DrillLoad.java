@@ -2,6 +2,7 @@ package io.fireweed.recovery.drill;
 
 import io.fireweed.client.EtcdClient;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /// What a cluster is given to do before it is lost: puts, changes and deletes of keys like those of
 /// Kubernetes, some of them on leases, by many writers at once.
@@ -24,6 +26,11 @@ final class DrillLoad {
   private static final int CALLS_BETWEEN_DELETES = 11;
   private static final int CALLS_BETWEEN_LEASED = 7;
   private static final Duration LEASE = Duration.ofHours(1);
+
+  /// For the first answer: a busy machine may have an election just then.
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  private static final Duration BACKOFF = Duration.ofMillis(50);
   private static final String SPEC = "image: registry.example/app:%d, restarts: %d, ".repeat(4);
 
   private final List<EtcdClient> clients;
@@ -56,7 +63,7 @@ final class DrillLoad {
 
   /// Writes for some time.
   Told run(Duration time) throws IOException {
-    long lease = clients.getFirst().grantLease(0, LEASE);
+    long lease = grant();
     long start = System.nanoTime();
     long deadline = start + time.toNanos();
     List<Thread> writers = new ArrayList<>();
@@ -76,9 +83,27 @@ final class DrillLoad {
     return new Told(acknowledged.get(), unanswered.get(), took);
   }
 
+  private long grant() {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (true) {
+      try {
+        return clients.getFirst().grantLease(0, LEASE);
+      } catch (UnavailableException notYet) {
+        if (System.nanoTime() - deadline >= 0) {
+          throw notYet;
+        }
+        LockSupport.parkNanos(BACKOFF.toNanos());
+      }
+    }
+  }
+
+  private boolean goesOn(long deadline) {
+    return System.nanoTime() - deadline < (acknowledged.get() == 0 ? PATIENCE.toNanos() : 0);
+  }
+
   private void write(int writer, long lease, long deadline) {
     EtcdClient client = clients.get(writer % clients.size());
-    for (int call = 0; System.nanoTime() < deadline; call++) {
+    for (int call = 0; goesOn(deadline); call++) {
       String key = "/registry/pods/space-" + writer + "/pod-" + call % KEYS_OF_WRITER;
       try {
         if (call % CALLS_BETWEEN_DELETES == CALLS_BETWEEN_DELETES - 1) {
@@ -93,6 +118,7 @@ final class DrillLoad {
         }
       } catch (Fault e) {
         unanswered.incrementAndGet();
+        LockSupport.parkNanos(BACKOFF.toNanos());
       }
     }
   }
