@@ -40,20 +40,15 @@ final class RestoreCommand {
               .filter(survivor -> survivor.log() instanceof LogEvidence.Present)
               .map(Survivor::place)
               .toList();
-      Stream<Path> elsewhere =
-          evidence.stream().filter(place -> !isUsual(place)).map(MemberDir::walDir);
       command
           .append(" --bump ")
           .append(evidence.isEmpty() ? Long.toString(RevisionCeiling.MARGIN) : "auto");
       command.append(flag("evidence", evidence.stream().map(MemberDir::dataDir)));
-      command.append(flag("wal-dir", elsewhere));
+      if (!evidence.stream().allMatch(place -> place.equals(MemberDir.of(place.dataDir())))) {
+        command.append(flag("wal-dir", evidence.stream().map(MemberDir::walDir)));
+      }
     }
     return command.append(" --output-dir restored").toString();
-  }
-
-  private static boolean isUsual(MemberDir place) {
-    Path usual = MemberDir.of(place.dataDir()).walDir();
-    return usual.toAbsolutePath().normalize().equals(place.walDir().toAbsolutePath().normalize());
   }
 
   private static String flag(String name, Stream<Path> paths) {

@@ -12,12 +12,14 @@ import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.directory.DirectoryState;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What `restore` reads: the POINT, and the evidence of later revisions.
 ///
@@ -36,11 +38,21 @@ record RestoreSource(Path given, Path file, List<MemberDir> members, List<Path> 
     Deque<String> logs = new ArrayDeque<>(call.list("wal-dir"));
     List<MemberDir> members = new ArrayList<>();
     Path file = given;
+    Stream<Path> named =
+        Stream.concat(Stream.of(given), call.list("evidence").stream().map(RawWords::path));
+    boolean isForEach = logs.size() == named.filter(Files::isDirectory).count();
     if (disk.kind(given) == FileKind.DIRECTORY) {
-      DirectoryState state = DirectoryState.look(disk, place(disk, given, logs));
+      DirectoryState state = DirectoryState.look(disk, place(disk, given, logs, isForEach));
       state.requireNothingBeyond();
       members.add(state.place());
       file = state.db();
+      if (state.voterCount(disk) > 1) {
+        err.println(
+            "warning: "
+                + given
+                + " is one member of several, and may have been behind; to get what"
+                + " the others acknowledged: fireweed salvage DIR... --output FILE");
+      }
       if (state.isReceived()) {
         err.println("note: " + state.receivedTold());
       }
@@ -60,7 +72,7 @@ record RestoreSource(Path given, Path file, List<MemberDir> members, List<Path> 
       } else if (disk.list(path).isEmpty()) {
         err.println("note: " + path + ": an empty directory, passed over");
       } else {
-        members.add(place(disk, path, logs));
+        members.add(place(disk, path, logs, isForEach));
       }
     }
     if (!logs.isEmpty()) {
@@ -75,11 +87,13 @@ record RestoreSource(Path given, Path file, List<MemberDir> members, List<Path> 
     return !given.equals(file);
   }
 
-  private static MemberDir place(Disk disk, Path dataDir, Deque<String> logs) throws IOException {
+  /// @param isForEach whether every directory is given a log, as `salvage` has it
+  private static MemberDir place(Disk disk, Path dataDir, Deque<String> logs, boolean isForEach)
+      throws IOException {
     MemberDir usual = MemberDir.of(dataDir);
     boolean hasLog =
         usual.files(disk).stream().map(MemberFile::role).anyMatch(FileRole.WAL_SEGMENT::equals);
-    return hasLog || logs.isEmpty()
+    return (hasLog && !isForEach) || logs.isEmpty()
         ? usual
         : MemberDir.of(dataDir, RawWords.path(logs.removeFirst()));
   }

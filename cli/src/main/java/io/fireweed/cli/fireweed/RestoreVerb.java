@@ -201,6 +201,15 @@ final class RestoreVerb implements Action {
         RevisionCeiling ceiling =
             RevisionCeiling.of(disk, source.file(), source.members(), source.evidence());
         call.terminal().err().println("bump: " + ceiling.told());
+        if (hasEvidence && ceiling.later().isPresent()) {
+          call.terminal()
+              .err()
+              .println(
+                  "warning: "
+                      + ceiling.later().get()
+                      + " goes further than what is restored; to get later writes too:"
+                      + " fireweed salvage DIR... --output FILE");
+        }
         yield new Bump.To(ceiling.target());
       }
       default -> {

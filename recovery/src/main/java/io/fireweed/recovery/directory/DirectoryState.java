@@ -135,6 +135,14 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
     };
   }
 
+  /// {@return how many members vote by its db} With more than one, others may have later writes.
+  public int voterCount(Disk disk) throws IOException {
+    try (DbFile file = DbFile.open(disk, db);
+        ReadTx tx = file.read()) {
+      return RevisionCeiling.voters(tx).size();
+    }
+  }
+
   /// Refuses a directory whose db is not known to be all that it holds.
   ///
   /// @throws RefusedException saying what to do instead

@@ -21,6 +21,7 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalSurvey;
 import io.fireweed.format.wire.Origin;
 import io.fireweed.recovery.salvage.Inquest;
+import io.fireweed.recovery.salvage.LogEvidence;
 import io.fireweed.recovery.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// A revision that no client of a lost cluster can have seen exceeded, or may reasonably have.
 ///
@@ -45,9 +47,15 @@ import java.util.TreeSet;
 /// @param proven the highest revision that the files prove
 /// @param reason which of them do
 /// @param missing why there may be more; nothing if there cannot
-public record RevisionCeiling(long proven, String reason, Optional<String> missing) {
+/// @param margin what is added then
+/// @param later a file or log that goes further than the snapshot, if any does
+public record RevisionCeiling(
+    long proven, String reason, Optional<String> missing, long margin, Optional<Path> later) {
   /// Added for what nobody here knows of.
   public static final long MARGIN = 1_000_000_000;
+
+  /// Added where an earlier restore may have added [#MARGIN] already, or several times that.
+  private static final long MARGIN_OVER_A_BUMP = 1_000 * MARGIN;
 
   /// A client that has seen revision N asks to be told of N + 1. So that it learns instead that its
   /// past is gone, N + 1 must be below the compaction.
@@ -55,7 +63,7 @@ public record RevisionCeiling(long proven, String reason, Optional<String> missi
 
   /// {@return where the restored store must stand}
   public long target() {
-    return proven + (missing.isPresent() ? MARGIN : LEAST);
+    return proven + (missing.isPresent() ? margin : LEAST);
   }
 
   /// {@return the target and why it is that, in one line}
@@ -68,12 +76,25 @@ public record RevisionCeiling(long proven, String reason, Optional<String> missi
         + reason
         + "), and "
         + missing
-            .map(why -> MARGIN + " are added, since " + why)
+            .map(why -> margin + " are added, since " + why)
             .orElse("the logs of all voters are here, so no client has seen a higher one");
   }
 
   /// A db that was looked at.
-  private record Db(Path path, long revision, long index, Set<MemberId> voters) {}
+  private record Db(Path path, long revision, long index, Set<MemberId> voters) {
+    long ceiling(long lastEntry) {
+      return Math.max(1, revision) + Math.max(0, lastEntry - index);
+    }
+
+    String told(long lastEntry) {
+      long behind = lastEntry - index;
+      String entries = behind == 1 ? " entry" : " entries";
+      return path
+          + " is at revision "
+          + revision
+          + (behind > 0 ? " and " + behind + entries + " behind the log" : "");
+    }
+  }
 
   /// A log that was looked at.
   private record Log(MemberDir place, WalSurvey survey, Optional<String> damage) {}
@@ -112,25 +133,44 @@ public record RevisionCeiling(long proven, String reason, Optional<String> missi
             .mapToLong(LogPiece::lastIndex)
             .max()
             .orElse(0);
-    RevisionCeiling highest =
-        dbs.stream()
-            .map(db -> ofDb(db, lastEntry))
-            .max(Comparator.comparingLong(RevisionCeiling::proven))
-            .orElseThrow();
-    return new RevisionCeiling(highest.proven, highest.reason, missing(disk, dbs, logs));
+    Db highest =
+        dbs.stream().max(Comparator.comparingLong(db -> db.ceiling(lastEntry))).orElseThrow();
+    List<Db> ofMembers = dbs.subList(1 + files.size(), dbs.size());
+    boolean isBumpUnknown = ofMembers.isEmpty() && isAnyRestored(disk, places);
+    Optional<String> missing =
+        isBumpUnknown
+            ? Optional.of("the logs begin with a restore, and no db tells how far that was bumped")
+            : missing(disk, dbs, logs);
+    if (missing.isEmpty()
+        && ofMembers.stream().allMatch(db -> db.ceiling(lastEntry) < highest.revision)) {
+      missing = Optional.of("no member's db shows that these logs lead to " + highest.path);
+    }
+    return new RevisionCeiling(
+        highest.ceiling(lastEntry),
+        highest.told(lastEntry),
+        missing,
+        isBumpUnknown ? MARGIN_OVER_A_BUMP : MARGIN,
+        later(dbs, logs));
   }
 
-  private static RevisionCeiling ofDb(Db db, long lastEntry) {
-    long behind = Math.max(0, lastEntry - db.index);
-    return new RevisionCeiling(
-        Math.max(1, db.revision) + behind,
-        db.path
-            + " is at revision "
-            + db.revision
-            + (behind == 0
-                ? ""
-                : " and " + behind + (behind == 1 ? " entry" : " entries") + " behind the log"),
-        Optional.empty());
+  private static boolean isAnyRestored(Disk disk, List<MemberDir> places) throws IOException {
+    for (MemberDir place : places) {
+      if (LogEvidence.look(disk, place.walDir()) instanceof LogEvidence.Present log
+          && log.beginsWithARestore()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static Optional<Path> later(List<Db> dbs, List<Log> logs) {
+    Db snapshot = dbs.getFirst();
+    return Stream.concat(
+            dbs.stream().filter(db -> db.revision > snapshot.revision).map(Db::path),
+            logs.stream()
+                .filter(log -> log.survey.log().lastIndex() > snapshot.index)
+                .map(log -> log.place.walDir()))
+        .findFirst();
   }
 
   /// {@return why somebody may have seen a higher revision than the files prove}
@@ -161,7 +201,7 @@ public record RevisionCeiling(long proven, String reason, Optional<String> missi
     if (logs.stream().allMatch(log -> log.survey.log().lastIndex() < newest.index)) {
       return Optional.of("all logs end before " + newest.path);
     }
-    return Inquest.doubtOfLogs(disk, logs.stream().map(Log::place).toList());
+    return Inquest.doubtOfLogs(disk, logs.stream().map(Log::place).toList(), dbs.getFirst().path);
   }
 
   private static boolean hasChangesAfter(Disk disk, long index, List<Log> logs) throws IOException {
@@ -206,7 +246,7 @@ public record RevisionCeiling(long proven, String reason, Optional<String> missi
     }
   }
 
-  private static Set<MemberId> voters(ReadTx tx) {
+  static Set<MemberId> voters(ReadTx tx) {
     Set<MemberId> voters = new TreeSet<>();
     Optional<Bucket> bucket = tx.findBucket(EtcdBucket.MEMBERS.bytes());
     if (bucket.isPresent()) {

@@ -43,7 +43,9 @@ record Histories(List<Discord> discords) {
     if (one.log() instanceof LogEvidence.Present mine
         && other.log() instanceof LogEvidence.Present theirs) {
       Optional<Discord> found = compareLogs(one, mine, other, theirs);
-      return found.isEmpty() && !shareEntries(one, other) ? compareStates(disk, one, other) : found;
+      return found.isEmpty() && !shareEntries(one, other)
+          ? compareApart(disk, one, mine, other, theirs)
+          : found;
     }
     if (one.log() instanceof LogEvidence.Present log) {
       return compare(disk, one, log, other);
@@ -106,6 +108,51 @@ record Histories(List<Discord> discords) {
                     .formatted(db.path(), logged.place().dataDir(), reason)));
       }
     }
+    return compareProgress(logged, other);
+  }
+
+  /// For logs that share no entry.
+  private static Optional<Discord> compareApart(
+      Disk disk, Survivor one, LogEvidence.Present mine, Survivor other, LogEvidence.Present theirs)
+      throws IOException {
+    Optional<Discord> found = compareStates(disk, one, other);
+    boolean hasGap = endsBefore(mine, theirs) || endsBefore(theirs, mine);
+    if (found.isPresent() || !hasGap || !one.memberId().equals(other.memberId())) {
+      return found;
+    }
+    // The shorter log is an old copy, or of a later life that has not come as far yet.
+    return Optional.of(
+        Discord.between(
+            one.number(),
+            other.number(),
+            0,
+            "they are of one member, and nothing leads from one log to the other"));
+  }
+
+  private static boolean endsBefore(LogEvidence.Present early, LogEvidence.Present late) {
+    return !early.pieces().isEmpty()
+        && !late.pieces().isEmpty()
+        && early.pieces().getLast().lastIndex() + 1 < late.pieces().getFirst().firstIndex();
+  }
+
+  /// An entry makes one revision or none, so no db is further ahead in revisions than in entries.
+  private static Optional<Discord> compareProgress(Survivor one, Survivor other) {
+    for (DbEvidence.Whole mine : one.wholeDbs()) {
+      for (DbEvidence.Whole theirs : other.wholeDbs()) {
+        long entries = theirs.index() - mine.index();
+        long revisions = Math.max(1, theirs.revision()) - Math.max(1, mine.revision());
+        if (revisions < Math.min(0, entries) || revisions > Math.max(0, entries)) {
+          return Optional.of(
+              Discord.between(
+                  one.number(),
+                  other.number(),
+                  0,
+                  "one db has revision %d at entry %d, the other revision %d at entry %d"
+                      .formatted(
+                          mine.revision(), mine.index(), theirs.revision(), theirs.index())));
+        }
+      }
+    }
     return Optional.empty();
   }
 
@@ -124,7 +171,7 @@ record Histories(List<Discord> discords) {
         }
       }
     }
-    return Optional.empty();
+    return compareProgress(one, other);
   }
 
   boolean isOne() {

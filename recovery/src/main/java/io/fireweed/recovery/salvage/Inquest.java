@@ -43,7 +43,10 @@ public record Inquest(
   }
 
   /// {@return why the logs of these directories may not be all that their members ever wrote}
-  public static Optional<String> doubtOfLogs(Disk disk, List<MemberDir> places) throws IOException {
+  ///
+  /// @param snapshot of the same life of the cluster, or else the logs may be of an earlier one
+  public static Optional<String> doubtOfLogs(Disk disk, List<MemberDir> places, Path snapshot)
+      throws IOException {
     List<Survivor> survivors = new ArrayList<>();
     for (MemberDir place : places) {
       survivors.add(Survivor.look(disk, survivors.size(), place));
@@ -54,6 +57,13 @@ public record Inquest(
     Histories histories = Histories.of(disk, survivors, Progress.NONE);
     try {
       Inquest inquest = new Inquest(disk, survivors, Optional.empty(), histories, List.of());
+      if (DbTriage.look(disk, snapshot) instanceof DbEvidence.Whole db) {
+        for (LogEvidence.Present log : inquest.logs()) {
+          if (DbKinship.of(disk, db, log) instanceof DbKinship.Excluded(String reason)) {
+            return Optional.of(snapshot + " does not belong to these logs: " + reason);
+          }
+        }
+      }
       return inquest.evidence().doubts().stream().findFirst().map(Loss::message);
     } catch (RefusedException several) {
       return Optional.of(String.valueOf(several.getMessage()));

@@ -79,7 +79,7 @@ public sealed interface LogEvidence {
           .min();
     }
 
-    boolean beginsWithARestore() {
+    public boolean beginsWithARestore() {
       return restoredUpTo().isPresent();
     }
 

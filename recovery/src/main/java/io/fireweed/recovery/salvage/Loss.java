@@ -81,7 +81,7 @@ public sealed interface Loss {
       return "with entry "
           + index
           + " this member left the others behind (--force-new-cluster); what they had acknowledged"
-          + " until then, and it did not have, is missing";
+          + " until then, and it did not have or dropped, is missing";
     }
   }
 

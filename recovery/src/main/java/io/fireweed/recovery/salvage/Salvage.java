@@ -16,6 +16,7 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.schema.hash.StatusVisitor;
@@ -80,6 +81,7 @@ public final class Salvage {
         empty.add(place.dataDir());
       } else {
         survivors.add(Survivor.look(disk, survivors.size(), place));
+        requireItsLog(survivors.getLast());
       }
     }
     if (survivors.isEmpty()) {
@@ -94,6 +96,21 @@ public final class Salvage {
     List<Survivor> compared =
         histories.isOne() ? DbComparison.of(disk, survivors).survivors() : survivors;
     return new Inquest(disk, compared, older, histories, empty);
+  }
+
+  /// A db is not left aside for a log from elsewhere while its own lies beside it.
+  private void requireItsLog(Survivor survivor) throws IOException {
+    MemberDir usual = MemberDir.of(survivor.place().dataDir());
+    if (survivor.dbs().getFirst() instanceof DbEvidence.Foreign
+        && !usual.equals(survivor.place())) {
+      Survivor beside = Survivor.look(disk, 0, usual);
+      if (beside.log() instanceof LogEvidence.Present && !beside.wholeDbs().isEmpty()) {
+        throw new RefusedException(
+            "%s: expected the log of %s, found that of another cluster or life"
+                .formatted(survivor.place().walDir(), usual.db()),
+            "its own lies beside it: give " + usual.walDir() + " to --wal-dir");
+      }
+    }
   }
 
   /// A new disk has a directory of its own for what a check finds.

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.salvage;
 
 import io.fireweed.format.raftlog.ConfState;
+import io.fireweed.format.wal.WalFinding;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,16 +47,25 @@ record Vouching(Map<Long, Survivor> furthest) {
     return ids;
   }
 
-  /// {@return the same, without those whose log has another entry in the place of one}
+  /// {@return the same, without those whose log has or had another entry in the place of one}
   Set<Long> witnessesOf(KnownCommitted entry) {
     Set<Long> ids = witnesses();
     furthest.forEach(
         (id, survivor) -> {
-          if (parts(survivor, entry)) {
+          if (parts(survivor, entry) || overwrote(survivor, entry.index())) {
             ids.remove(id);
           }
         });
     return ids;
+  }
+
+  /// `--force-new-cluster` writes over what its member did not know to be committed yet.
+  private static boolean overwrote(Survivor survivor, long index) {
+    return survivor.log() instanceof LogEvidence.Present(var survey, _, _)
+        && survey.findings().stream()
+            .anyMatch(
+                finding ->
+                    finding instanceof WalFinding.Overwritten(_, long from, _) && from == index);
   }
 
   private static boolean parts(Survivor survivor, KnownCommitted entry) {
