@@ -114,7 +114,7 @@ public final class Watching implements AutoCloseable {
         if (!mayGoOn(e)) {
           return Optional.of(new WatchNews.Lost(CallFaults.of("watch", endpoint, e)));
         }
-        reopen(e);
+        reopen();
       }
     }
   }
@@ -177,11 +177,9 @@ public final class Watching implements AutoCloseable {
     return calls.mayReopen(failure);
   }
 
-  private void reopen(StatusRuntimeException failure) throws InterruptedException {
+  private void reopen() throws InterruptedException {
     Thread.sleep(REOPEN_PAUSE);
-    if (CallFaults.wantsLogin(failure)) {
-      calls.forgetToken();
-    }
+    calls.forgetToken(); // A watch outlives its token, and a member that starts has forgotten it.
     endpoint = calls.after(endpoint);
     synchronized (this) {
       stream.giveUp();
@@ -189,6 +187,9 @@ public final class Watching implements AutoCloseable {
         stream = open();
       } catch (StatusRuntimeException e) {
         // No token to be had here: the next turn asks the next member.
+        if (!calls.mayReopen(e) && !CallFaults.mayAskAnother(e)) {
+          ready.add(new WatchNews.Lost(CallFaults.of("watch", endpoint, e)));
+        }
         return;
       }
       List<One> again = new ArrayList<>(byId.values());

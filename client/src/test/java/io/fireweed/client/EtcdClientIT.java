@@ -217,7 +217,7 @@ class EtcdClientIT {
   }
 
   @Test
-  void aUserIsLoggedInWhenTheClusterAsks() {
+  void aUserIsLoggedInWhenTheClusterAsks() throws InterruptedException {
     try (RealEtcd etcd = start("3.4")) {
       etcd.etcdctl("user", "add", "root:pw").requireSuccess();
       etcd.etcdctl("user", "grant-role", "root", "root").requireSuccess();
@@ -231,6 +231,15 @@ class EtcdClientIT {
       try (EtcdClient client = EtcdClient.open(options.withLogin(new UserLogin("root", "pw")))) {
         client.put(Bytes.ofUtf8("k"), Bytes.EMPTY);
         assertThat(client.find(RangeQuery.key(Bytes.ofUtf8("k")))).isPresent();
+        Watching watching = client.watch();
+        watching.add(
+            WatchCreateRequest.newBuilder().setKey(bytes("k")).setStartRevision(2).build());
+        assertThat(((WatchNews.Told) watching.next()).response().getEventsList()).hasSize(1);
+        etcd.etcdctl("--user=root:pw", "put", "other", "v").requireSuccess();
+        etcd.stop(); // With it goes the watch's token.
+        etcd.restart();
+        etcd.etcdctl("--user=root:pw", "put", "k", "v").requireSuccess();
+        assertThat(((WatchNews.Told) watching.next()).response().getEventsList()).hasSize(1);
       }
       try (EtcdClient client = EtcdClient.open(options.withLogin(new UserLogin("root", "no")))) {
         assertThatThrownBy(() -> client.put(Bytes.ofUtf8("k"), Bytes.EMPTY))

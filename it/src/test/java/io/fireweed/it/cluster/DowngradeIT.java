@@ -28,8 +28,12 @@ class DowngradeIT {
               Member.PATIENCE, member::lastWords, () -> member.running().logText().contains(ready));
         }
       }
+      assertThat(cluster.etcdctl("downgrade", "enable", "3.4").err())
+          .contains("invalid downgrade target");
+      List<Member> ours = List.copyOf(cluster.members());
+      cluster.join(GO_3_5);
       long revision = cluster.agree();
-      for (Member member : cluster.members()) {
+      for (Member member : ours) {
         member.kill();
         member.become(GO_3_5);
         member.restart();

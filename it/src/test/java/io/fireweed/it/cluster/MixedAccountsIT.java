@@ -6,6 +6,8 @@ import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.error.EtcdError;
+import io.fireweed.api.rpc.AuthGrpc;
+import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
@@ -44,6 +46,12 @@ class MixedAccountsIT {
       // A password that 3.5 is told reaches 3.4 as an empty one; ours tells both.
       etcdctl(ours, "user", "add", "root:root");
       etcdctl(ours, "user", "grant-role", "root", "root");
+      try (Client client = ours.connect()) {
+        client.refuses(
+            EtcdError.NOT_CAPABLE,
+            AuthGrpc.getUserChangePasswordMethod(),
+            AuthUserChangePasswordRequest.newBuilder().setName("root").build());
+      }
       etcdctl(ours, "auth", "enable");
       asRoot(ours, "user", "add", "u:u");
       asRoot(old, "role", "add", "r");

@@ -82,7 +82,7 @@ final class Dialogue {
         new VersionMonitor(member, survey(requestTimeout), founded(config, member), wanted);
     ReadableLog log = new ReadableLog(running.log(), running.state(), survey(requestTimeout));
     OutdatedChecks checks = new OutdatedChecks(member, survey(requestTimeout));
-    DowngradeReadiness downgrade = new DowngradeReadiness(member, running.state());
+    DowngradeReadiness downgrade = new DowngradeReadiness(member, running.state(), running.log());
     member.tell(downgrade);
     member.tell(parts.opened(VersionTimer.start(versions, log, checks, downgrade)));
   }

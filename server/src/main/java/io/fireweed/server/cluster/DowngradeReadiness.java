@@ -2,6 +2,7 @@ package io.fireweed.server.cluster;
 
 import io.fireweed.format.raftlog.RaftSnapshot;
 import io.fireweed.format.schema.EtcdVersion;
+import io.fireweed.server.log.DurableLog;
 import io.fireweed.server.member.LiveMember;
 import io.fireweed.server.member.StateListener;
 import io.fireweed.server.state.RaftImage;
@@ -15,13 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Takes a raft snapshot once a downgrade has lowered the cluster's version, and says so. The older
-/// release reads the log from the newest snapshot on, and ends at a version above its own.
+/// release reads the log from the newest snapshot on, and ends at a version above its own; so
+/// one that joins is sent that snapshot, not the entries before it.
 public final class DowngradeReadiness implements StateListener {
   private static final Logger LOG = LoggerFactory.getLogger(DowngradeReadiness.class);
 
   private final LiveMember member;
   private final Upkeep upkeep;
+  private final DurableLog entries;
   private final Release release;
+  private volatile long loweredAt;
 
   /// The version that was lowered to, until there is a snapshot of it.
   private final AtomicReference<Optional<EtcdVersion>> owed;
@@ -30,7 +34,9 @@ public final class DowngradeReadiness implements StateListener {
   private Optional<EtcdVersion> known;
 
   /// To be made before the member begins.
-  public DowngradeReadiness(LiveMember member, Upkeep upkeep) {
+  public DowngradeReadiness(LiveMember member, Upkeep upkeep, DurableLog entries) {
+    this.entries = entries;
+    this.loweredAt = member.cluster().applied();
     this.member = member;
     this.upkeep = upkeep;
     this.release = new Release(member);
@@ -52,6 +58,7 @@ public final class DowngradeReadiness implements StateListener {
 
   private void note(EtcdVersion version) {
     if (known.isPresent() && !known.get().equals(version)) {
+      loweredAt = member.cluster().applied();
       owed.set(version.compareTo(known.get()) < 0 ? Optional.of(version) : Optional.empty());
     }
     known = Optional.of(version);
@@ -68,6 +75,7 @@ public final class DowngradeReadiness implements StateListener {
       taken = image.raft();
     }
     if (member.keep(taken).join() && owed.compareAndSet(target, Optional.empty())) {
+      entries.forgetUpTo(loweredAt, taken);
       LOG.atInfo()
           .addKeyValue("target-version", target.get())
           .addKeyValue("server-version", Release.SERVER)

@@ -43,6 +43,11 @@ public final class Release {
         .orElse("");
   }
 
+  /// {@return whether a cluster can ever be downgraded to that release}
+  public static boolean canBeTarget(EtcdVersion target) {
+    return ClusterVersionRule.canBeLoweredTo(target);
+  }
+
   /// {@return the downgrade that is under way, if one is}
   public Optional<DowngradeRow> downgrade() {
     return member

@@ -199,6 +199,12 @@ public final class DurableLog implements Storage, AutoCloseable {
     v2.want(taken);
   }
 
+  /// The same for all entries up to `index`, which an older release is not to be sent.
+  public void forgetUpTo(long index, RaftSnapshot taken) {
+    v2.include(index);
+    v2.want(taken);
+  }
+
   private void install(RaftSnapshot received) {
     view.install(received);
     files.needFrom(view.firstIndex());

@@ -54,6 +54,11 @@ final class V2Entries {
     }
   }
 
+  /// Entries up to `index` go with them.
+  void include(long index) {
+    last = Math.max(last, index);
+  }
+
   /// The log begins at `first` from now on.
   void forget(long first) {
     if (last < first) {

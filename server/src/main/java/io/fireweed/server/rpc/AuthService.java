@@ -135,7 +135,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
       change(call, InternalRaftRequest.newBuilder().setAuthUserAdd(kept), response);
     } else if (request.getPassword().isEmpty() && !request.getHashedPassword().isEmpty()) {
       // Etcd puts the hash of the empty text in place of the client's, which lets anybody in.
-      change(call, InternalRaftRequest.newBuilder().setAuthUserAdd(request), response);
+      changeWithoutPassword(
+          call, InternalRaftRequest.newBuilder().setAuthUserAdd(request), response);
     } else {
       changeHashed(
           call,
@@ -153,7 +154,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     AuthUserChangePasswordRequest.Builder kept = request.toBuilder();
     if (request.getPassword().isEmpty()) {
       // The client's own hash, or none, with which nobody logs in: never that of the empty text.
-      change(call, InternalRaftRequest.newBuilder().setAuthUserChangePassword(kept), response);
+      changeWithoutPassword(
+          call, InternalRaftRequest.newBuilder().setAuthUserChangePassword(kept), response);
       return;
     }
     if (everybodyKnowsHashes()) {
@@ -329,6 +331,18 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
               .hash(Bytes.ofUtf8(password))
               .thenCompose(hash -> propose(request.apply(base64(hash)), caller, response));
         });
+  }
+
+  /// A member of 3.4 would store the hash of the empty text, and let anybody in.
+  private <A> void changeWithoutPassword(
+      StreamObserver<A> call,
+      InternalRaftRequest.Builder request,
+      Function<ResponseHeader, A> response) {
+    if (everybodyKnowsHashes()) {
+      change(call, request, response);
+    } else {
+      call.onError(EtcdError.NOT_CAPABLE.status().asRuntimeException());
+    }
   }
 
   private boolean everybodyKnowsHashes() {

@@ -55,7 +55,7 @@ final class Downgrades {
     EtcdVersion target = target(text);
     EtcdVersion cluster = clusterVersion();
     boolean isOneBelow = target.major() == cluster.major() && target.minor() == cluster.minor() - 1;
-    if (!isOneBelow) {
+    if (!isOneBelow || !Release.canBeTarget(target)) {
       throw new RefusedCall(EtcdError.INVALID_DOWNGRADE_TARGET_VERSION);
     }
     if (release.downgrade().isPresent()) {
