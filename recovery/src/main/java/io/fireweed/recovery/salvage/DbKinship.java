@@ -42,9 +42,21 @@ sealed interface DbKinship {
   /// Compares a db with the log of another member. That may end with entries which a leader took
   /// back, of whom it knows nothing; where the terms are equal they were not.
   static DbKinship of(Disk disk, DbEvidence.Whole db, LogEvidence.Present log) throws IOException {
+    return of(disk, db, log, shared(db, log));
+  }
+
+  /// The same by rows alone, for a db that has a log of its own: that of a newcomer or of a member
+  /// far behind may know none of its members.
+  static RowTrace.Verdict byRows(Disk disk, DbEvidence.Whole db, LogEvidence.Present log)
+      throws IOException {
+    long start = log.restoredUpTo().orElse(0) + 1;
+    return RowTrace.of(disk, db, log.pieceAt(db.index()), start, shared(db, log));
+  }
+
+  private static long shared(DbEvidence.Whole db, LogEvidence.Present log) {
     OptionalLong there = log.pieceAt(db.index()).termAt(db.index());
     boolean isSame = there.isPresent() && db.term().equals(there);
-    return of(disk, db, log, isSame ? db.index() : log.survey().committedIndex());
+    return isSame ? db.index() : log.survey().committedIndex();
   }
 
   /// @param shared up to where the log holds what was committed

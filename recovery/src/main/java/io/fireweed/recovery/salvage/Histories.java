@@ -116,6 +116,14 @@ record Histories(List<Discord> discords) {
       Disk disk, Survivor one, LogEvidence.Present mine, Survivor other, LogEvidence.Present theirs)
       throws IOException {
     Optional<Discord> found = compareStates(disk, one, other);
+    if (found.isEmpty() && (contradicts(disk, mine, other) || contradicts(disk, theirs, one))) {
+      return Optional.of(
+          Discord.between(
+              one.number(),
+              other.number(),
+              0,
+              "the db of one lacks what the log of the other wrote"));
+    }
     boolean hasGap = endsBefore(mine, theirs) || endsBefore(theirs, mine);
     if (found.isPresent() || !hasGap || !one.memberId().equals(other.memberId())) {
       return found;
@@ -127,6 +135,18 @@ record Histories(List<Discord> discords) {
             other.number(),
             0,
             "they are of one member, and nothing leads from one log to the other"));
+  }
+
+  /// Only a db that its own log shows speaks for its directory: see [DbComparison] for the others.
+  private static boolean contradicts(Disk disk, LogEvidence.Present log, Survivor other)
+      throws IOException {
+    for (DbEvidence.Whole db : other.wholeDbs()) {
+      if (db.kin() == DbEvidence.Kin.SHOWN
+          && DbKinship.byRows(disk, db, log) == RowTrace.Verdict.CONTRADICTED) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean endsBefore(LogEvidence.Present early, LogEvidence.Present late) {

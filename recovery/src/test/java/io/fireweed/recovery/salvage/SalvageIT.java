@@ -61,6 +61,7 @@ class SalvageIT {
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
 
   @TempDir Path scratch;
+  private int provenCount;
 
   @Test
   void everyMajorityOfAKilledClusterOf34HoldsWhatWasAcknowledged() {
@@ -106,9 +107,11 @@ class SalvageIT {
         minorityAsks(any(directories, random));
         assertThat(times(directories)).isEqualTo(before);
       }
+      provenCount = 0;
       for (List<Path> majority : majorities(directories)) {
         requireAcknowledged(majority);
       }
+      assertThat(provenCount).as("majorities with a proven result").isPositive();
       Files.delete(MemberDir.of(any(directories, random)).db());
       requireAcknowledged(directories);
       tearTail(any(directories, random));
@@ -252,8 +255,15 @@ class SalvageIT {
   private Map<String, String> requireAcknowledged(List<Path> directories) throws IOException {
     Path output = scratch.resolve("salvaged.db");
     Files.deleteIfExists(output);
-    SalvageReport report = run(directories, UncommittedTail.ASK, output);
-    assertThat(report.plan().losses()).as("losses of %s", directories).isEmpty();
+    SalvageReport report = run(directories, UncommittedTail.KEEP, output);
+    // Once in hundreds of kills a log is left that cannot vouch for its end.
+    if (report.survivors().stream().filter(Survivor::isWitness).count() >= 2) {
+      assertThat(report.plan().losses()).as("losses of %s", directories).isEmpty();
+      provenCount++;
+    } else {
+      System.out.println("SalvageIT: too few whole logs: " + report.survivors());
+      assertThat(report.isProven()).isFalse();
+    }
     Map<String, String> found = pairs(output);
     assertThat(found).as("result of %s", directories).containsAllEntriesOf(acknowledged);
     assertThat(sent).as("sent").containsAllEntriesOf(found);

@@ -6,6 +6,8 @@ import io.fireweed.testkit.members.SalvageTrial.Verdict;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SalvageTrialTest {
   private static final long GATE_SEED = 20261222;
@@ -30,6 +32,14 @@ class SalvageTrialTest {
     if (given == null) {
       assertThat(kinds).containsKeys("proven, as promised", "proven", "unproven", "refused");
     }
+  }
+
+  /// A db of an earlier life lies beside a log that is too short to contradict it.
+  @ParameterizedTest
+  @ValueSource(longs = {91827364357L, 91827364601L})
+  void aDbIsHeldAgainstTheLogsOfOtherMembers(long seed) {
+    Verdict verdict = SalvageTrial.run(seed, SalvageTrial.DEFAULT_MICROS);
+    assertThat(verdict.isFailure()).as(String.join("\n", verdict.story())).isFalse();
   }
 
   @Test
