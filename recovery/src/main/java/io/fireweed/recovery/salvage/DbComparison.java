@@ -33,7 +33,7 @@ record DbComparison(List<Survivor> survivors) {
 
   private static DbEvidence byOtherLogs(
       Disk disk, DbEvidence given, Survivor owner, List<Survivor> survivors) throws IOException {
-    if (!(given instanceof DbEvidence.Whole db) || db.kin() == Kin.SHOWN) {
+    if (!(given instanceof DbEvidence.Whole db)) {
       return given;
     }
     Set<RowTrace.Verdict> verdicts = EnumSet.noneOf(RowTrace.Verdict.class);
@@ -48,7 +48,7 @@ record DbComparison(List<Survivor> survivors) {
     }
     boolean isUnshown =
         verdicts.contains(RowTrace.Verdict.UNSHOWN) && !verdicts.contains(RowTrace.Verdict.SHOWN);
-    return isUnshown ? db.with(Kin.UNSHOWN) : db;
+    return isUnshown && db.kin() != Kin.SHOWN ? db.with(Kin.UNSHOWN) : db;
   }
 
   private static DbEvidence settle(Disk disk, DbEvidence.Whole db, List<Survivor> survivors)

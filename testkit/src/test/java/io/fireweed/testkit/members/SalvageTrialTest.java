@@ -34,9 +34,9 @@ class SalvageTrialTest {
     }
   }
 
-  /// A db of an earlier life lies beside a log that is too short to contradict it.
+  /// A damaged db, or one of an earlier life, lies beside a log too short to contradict it.
   @ParameterizedTest
-  @ValueSource(longs = {91827364357L, 91827364601L})
+  @ValueSource(longs = {91827364357L, 91827364601L, 55019283238L})
   void aDbIsHeldAgainstTheLogsOfOtherMembers(long seed) {
     Verdict verdict = SalvageTrial.run(seed, SalvageTrial.DEFAULT_MICROS);
     assertThat(verdict.isFailure()).as(String.join("\n", verdict.story())).isFalse();
