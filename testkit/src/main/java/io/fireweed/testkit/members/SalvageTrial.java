@@ -2,6 +2,7 @@ package io.fireweed.testkit.members;
 
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.raftlog.ConfState;
@@ -210,7 +211,7 @@ public final class SalvageTrial {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DbImage image = member.life().get().state().image()) {
       image.copyTo(part -> bytes.writeBytes(part.toArray(ValueLayout.JAVA_BYTE)));
-    } catch (IOException powerless) {
+    } catch (IOException | UnavailableException diskFailed) {
       return;
     }
     bytes.writeBytes(Sha256Trailer.digest().digest(bytes.toByteArray()));
