@@ -217,7 +217,7 @@ final class FileSettings {
     return switch (found) {
       case Map<?, ?> map -> "a map";
       case List<?> list -> "a list";
-      case String text -> text + ", which is a text";
+      case String text when text.matches("-?[0-9]+|true|false") -> text + " in quotes";
       default -> found.toString();
     };
   }

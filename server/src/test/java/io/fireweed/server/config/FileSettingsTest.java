@@ -81,6 +81,7 @@ class FileSettingsTest {
         "pre-vote: maybe | invalid value of pre-vote: expected true or false, found maybe",
         "corrupt-check-time: 5s | invalid value of corrupt-check-time: expected a whole number of"
             + " nanoseconds, found 5s",
+        "max-wals: \"5\" | invalid value of max-wals: expected a number, found 5 in quotes",
         "heartbeat-interval: -1 | invalid value of heartbeat-interval: parse error",
         "heartbeat-interval: 1.5 | invalid value of heartbeat-interval: parse error",
         "client-transport-security: 5 | invalid client-transport-security",
