@@ -71,7 +71,10 @@ class HeavyLoadIT {
       AtomicLong writes = new AtomicLong();
       AtomicBoolean over = new AtomicBoolean();
       List<Thread> clients = work(cluster, over::get, writes);
-      Member joiner = cluster.join(OURS);
+      Member joiner = cluster.place(OURS);
+      cluster.insist("member", "add", joiner.name(), "--peer-urls=" + joiner.place().peerUrl());
+      cluster.startAdded(joiner);
+      joiner.running().awaitReady(Duration.ofMinutes(15));
       long meanwhile = writes.get();
       over.set(true);
       join(clients);
