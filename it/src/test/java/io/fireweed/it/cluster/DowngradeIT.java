@@ -30,6 +30,10 @@ class DowngradeIT {
       }
       assertThat(cluster.etcdctl("downgrade", "enable", "3.4").err())
           .contains("invalid downgrade target");
+      // Etcd 3.5 does not join while a downgrade is under way.
+      Member first = cluster.members().getFirst();
+      Eventually.within(
+          Member.PATIENCE, first::lastWords, () -> !first.status().getDowngradeInfo().getEnabled());
       List<Member> ours = List.copyOf(cluster.members());
       cluster.join(GO_3_5);
       long revision = cluster.agree();
