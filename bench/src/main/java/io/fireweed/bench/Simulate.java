@@ -106,20 +106,31 @@ public final class Simulate {
     return failures == 0 ? 0 : 1;
   }
 
-  /// Whole members, each run told of.
+  /// Whole members, each failure told of, then what happened in all runs.
   private int runMembers() {
+    Map<String, Long> seen = new TreeMap<>();
     long failures = 0;
     for (long i = 0; i < count; i++) {
       try {
         WholeCluster.Summary summary =
             WholeCluster.run(seed + i, members, micros.orElse(Simulation.DEFAULT_MICROS));
-        IO.println("seed %d %s".formatted(seed + i, summary.describe()));
+        summary.counts().forEach((what, times) -> seen.merge(what, times, Long::sum));
+        if (count == 1) {
+          IO.println("seed %d %s".formatted(seed, summary.describe()));
+        }
       } catch (AssertionError | RuntimeException broken) {
         IO.println("seed %d FAILED: %s".formatted(seed + i, broken));
         broken.printStackTrace(System.out);
         IO.println("repeat: " + command(seed + i) + " --members " + members);
         failures++;
       }
+      if ((i + 1) % PROGRESS_RUNS == 0) {
+        IO.println("%d runs, %d failed".formatted(i + 1, failures));
+      }
+    }
+    if (count > 1) {
+      IO.println("%d runs from seed %d: %d failed".formatted(count, seed, failures));
+      seen.forEach((what, times) -> IO.println("%,12d %s".formatted(times, what)));
     }
     return failures == 0 ? 0 : 1;
   }

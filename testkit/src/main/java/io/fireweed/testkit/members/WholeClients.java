@@ -210,7 +210,7 @@ final class WholeClients {
       throw new AssertionError(
           "a write got revision %d, but %d was known before it began".formatted(revision, before));
     }
-    cluster.count("writes acknowledged");
+    cluster.count(Agenda.WRITES);
     newest = Math.max(newest, revision);
   }
 
@@ -312,7 +312,7 @@ final class WholeClients {
           "a stale read: revision %d, but %d was known before it began"
               .formatted(rows.revision(), before));
     }
-    cluster.count("reads answered");
+    cluster.count(Agenda.READS);
     rows.rows().forEach(row -> saw(parsed(row)));
     newest = Math.max(newest, rows.revision());
   }

@@ -140,14 +140,14 @@ public final class WholeCluster {
   /// Runs one seed. {@return what happened, the same in every call}
   ///
   /// @param size how many members there are
-  /// @param micros virtual time with faults
+  /// @param micros virtual time with faults, and more until the [Agenda] is done
   /// @throws AssertionError if something did not hold
   public static Summary run(long seed, int size, long micros) {
     return run(seed, size, micros, Honesty.HONEST);
   }
 
   static Summary run(long seed, int size, long micros, Honesty disks) {
-    return of(seed, size, disks).run(micros);
+    return of(seed, size, disks).run(seed, micros);
   }
 
   static WholeCluster of(long seed, int size, Honesty disks) {
@@ -156,13 +156,16 @@ public final class WholeCluster {
     return new WholeCluster(new SplittableRandom(seed), beginning, _ -> new VirtualDisk(disks));
   }
 
-  private Summary run(long micros) {
+  private Summary run(long seed, long micros) {
     begin();
+    Agenda agenda = new Agenda(this, seed);
+    agenda.follow();
     holders.turn();
     List<WholeWatcher> watchers =
         Stream.generate(() -> new WholeWatcher(this)).limit(WATCHERS).toList();
     watchers.forEach(WholeWatcher::turn);
     runUntil(micros * 1000);
+    agenda.complete();
     calm();
     long wanted = clients.newest() + 1;
     heal("no progress", () -> isEqual(wanted));
@@ -336,7 +339,7 @@ public final class WholeCluster {
   }
 
   /// In the middle of whatever it writes next.
-  private void cutPower(WholeMember member) {
+  void cutPower(WholeMember member) {
     if (member.life().isPresent()) {
       member.disk().cutAfter(1 + random.nextInt(12));
     }

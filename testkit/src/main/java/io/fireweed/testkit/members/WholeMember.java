@@ -390,7 +390,7 @@ final class WholeMember {
     } else {
       disk.letGo();
     }
-    cluster.crashed(this, isPowerGone ? "power cuts" : "programs ended");
+    cluster.crashed(this, isPowerGone ? Agenda.POWER_CUTS : "programs ended");
   }
 
   /// Nothing is written any more. Memory outside the heap must be given back all the same.

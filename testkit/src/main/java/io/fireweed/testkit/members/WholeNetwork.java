@@ -164,7 +164,7 @@ final class WholeNetwork {
   }
 
   private void receive(WholeMember to, InstallSnapshot message, byte[] db) throws IOException {
-    cluster.count("snapshots received");
+    cluster.count(Agenda.SNAPSHOTS);
     Path place = to.places().receivedDb(message.snapshot().index());
     if (!to.disk().exists(place)) {
       Path part = place.resolveSibling(place.getFileName() + ".part");

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 class WholeClusterTest {
   private static final long GATE_SEED = 20261222;
-  private static final int GATE_RUNS = 8;
+  private static final int GATE_RUNS = 120;
+  private static final int CONTROL_RUNS = 8;
   private static final long MICROS = 10_000_000;
   private static final long SECOND = 1_000_000_000;
 
@@ -20,7 +21,7 @@ class WholeClusterTest {
     int runs = given == null ? GATE_RUNS : 1;
     for (long seed = first; seed < first + runs; seed++) {
       try {
-        WholeCluster.Summary _ = WholeCluster.run(seed, 3, MICROS);
+        assertThat(WholeCluster.run(seed, 3, MICROS).counts()).containsKey(Agenda.COMPLETE);
       } catch (AssertionError | RuntimeException failed) {
         throw new AssertionError(
             "repeat: ./dev sim --members 3 --seed %d --minutes %s".formatted(seed, MICROS / 60e6),
@@ -71,13 +72,13 @@ class WholeClusterTest {
   @Test
   void disksThatForgetWhatTheySaidWasDurableAreFoundOut() {
     long found = 0;
-    for (long seed = GATE_SEED; seed < GATE_SEED + GATE_RUNS; seed++) {
+    for (long seed = GATE_SEED; seed < GATE_SEED + CONTROL_RUNS; seed++) {
       try {
         WholeCluster.Summary _ = WholeCluster.run(seed, 3, MICROS, Honesty.LYING);
       } catch (AssertionError | RuntimeException expected) {
         found++;
       }
     }
-    assertThat(found).isGreaterThan(GATE_RUNS / 4);
+    assertThat(found).isGreaterThan(CONTROL_RUNS / 4);
   }
 }
