@@ -1,5 +1,6 @@
 package io.fireweed.bench;
 
+import io.fireweed.bench.member.ClusterBench;
 import io.fireweed.bench.member.MemberBench;
 import io.fireweed.bench.raft.RaftBench;
 import io.fireweed.testkit.SnapshotGenerator;
@@ -16,6 +17,7 @@ import java.util.List;
 /// | `offline` | `[small\|1.2g\|8g] [rounds]` | the offline tools beside Go's; see [OfflineBench] |
 /// | `raft` | `[forks]` | the consensus core in memory; see [RaftBench] |
 /// | `member` | `[rounds [seconds [row...]]]` | a member beside Go's; see [MemberBench] |
+/// | `cluster` | the same | three members beside three of Go's; see [ClusterBench] |
 /// | `replay` | `DIRECTORY OUTPUT` | one [ReplayPhase], which `offline` runs in JVMs of their own |
 public final class Bench {
   private Bench() {}
@@ -40,18 +42,22 @@ public final class Bench {
       new RaftBench(words.size() > 1 ? Integer.parseInt(words.get(1)) : 3).run();
       return;
     }
-    if (!words.isEmpty() && words.getFirst().equals("member")) {
+    if (!words.isEmpty() && List.of("member", "cluster").contains(words.getFirst())) {
       machine();
       int rounds = words.size() > 1 ? Integer.parseInt(words.get(1)) : 3;
       int seconds = words.size() > 2 ? Integer.parseInt(words.get(2)) : 4;
       List<String> rows = words.size() > 3 ? words.subList(3, words.size()) : List.of();
-      Path folder = work.resolve("member");
-      new MemberBench(root, folder, rounds, Duration.ofSeconds(seconds), rows).run();
+      Path folder = work.resolve(words.getFirst());
+      if (words.getFirst().equals("member")) {
+        new MemberBench(root, folder, rounds, Duration.ofSeconds(seconds), rows).run();
+      } else {
+        new ClusterBench(root, folder, rounds, Duration.ofSeconds(seconds), rows).run();
+      }
       System.exit(0); // the threads of connections linger
     }
     IO.println(
         "usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or\n"
-            + "       ./dev bench member [rounds [seconds [row...]]]");
+            + "       ./dev bench member|cluster [rounds [seconds [row...]]]");
     System.exit(2);
   }
 

@@ -39,12 +39,12 @@ public final class UnaryLoop implements AutoCloseable {
 
   /// Connects, and returns when the server has greeted.
   ///
-  /// @param address such as `127.0.0.1:2379`
+  /// @param addresses such as `127.0.0.1:2379`; connections go to them in turn
   /// @param method such as `etcdserverpb.KV/Put`
   /// @param requests gives the next request of a client
   /// @param latencyNanos is told what each call waited, the last ones too
   public static UnaryLoop connect(
-      String address,
+      List<String> addresses,
       String method,
       int clients,
       IntFunction<byte[]> requests,
@@ -52,11 +52,12 @@ public final class UnaryLoop implements AutoCloseable {
       throws IOException {
     UnaryLoop loop = new UnaryLoop(Selector.open(), clients, requests, latencyNanos);
     try {
-      int colon = address.lastIndexOf(':');
-      InetSocketAddress at =
-          new InetSocketAddress(
-              address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
       for (int i = 0; i < Math.min(clients, CONNECTIONS_MAX); i++) {
+        String address = addresses.get(i % addresses.size());
+        int colon = address.lastIndexOf(':');
+        InetSocketAddress at =
+            new InetSocketAddress(
+                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
         loop.connections.add(
             Connection.open(
                 loop.selector, at, new Outbound(address, "/" + method), loop::answered));

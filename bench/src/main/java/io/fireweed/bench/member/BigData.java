@@ -1,11 +1,11 @@
 package io.fireweed.bench.member;
 
+import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.testkit.SnapshotGenerator;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,28 +24,22 @@ final class BigData {
     this.shape = shape;
   }
 
-  /// {@return a new directory with the data}
-  Path restore(String name) throws IOException {
+  /// Makes the directory of a member, which must not be there yet.
+  void restore(ClusterPlan plan, ClusterPlan.Member member, Path directory) throws IOException {
     Path snapshot = work.resolveSibling("snapshot-" + shape.name() + ".db");
     SnapshotGenerator.make(disk, snapshot, shape);
-    Path directory = work.resolve(name);
-    if (Files.exists(directory)) {
-      disk.deleteTree(directory);
-    }
-    String peer = "http://127.0.0.1:2380";
     ProgramRun.of(
             List.of(
                 root.resolve("bin/etcdutl").toString(),
                 "snapshot",
                 "restore",
                 snapshot.toString(),
-                "--name=m1",
-                "--initial-cluster=m1=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
+                "--name=" + member.name(),
+                "--initial-cluster=" + plan.initialCluster(),
+                "--initial-advertise-peer-urls=" + member.peerUrl(),
                 "--data-dir=" + directory),
             Map.of(),
             Duration.ofMinutes(5))
         .requireSuccess();
-    return directory;
   }
 }

@@ -1,6 +1,9 @@
 package io.fireweed.bench.member;
 
+import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import java.io.IOException;
@@ -10,52 +13,78 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// A server in the contest.
-final class Contender implements AutoCloseable {
+final class Contender implements Target, AutoCloseable {
   private static final long TICK_MICROS = 10_000;
 
-  private final String name;
-  private final EtcdPrograms programs;
-  private final Path directory;
-  private RealEtcd server;
+  private static final Duration READY_LIMIT = Duration.ofMinutes(5);
+
+  /// No limit that only one of them would reach.
+  private static final List<String> FLAGS =
+      List.of("--quota-backend-bytes=8589934592", "--max-txn-ops=1024", "--log-level=warn");
+
+  private final RealEtcd server;
   private Driver driver;
 
-  private Contender(String name, EtcdPrograms programs, Path directory) {
-    this.name = name;
-    this.programs = programs;
-    this.directory = directory;
-    start();
+  private Contender(RealEtcd server) {
+    this.server = server;
+    this.driver = new Driver(server.clientAddress());
+  }
+
+  /// {@return ours, then the newest of Go's}
+  static List<EtcdPrograms> programs(Path root) {
+    List<EtcdPrograms> programs = new ArrayList<>();
+    Path ours = root.resolve("bin/etcd");
+    if (Files.isExecutable(ours)) {
+      programs.add(new EtcdPrograms("ours", ours, root.resolve("bin/etcdctl"), Optional.empty()));
+    }
+    EtcdPrograms.find("3.5").or(() -> EtcdPrograms.find("3.4")).ifPresent(programs::add);
+    return programs;
   }
 
   /// Starts a server; a new one unless the directory holds data.
-  static Contender start(String name, EtcdPrograms programs, Path directory) {
-    return new Contender(name, programs, directory);
+  static Contender start(EtcdPrograms programs, Path directory) {
+    return new Contender(RealEtcd.start(programs, directory, FLAGS.toArray(String[]::new)));
   }
 
-  private void start() {
-    // No limit that only one of them would reach.
-    server =
-        RealEtcd.start(
-            programs,
-            directory,
-            "--quota-backend-bytes=8589934592",
-            "--max-txn-ops=1024",
-            "--log-level=warn");
-    driver = new Driver(server.clientAddress());
+  /// Starts a member of a cluster and returns at once.
+  ///
+  /// @param state etcd's `--initial-cluster-state`
+  static Contender launch(
+      EtcdPrograms programs,
+      ClusterPlan plan,
+      ClusterPlan.Member member,
+      Path directory,
+      String state) {
+    List<String> flags = new ArrayList<>(FLAGS);
+    flags.add("--initial-cluster-state=" + state);
+    return new Contender(RealEtcd.launch(programs, plan, member, directory, flags));
   }
 
-  String name() {
-    return name;
+  /// Waits until it lets clients in.
+  void awaitReady() {
+    server.awaitReady(READY_LIMIT);
+    Eventually.within(READY_LIMIT, server::logText, () -> status().hasHeader());
+  }
+
+  StatusResponse status() throws IOException {
+    return StatusResponse.parseFrom(driver.ask(Driver.unary("Maintenance/Status"), new byte[0]));
+  }
+
+  @Override
+  public String name() {
+    return server.programs().version();
   }
 
   Driver driver() {
     return driver;
   }
 
-  /// {@return host and port}
-  String address() {
-    return server.clientAddress();
+  @Override
+  public List<String> addresses() {
+    return List.of(server.clientAddress());
   }
 
   /// {@return another set of connections, the caller's to close}
@@ -66,14 +95,14 @@ final class Contender implements AutoCloseable {
   /// Runs the client of the same release to its end.
   void etcdctl(List<String> arguments, Duration limit) {
     List<String> command = new ArrayList<>();
-    command.add(programs.etcdctl().toString());
+    command.add(server.programs().etcdctl().toString());
     command.add("--endpoints=" + server.clientAddress());
     command.addAll(arguments);
     ProgramRun.of(command, Map.of("ETCDCTL_API", "3"), limit).requireSuccess();
   }
 
-  /// {@return user and system time so far, in microseconds; 10 ms fine}
-  long cpuMicros() throws IOException {
+  @Override
+  public long cpuMicros() throws IOException {
     String stat = Files.readString(Path.of("/proc/" + server.pid() + "/stat"));
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * TICK_MICROS;

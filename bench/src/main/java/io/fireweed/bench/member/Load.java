@@ -7,27 +7,27 @@ import java.util.function.IntFunction;
 
 /// A number of clients, each with one call in flight, until the time is over.
 final class Load {
-  private final Contender contender;
+  private final Target target;
   private final String method;
   private final IntFunction<byte[]> requests;
   private final Latencies latencies = new Latencies();
 
   /// @param method `Service/Method`
   /// @param requests gives the next request of a client
-  Load(Contender contender, String method, IntFunction<byte[]> requests) {
-    this.contender = contender;
+  Load(Target target, String method, IntFunction<byte[]> requests) {
+    this.target = target;
     this.method = Driver.PACKAGE + method;
     this.requests = requests;
   }
 
   Measured run(int clients, Duration span) throws IOException {
     try (UnaryLoop loop =
-        UnaryLoop.connect(contender.address(), method, clients, requests, latencies::add)) {
-      Meter meter = Meter.start(contender);
+        UnaryLoop.connect(target.addresses(), method, clients, requests, latencies::add)) {
+      Meter meter = Meter.start(target);
       loop.run(span);
       return meter.measured(latencies, latencies.count());
     } catch (IOException e) {
-      throw new IOException(contender.name() + ": " + method + ": " + e.getMessage(), e);
+      throw new IOException(target.name() + ": " + method + ": " + e.getMessage(), e);
     }
   }
 

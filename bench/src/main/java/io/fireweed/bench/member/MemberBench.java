@@ -1,5 +1,6 @@
 package io.fireweed.bench.member;
 
+import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.testkit.SnapshotGenerator;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /// `./dev bench member [ROUNDS [SECONDS [ROW...]]]`.
@@ -40,12 +40,7 @@ public final class MemberBench {
     this.chosen = List.copyOf(chosen);
   }
 
-  /// One kind of call.
-  private interface Job {
-    Measured run(Contender contender) throws IOException;
-  }
-
-  private record Row(String name, Job job) {}
+  private record Row(String name, Comparison.Job<Contender> job) {}
 
   private Row load(String name, String method, java.util.function.IntFunction<byte[]> requests) {
     int clients = Integer.parseInt(name.substring(name.lastIndexOf('-') + 1));
@@ -75,16 +70,6 @@ public final class MemberBench {
 
   private boolean wanted(String row) {
     return chosen.isEmpty() || chosen.stream().anyMatch(row::startsWith);
-  }
-
-  private static List<EtcdPrograms> programs(Path root) {
-    List<EtcdPrograms> programs = new ArrayList<>();
-    Path ours = root.resolve("bin/etcd");
-    if (Files.isExecutable(ours)) {
-      programs.add(new EtcdPrograms("ours", ours, root.resolve("bin/etcdctl"), Optional.empty()));
-    }
-    EtcdPrograms.find("3.5").or(() -> EtcdPrograms.find("3.4")).ifPresent(programs::add);
-    return programs;
   }
 
   /// Runs everything and prints Markdown.
@@ -121,9 +106,9 @@ public final class MemberBench {
   }
 
   private void small() throws IOException {
-    for (EtcdPrograms programs : programs(root)) {
+    for (EtcdPrograms programs : Contender.programs(root)) {
       Path directory = work.resolve(programs.version());
-      contenders.add(Contender.start(programs.version(), programs, directory));
+      contenders.add(Contender.start(programs, directory));
     }
     if (wanted("idle")) {
       idle();
@@ -135,59 +120,20 @@ public final class MemberBench {
       new Load(contender, "KV/Put", Requests::put).run(64, WARM_UP);
       new Load(contender, "KV/Range", Requests::get).run(64, WARM_UP);
     }
-    IO.println("Medians of %d rounds in turns, %s each.\n".formatted(rounds, span));
-    IO.println(
-        "| row | server | per second | p50 µs | p99 µs | server CPU µs | driver CPU µs | throughput"
-            + " | p99 | server CPU |");
-    IO.println("|---|---|---:|---:|---:|---:|---:|---:|---:|---:|");
+    Comparison<Contender> table = new Comparison<>(contenders, rounds, span);
     for (Row row : rows()) {
       if (wanted(row.name())) {
-        contest(row);
+        table.row(row.name(), row.job());
       }
     }
-  }
-
-  private void contest(Row row) throws IOException {
-    List<List<Measured>> all = new ArrayList<>();
-    contenders.forEach(_ -> all.add(new ArrayList<>()));
-    for (int round = 0; round <= rounds; round++) {
-      for (int i = 0; i < contenders.size(); i++) {
-        Measured measured = row.job().run(contenders.get(i));
-        if (round > 0) { // the first round only warms up
-          all.get(i).add(measured);
-        }
-      }
-    }
-    Measured judge = Measured.median(all.getLast());
-    for (int i = 0; i < contenders.size(); i++) {
-      Measured m = Measured.median(all.get(i));
-      boolean last = i == contenders.size() - 1;
-      IO.println(
-          "| %s | %s | %,.0f | %,.0f | %,.0f | %.1f | %.1f | %s | %s | %s |"
-              .formatted(
-                  i == 0 ? row.name() : "",
-                  contenders.get(i).name(),
-                  m.perSecond(),
-                  m.p50Micros(),
-                  m.p99Micros(),
-                  m.serverMicros(),
-                  m.driverMicros(),
-                  last ? "1" : ratio(m.perSecond(), judge.perSecond()),
-                  last ? "1" : ratio(m.p99Micros(), judge.p99Micros()),
-                  last ? "1" : ratio(m.serverMicros(), judge.serverMicros())));
-    }
-  }
-
-  private static String ratio(double value, double of) {
-    return "**%.2f**".formatted(value / of);
   }
 
   /// Go's first: the driver must not be the one that warms up.
   private void beginnings() throws IOException {
     for (int round = 0; round <= rounds; round++) {
-      for (EtcdPrograms programs : programs(root).reversed()) {
+      for (EtcdPrograms programs : Contender.programs(root).reversed()) {
         Path directory = work.resolve("new-%d-%s".formatted(round, programs.version()));
-        try (Contender contender = Contender.start(programs.version(), programs, directory)) {
+        try (Contender contender = Contender.start(programs, directory)) {
           NewServer server = new NewServer(contender);
           List<Double> events = server.firstEvents(FIRST_EVENTS);
           List<Double> puts = server.putsBySecond(FIRST_SECONDS);
@@ -210,9 +156,9 @@ public final class MemberBench {
   }
 
   private void memory() throws IOException {
-    for (EtcdPrograms programs : programs(root)) {
+    for (EtcdPrograms programs : Contender.programs(root)) {
       Path directory = work.resolve("memory-" + programs.version());
-      try (Contender contender = Contender.start(programs.version(), programs, directory)) {
+      try (Contender contender = Contender.start(programs, directory)) {
         NewServer.Memory memory = new NewServer(contender).memory(MEMORY_PUTS);
         IO.println(
             "memory, %s: %,d MiB resident after %,d puts in %d s, %,d MiB a minute later, of which %,d MiB no mapped file"
@@ -248,9 +194,11 @@ public final class MemberBench {
   /// Boots on 2.6 M revisions, and takes snapshots while writes go on.
   private void big() throws IOException {
     BigData data = new BigData(root, work, SnapshotGenerator.Shape.LARGE);
-    for (EtcdPrograms programs : programs(root)) {
-      Path directory = data.restore("big-" + programs.version());
-      Contender contender = Contender.start(programs.version(), programs, directory);
+    for (EtcdPrograms programs : Contender.programs(root)) {
+      Path directory = work.resolve("big-" + programs.version());
+      ClusterPlan plan = ClusterPlan.of(1);
+      data.restore(plan, plan.members().getFirst(), directory);
+      Contender contender = Contender.start(programs, directory);
       contenders.add(contender);
       boots(contender);
     }

@@ -9,18 +9,18 @@ final class Meter {
   private static final OperatingSystemMXBean DRIVER =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
-  private final Contender contender;
+  private final Target target;
   private final long serverMicros;
   private final long driverNanos = DRIVER.getProcessCpuTime();
   private final long startNanos = System.nanoTime();
 
-  private Meter(Contender contender) throws IOException {
-    this.contender = contender;
-    this.serverMicros = contender.cpuMicros();
+  private Meter(Target target) throws IOException {
+    this.target = target;
+    this.serverMicros = target.cpuMicros();
   }
 
-  static Meter start(Contender contender) throws IOException {
-    return new Meter(contender);
+  static Meter start(Target target) throws IOException {
+    return new Meter(target);
   }
 
   /// {@return what so many operations, or events, took since the start}
@@ -31,7 +31,7 @@ final class Meter {
         count * 1e9 / nanos,
         latencies.micros(0.5),
         latencies.micros(0.99),
-        (contender.cpuMicros() - serverMicros) / count,
+        (target.cpuMicros() - serverMicros) / count,
         (DRIVER.getProcessCpuTime() - driverNanos) / 1000.0 / count);
   }
 }

@@ -20,6 +20,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
@@ -167,7 +168,8 @@ class UnaryLoopTest {
       throws IOException {
     AtomicLong answers = new AtomicLong();
     try (UnaryLoop loop =
-        UnaryLoop.connect(address, method, clients, requests, _ -> answers.incrementAndGet())) {
+        UnaryLoop.connect(
+            List.of(address), method, clients, requests, _ -> answers.incrementAndGet())) {
       loop.run(SPAN);
     }
     return answers.get();

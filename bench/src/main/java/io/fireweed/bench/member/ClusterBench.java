@@ -1,0 +1,143 @@
+package io.fireweed.bench.member;
+
+import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.testkit.SnapshotGenerator;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// `./dev bench cluster [ROUNDS [SECONDS [ROW...]]]`: three members of ours and three of Go's.
+///
+/// Rows are the words of [#rows] and `join`; without any, all of them.
+public final class ClusterBench {
+  private static final int MEMBERS = 3;
+  private static final String JOIN = "join";
+
+  /// Three compilers share the processor with the load.
+  private static final Duration WARM_UP = Duration.ofSeconds(20);
+
+  private final Path root;
+  private final Path work;
+  private final int rounds;
+  private final Duration span;
+  private final List<String> chosen;
+  private final List<Team> teams = new ArrayList<>();
+
+  /// @param rounds of which the median is taken
+  /// @param span of one row in one round
+  /// @param chosen rows, or none for all
+  public ClusterBench(Path root, Path work, int rounds, Duration span, List<String> chosen) {
+    this.root = root;
+    this.work = work;
+    this.rounds = rounds;
+    this.span = span;
+    this.chosen = List.copyOf(chosen);
+  }
+
+  private Map<String, Comparison.Job<Team>> rows() {
+    Map<String, Comparison.Job<Team>> rows = new LinkedHashMap<>();
+    for (int clients : List.of(64, 512)) {
+      rows.put("put-" + clients, team -> puts(team).run(clients, span));
+    }
+    rows.put("put-1", team -> puts(team.throughLeader()).run(1, span));
+    for (int clients : List.of(64, 1)) {
+      rows.put("get-leader-" + clients, team -> gets(team.throughLeader()).run(clients, span));
+      rows.put("get-follower-" + clients, team -> gets(team.throughFollowers()).run(clients, span));
+    }
+    rows.keySet().removeIf(row -> !wanted(row));
+    return rows;
+  }
+
+  private static Load puts(Target target) {
+    return new Load(target, "KV/Put", Requests::put);
+  }
+
+  private static Load gets(Target target) {
+    return new Load(target, "KV/Range", Requests::get);
+  }
+
+  private boolean wanted(String row) {
+    return chosen.isEmpty() || chosen.stream().anyMatch(row::startsWith);
+  }
+
+  /// Runs everything and prints Markdown.
+  public void run() throws IOException {
+    clear();
+    try {
+      if (!rows().isEmpty()) {
+        calls();
+        clear();
+      }
+      if (wanted(JOIN)) {
+        joins();
+      }
+    } finally {
+      teams.forEach(Team::close);
+    }
+    clear();
+  }
+
+  private void clear() throws IOException {
+    teams.forEach(Team::close);
+    teams.clear();
+    if (Files.exists(work)) {
+      new LocalDisk().deleteTree(work);
+    }
+  }
+
+  private void calls() throws IOException {
+    for (EtcdPrograms programs : Contender.programs(root)) {
+      Path folder = Files.createDirectories(work.resolve(programs.version()));
+      Team team = Team.start(programs, ClusterPlan.of(MEMBERS), folder);
+      teams.add(team);
+      int[] keys = {0};
+      while (keys[0] < Requests.READ_KEYS) {
+        new Load(team, "KV/Put", _ -> Requests.put("read", keys[0]++ % Requests.READ_KEYS))
+            .run(64, Duration.ofSeconds(1));
+      }
+      gets(team).run(64, WARM_UP);
+      puts(team).run(64, WARM_UP);
+    }
+    Comparison<Team> table = new Comparison<>(teams, rounds, span);
+    for (var row : rows().entrySet()) {
+      table.row(row.getKey(), row.getValue());
+    }
+  }
+
+  private void joins() throws IOException {
+    BigData data = new BigData(root, work, SnapshotGenerator.Shape.LARGE);
+    for (EtcdPrograms programs : Contender.programs(root)) {
+      ClusterPlan plan = ClusterPlan.of(MEMBERS);
+      Path folder = Files.createDirectories(work.resolve(programs.version()));
+      for (ClusterPlan.Member member : plan.members()) {
+        data.restore(plan, member, folder.resolve(member.name()));
+      }
+      Team team = Team.start(programs, plan, folder);
+      teams.add(team);
+      puts(team.throughLeader()).run(8, WARM_UP);
+    }
+    IO.println("\n| join | server | seconds | p99 of puts µs | leader MiB | new member MiB |");
+    IO.println("|---|---|---:|---:|---:|---:|");
+    for (int round = 1; round <= rounds; round++) {
+      for (Team team : teams) {
+        JoinLoad.Cost cost = new JoinLoad(team).run();
+        IO.println(
+            "| %d | %s | %.1f | %,.0f | %+d | %+d |"
+                .formatted(
+                    round,
+                    team.name(),
+                    cost.seconds(),
+                    cost.p99Micros(),
+                    cost.leaderBytes() >> 20,
+                    cost.joinerBytes() >> 20));
+      }
+    }
+  }
+}
