@@ -166,6 +166,16 @@ public final class Node {
     core.snapshots().reported(member, outcome);
   }
 
+  /// {@return the shortest election timeout}
+  public int electionTicks() {
+    return core.config().electionTicks();
+  }
+
+  /// {@return the index of the newest entry that is known to be committed}
+  public long committed() {
+    return core.log().committed();
+  }
+
   /// Sets the election timeout, until it is drawn again.
   ///
   /// @param ticks at least 1

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /// The turns of the consensus core: what comes in, and what it wants done by others.
 ///
-/// Without a thread or a clock: whoever drives it calls it from one thread, takes the tasks and
+/// Without a thread or a clock: whoever drives it calls it one at a time, takes the tasks and
 /// brings them back when they are done. It waits for nothing, neither disk nor state.
 public final class CoreTurns {
   /// Data of proposals that become one message to the leader, or one append.
@@ -204,9 +204,10 @@ public final class CoreTurns {
         .ifPresent(
             state -> {
               application.led(state);
+              queueBehind(state.lead());
               toState.add(new StateTask.Lead(state));
             });
-    List<Message> others = new ArrayList<>();
+    Outbox others = new Outbox();
     List<PeerMessage> requests = new ArrayList<>();
     for (Message message : ready.messages()) {
       switch (message) {
@@ -222,11 +223,20 @@ public final class CoreTurns {
             throw new IllegalStateException("work expected from the core, found " + answer);
       }
     }
-    if (!others.isEmpty()) {
-      peers.send(others);
-    }
+    others.sendTo(peers);
     if (!ready.readStates().isEmpty()) {
       toState.add(new StateTask.Read(ready.readStates()));
+    }
+  }
+
+  /// Followers stand for election in the order of their ids, a fifth of the timeout apart, where
+  /// etcd draws lots: the first does as soon as the others may vote, and none at the same moment.
+  /// After an election without a winner chance decides again.
+  private void queueBehind(long leader) {
+    if (leader != 0 && leader != self) {
+      int ahead = (int) members.voters().stream().filter(id -> id != leader && id < self).count();
+      int least = node.electionTicks();
+      node.electionTimeout(least + 1 + ahead * Math.max(2, least / 5));
     }
   }
 

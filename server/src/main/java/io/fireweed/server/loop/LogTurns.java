@@ -40,17 +40,15 @@ public final class LogTurns {
       return;
     }
     log.write(appends.stream().map(LogTask.Append::work).toList());
-    List<Message> promises = new ArrayList<>();
+    Outbox promises = new Outbox();
     for (LogTask.Append append : appends) {
-      promises.addAll(append.requests());
+      append.requests().forEach(promises::add);
       for (Message response : append.work().responses()) {
         if (response instanceof PeerMessage promise && promise.to() != self) {
           promises.add(promise);
         }
       }
     }
-    if (!promises.isEmpty()) {
-      peers.send(promises);
-    }
+    promises.sendTo(peers);
   }
 }

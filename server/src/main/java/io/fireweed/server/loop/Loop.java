@@ -27,4 +27,14 @@ public interface Loop {
 
   /// {@return completed when the loop has ended; exceptionally, if by a failure}
   CompletableFuture<Boolean> ended();
+
+  /// Asks the leader how far the log is committed; the application is told under that name.
+  default void readIndex(Bytes name) {
+    var _ =
+        call(
+            node -> {
+              node.readIndex(name);
+              return true;
+            });
+  }
 }

@@ -6,7 +6,9 @@ import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.raft.Node;
 import io.fireweed.raft.message.LogMessage;
+import io.fireweed.raft.message.Message;
 import io.fireweed.raft.message.PeerMessage;
+import io.fireweed.raft.message.StorageMessage.StorageAppend;
 import io.fireweed.server.log.DurableLog;
 import io.fireweed.server.log.LogRead;
 import java.io.IOException;
@@ -16,6 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +27,14 @@ import org.jspecify.annotations.Nullable;
 /// The threads of a member: one for the core, one for the log's files, one for the state, and one
 /// that reads old entries for members that lag behind.
 ///
-/// The core's thread touches neither disk nor state, so no work of theirs holds up a heartbeat.
-/// Messages of other members go before proposals. A member that is alone has nobody to send
-/// heartbeats to: there the core's thread does everything itself, and a put costs one wake-up.
+/// A round of the core touches neither disk nor state, so no work of theirs holds up a heartbeat.
+/// Whoever brings a message or a finished task does the round itself if the core is free, and is
+/// the core's thread meanwhile: a wake-up costs more than the round. A member that is alone has
+/// nobody to send heartbeats to: there one thread does everything, and a put costs one wake-up.
 ///
 /// A round takes all work that waits, up to [#MAX_BATCH]: proposals become neighbouring entries,
-/// stored with one synchronization. While that is under way the next proposals gather.
+/// stored with one synchronization. Until something is committed the next proposals gather, for
+/// [#GATHER_NANOS] at most. Messages of other members go before proposals.
 ///
 /// Any thread may submit work. The loop owns neither the log nor the application: whoever started
 /// it closes them when it has ended.
@@ -45,6 +51,9 @@ public final class RaftLoop implements Loop, AutoCloseable {
   /// Ticks that were missed are not made up for beyond this: a stopped clock is no election.
   private static final int MAX_TICKS_AT_ONCE = 2;
 
+  /// Short beside a round trip between distant members, which must not wait for each other.
+  private static final long GATHER_NANOS = 3_000_000;
+
   private final CoreTurns core;
   private final LogTurns log;
   private final StateTurns state;
@@ -53,6 +62,8 @@ public final class RaftLoop implements Loop, AutoCloseable {
   private final LongSupplier nanoClock;
   private final long maxReceivedBytes = Runtime.getRuntime().maxMemory() / HEAP_PARTS;
   private final AtomicLong receivedBytes = new AtomicLong();
+  private final ReentrantLock turn = new ReentrantLock();
+  private final WorkQueue<Work> urgent = new WorkQueue<>();
   private final WorkQueue<Work> waiting = new WorkQueue<>();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final Thread thread;
@@ -61,7 +72,19 @@ public final class RaftLoop implements Loop, AutoCloseable {
   private final Worker<LogRead> readWorker;
   private volatile boolean stopping;
   private volatile int postponed;
-  private long nextTick;
+  private volatile long nextTick;
+
+  /// Until when what is not urgent waits.
+  private volatile long gatherUntil;
+
+  /// When the loop's own thread looks for work again; in the past while it is awake.
+  private volatile long wakesAt;
+
+  /// Whether other threads may do rounds: the loop has begun, and the member is not alone.
+  private volatile boolean isShared;
+
+  /// The last acknowledgement that the log was given to send.
+  private @Nullable Message acknowledged;
 
   /// Tasks that the other two threads have not brought back.
   private long handedOut;
@@ -81,6 +104,8 @@ public final class RaftLoop implements Loop, AutoCloseable {
     this.tickNanos = tick.toNanos();
     this.nanoClock = nanoClock;
     this.nextTick = nanoClock.getAsLong() + tickNanos;
+    this.gatherUntil = nanoClock.getAsLong();
+    this.wakesAt = gatherUntil;
     this.thread = Thread.ofPlatform().name("raft").daemon().unstarted(this::run);
     this.logWorker = new Worker<>("log", this::write, this::breakOff);
     this.stateWorker = new Worker<>("apply", this::apply, this::breakOff);
@@ -139,7 +164,19 @@ public final class RaftLoop implements Loop, AutoCloseable {
       receivedBytes.addAndGet(-bytes);
       return;
     }
-    waiting.addUrgent(new Work.Received(message));
+    (message instanceof LogMessage.Propose ? waiting : urgent).add(new Work.Received(message));
+    help();
+  }
+
+  @Override
+  public void readIndex(Bytes name) {
+    bring(
+        new Work.Call<>(
+            node -> {
+              node.readIndex(name);
+              return true;
+            },
+            new CompletableFuture<>()));
   }
 
   private static long bytes(PeerMessage message) {
@@ -172,7 +209,7 @@ public final class RaftLoop implements Loop, AutoCloseable {
   @Override
   public void close() {
     stopping = true;
-    waiting.wake();
+    LockSupport.unpark(thread);
     boolean interrupted = false;
     while (thread.isAlive()) {
       try {
@@ -192,11 +229,13 @@ public final class RaftLoop implements Loop, AutoCloseable {
 
   private void submit(Work work) {
     waiting.add(work);
+    wakeIfLate();
     failIfEnded();
   }
 
   private void submitUrgent(Work work) {
-    waiting.addUrgent(work);
+    urgent.add(work);
+    wakeIfLate();
     failIfEnded();
   }
 
@@ -206,42 +245,111 @@ public final class RaftLoop implements Loop, AutoCloseable {
     }
   }
 
-  private void run() {
-    try {
-      while (!stopping) {
-        round();
+  private void bring(Work work) {
+    urgent.add(work);
+    help();
+  }
+
+  /// Whoever has the turn looks for work again when it has given it up, so none stays behind. A
+  /// virtual thread never takes it: it might have to wait for others of its kind.
+  private void help() {
+    if (isShared && !Thread.currentThread().isVirtual() && !turn.isHeldByCurrentThread()) {
+      if (!turn.tryLock()) {
+        return;
       }
-      ended.complete(true);
-    } catch (IOException | RuntimeException | Error trouble) {
-      ended.completeExceptionally(trouble);
-    } finally {
-      core.fail(new UnavailableException("the member has stopped"));
-      failWaiting();
+      try {
+        round();
+      } finally {
+        turn.unlock();
+      }
     }
+    wakeIfLate();
+  }
+
+  private void wakeIfLate() {
+    if (stopping || due() - wakesAt < 0) {
+      LockSupport.unpark(thread);
+    }
+  }
+
+  /// {@return when the next round is due, now at the earliest}
+  private long due() {
+    long now = nanoClock.getAsLong();
+    long left = urgent.isEmpty() ? nextTick - now : 0;
+    if (!waiting.isEmpty()) {
+      left = Math.min(left, waiting.size() >= MAX_BATCH ? 0 : gatherUntil - now);
+    }
+    return now + Math.max(0, left);
+  }
+
+  private void run() {
+    for (boolean isLast = false; !isLast; ) {
+      turn.lock();
+      try {
+        round();
+        isLast = stopping;
+        if (isLast) {
+          ended.complete(true);
+          core.fail(new UnavailableException("the member has stopped"));
+        }
+      } finally {
+        turn.unlock();
+      }
+      sleep();
+    }
+    failWaiting();
+  }
+
+  /// Who adds work reads `wakesAt` after that, and this looks for work after it has set it far; so
+  /// one of both sees the other.
+  private void sleep() {
+    wakesAt = nextTick;
+    wakesAt = due();
+    if (!stopping) {
+      LockSupport.parkNanos(this, wakesAt - nanoClock.getAsLong());
+    }
+    wakesAt = nanoClock.getAsLong();
   }
 
   private void failWaiting() {
     List<Work> left = new ArrayList<>();
+    urgent.drainTo(left, Integer.MAX_VALUE);
     waiting.drainTo(left, Integer.MAX_VALUE);
     left.forEach(work -> work.fail(new UnavailableException("the member has stopped")));
   }
 
-  private void round() throws IOException {
+  /// By whoever has the turn. A failure ends the loop.
+  private void round() {
+    if (stopping) {
+      return;
+    }
     List<Work> batch = new ArrayList<>();
-    waiting.await(nextTick - nanoClock.getAsLong());
-    tick();
-    waiting.drainTo(batch, MAX_BATCH);
     try {
+      long now = nanoClock.getAsLong();
+      long committed = core.node().committed();
+      tick(now);
+      urgent.drainTo(batch, MAX_BATCH);
       take(batch);
+      if (core.node().committed() > committed || waiting.size() >= MAX_BATCH) {
+        gatherUntil = now;
+      }
+      if (now - gatherUntil >= 0 && !waiting.isEmpty()) {
+        batch.clear();
+        waiting.drainTo(batch, MAX_BATCH);
+        take(batch);
+        gatherUntil = isShared ? now + GATHER_NANOS : now;
+      }
       core.pump();
-      if (core.isAlone() && handedOut == 0) {
+      if (core.isAlone() && handedOut == 0 && Thread.currentThread().equals(thread)) {
         workHere();
       } else {
         handOut();
       }
+      isShared = !core.isAlone();
     } catch (IOException | RuntimeException | Error trouble) {
+      stopping = true;
       batch.forEach(work -> work.fail(trouble));
-      throw trouble;
+      ended.completeExceptionally(trouble);
     }
   }
 
@@ -275,15 +383,17 @@ public final class RaftLoop implements Loop, AutoCloseable {
     postponed = core.waitingCount();
   }
 
-  private void tick() {
-    long now = nanoClock.getAsLong();
-    for (int i = 0; i < MAX_TICKS_AT_ONCE && now - nextTick >= 0; i++) {
+  private void tick(long now) {
+    long next = nextTick;
+    if (now - next < 0) {
+      return;
+    }
+    for (int i = 0; i < MAX_TICKS_AT_ONCE && now - next >= 0; i++) {
       core.tick(application.awaitedCall());
-      nextTick += tickNanos;
+      next += tickNanos;
     }
-    if (now - nextTick >= 0) {
-      nextTick = now + tickNanos;
-    }
+    nextTick = now - next >= 0 ? now + tickNanos : next;
+    logWorker.wake();
   }
 
   /// Nobody waits for a heartbeat: the core's thread does all that there is, one after the other.
@@ -315,9 +425,15 @@ public final class RaftLoop implements Loop, AutoCloseable {
 
   private void handOut() {
     core.takeReads().forEach(readWorker::add);
+    readWorker.wake();
+    boolean isAwaited = false;
     for (LogTask task : core.takeLogTasks()) {
       handedOut++;
       logWorker.add(task);
+      isAwaited |= isAwaited(task);
+    }
+    if (isAwaited) {
+      logWorker.wake();
     }
     for (@Nullable StateTask task = core.takeStateTask();
         task != null;
@@ -325,24 +441,41 @@ public final class RaftLoop implements Loop, AutoCloseable {
       handedOut++;
       stateWorker.add(task);
     }
+    stateWorker.wake();
+  }
+
+  /// Nobody waits for a new commit index to be written, nor for an acknowledgement that it has had:
+  /// those go with the next entries, or the next tick.
+  private boolean isAwaited(LogTask task) {
+    if (!(task instanceof LogTask.Append(StorageAppend work, List<PeerMessage> requests))) {
+      return true;
+    }
+    boolean hasNews = !requests.isEmpty() || work.hardState().isEmpty() || !isShared;
+    for (Message response : work.responses()) {
+      if (response instanceof PeerMessage && !response.equals(acknowledged)) {
+        hasNews = true;
+        acknowledged = response instanceof LogMessage.AppendAccepted ? response : null;
+      }
+    }
+    return hasNews || !work.entries().isEmpty() || work.snapshot().isPresent();
   }
 
   private void write(List<LogTask> tasks) throws IOException {
     log.carryOut(tasks);
-    waiting.addUrgent(new Work.Written(tasks));
+    bring(new Work.Written(tasks));
   }
 
   private void read(List<LogRead> reads) {
     for (LogRead read : reads) {
       read.carryOut();
-      waiting.addUrgent(new Work.Read(read));
+      bring(new Work.Read(read));
     }
   }
 
   private void apply(List<StateTask> tasks) throws IOException {
     for (StateTask task : tasks) {
       state.carryOut(task);
-      waiting.addUrgent(new Work.Applied(task));
+      bring(new Work.Applied(task));
     }
   }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// A thread that carries out tasks in the order in which they were given, all that wait at once.
@@ -13,7 +14,6 @@ final class Worker<T> {
     void carryOut(List<T> batch) throws IOException;
   }
 
-  private static final long LONG = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_BATCH = 1024;
 
   private final WorkQueue<T> waiting = new WorkQueue<>();
@@ -33,15 +33,24 @@ final class Worker<T> {
     thread.start();
   }
 
+  /// The task is carried out when the thread is [woken][#wake], if not before.
   void add(T task) {
     waiting.add(task);
+  }
+
+  void wake() {
+    if (!waiting.isEmpty()) {
+      LockSupport.unpark(thread);
+    }
   }
 
   private void run() {
     List<T> batch = new ArrayList<>();
     try {
       while (!stopping) {
-        waiting.await(LONG);
+        if (waiting.isEmpty()) {
+          LockSupport.park(this);
+        }
         waiting.drainTo(batch, MAX_BATCH);
         if (!batch.isEmpty()) {
           work.carryOut(List.copyOf(batch));
@@ -56,12 +65,12 @@ final class Worker<T> {
   /// Ends the thread after the batch under way, and waits for that.
   void close() {
     stopping = true;
-    waiting.wake();
+    LockSupport.unpark(thread);
     boolean interrupted = false;
     while (thread.isAlive()) {
       try {
         thread.join(TimeUnit.SECONDS.toMillis(1));
-        waiting.wake();
+        LockSupport.unpark(thread);
       } catch (InterruptedException again) {
         interrupted = true;
       }

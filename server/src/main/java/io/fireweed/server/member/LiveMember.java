@@ -83,6 +83,7 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
   private final long clusterId;
   private final long id;
   private final MemberLimits limits;
+  private final long patienceNanos;
   private final StateMachine state;
   private final LongSupplier nanoClock;
   private final RequestIds ids;
@@ -130,6 +131,7 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
     this.clusterId = ground.log().metadata().clusterId();
     this.id = ground.log().metadata().nodeId();
     this.limits = limits;
+    this.patienceNanos = limits.requestTimeout().minus(SWEEP_PERIOD.multipliedBy(3)).toNanos();
     this.state = ground.state();
     this.durable = ground.log();
     this.nanoClock = ground.nanoClock();
@@ -486,8 +488,9 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
             });
   }
 
+  /// Early enough for the refusal to be there when the time is over.
   private long deadline() {
-    return nanoClock.getAsLong() + limits.requestTimeout().toNanos();
+    return nanoClock.getAsLong() + patienceNanos;
   }
 
   private static CompletableFuture<Answered> refused(EtcdError error) {

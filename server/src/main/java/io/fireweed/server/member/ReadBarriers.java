@@ -138,12 +138,7 @@ final class ReadBarriers {
     round.names.add(name);
     round.askedAt = nanoTime;
     asked.put(name, round);
-    var _ =
-        loop.call(
-            node -> {
-              node.readIndex(name);
-              return true;
-            });
+    loop.readIndex(name);
   }
 
   private static void refuse(Read read, EtcdError error) {

@@ -65,7 +65,7 @@ final class Backlog {
     return messages.isEmpty();
   }
 
-  private static long sizeOf(PeerMessage message) {
+  static long sizeOf(PeerMessage message) {
     return switch (message) {
       case Append append -> EntrySizes.data(append.entries());
       case Propose propose -> EntrySizes.data(propose.entries());

@@ -81,6 +81,35 @@ final class Connection implements AutoCloseable {
     return socket;
   }
 
+  /// From now on no write waits; whoever may wait [catches up][#catchUp]. Only for a connection
+  /// that was accepted.
+  void writeAhead() throws IOException {
+    accepted().writeAhead();
+  }
+
+  /// {@return whether something that was written ahead has not left}
+  boolean isBehind() {
+    return accepted().isBehind();
+  }
+
+  /// Waits until all has left, with the deadline of a write for each piece.
+  void catchUp() throws IOException {
+    try {
+      while (isBehind()) {
+        writeUntil = deadline(writeNanos);
+        accepted().sendMore();
+      }
+    } catch (IOException e) {
+      throw told(e);
+    } finally {
+      writeUntil = NEVER;
+    }
+  }
+
+  private ChannelSocket accepted() {
+    return (ChannelSocket) raw;
+  }
+
   /// Closes this after `limit`, whatever it does by then.
   void endAfter(Duration limit) {
     wholeUntil = deadline(limit.toNanos());

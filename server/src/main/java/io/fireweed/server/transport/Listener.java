@@ -35,7 +35,7 @@ interface Listener extends AutoCloseable {
     private final ServerSocket socket;
 
     OfNetwork(MemberUrl url, SocketReuse reuse) throws IOException {
-      socket = new ServerSocket();
+      socket = ServerSocketChannel.open().socket();
       boolean bound = false;
       try {
         if (reuse.ofPort()) {
@@ -66,7 +66,7 @@ interface Listener extends AutoCloseable {
       } catch (IOException alreadyGone) {
         // Whoever reads from it will see that.
       }
-      return accepted;
+      return new ChannelSocket(accepted.getChannel());
     }
 
     @Override

@@ -6,12 +6,14 @@ import io.fireweed.server.metrics.Counter;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A stream that another member has opened and reads: the body of an answer that does not end.
 ///
+/// A short message that finds the way free is written by whoever offers it, which never waits.
 /// A thread of its own writes what waits, and a heartbeat three times within the time that the
 /// reader grants a single read. It is a thread of the system and no virtual one, for those wait for
 /// each other, and this one carries the heartbeats of the leader.
@@ -38,6 +40,9 @@ final class OutStream {
   /// Written without a pause before all of it is sent.
   private static final int MAX_UNSENT = 2048;
 
+  /// Of the entries of a message that is written at once.
+  private static final int MAX_DIRECT_BYTES = 48 << 10;
+
   private final StreamKind kind;
   private final MemberId member;
   private final Connection connection;
@@ -47,6 +52,14 @@ final class OutStream {
   private final Frames frames;
   private final Backlog waiting;
   private final Thread writer;
+  private final ChunkedOutput out;
+
+  /// Held by whoever writes: the thread of this stream, unless it sleeps.
+  private final ReentrantLock writing = new ReentrantLock();
+
+  /// Why another thread could not write; for this stream's own to tell.
+  private volatile @Nullable IOException failure;
+
   private volatile boolean sleeping;
   private volatile boolean ended;
 
@@ -66,6 +79,7 @@ final class OutStream {
     this.frames =
         Frames.of(kind, options.member().value(), member.value(), options.maxMessageBytes());
     this.waiting = new Backlog(MAX_WAITING, options.maxQueuedBytes());
+    this.out = new ChunkedOutput(connection.out());
     this.writer =
         Thread.ofPlatform().daemon().name("to-" + member + "-" + kind.path()).unstarted(this::run);
   }
@@ -83,6 +97,9 @@ final class OutStream {
     if (ended) {
       return Offer.ENDED;
     }
+    if (writeNow(message)) {
+      return Offer.TAKEN;
+    }
     if (!waiting.add(message)) {
       return Offer.FULL;
     }
@@ -96,6 +113,34 @@ final class OutStream {
     return Offer.TAKEN;
   }
 
+  /// {@return whether the message is on its way, or lost with the stream}
+  private boolean writeNow(PeerMessage message) {
+    if (Backlog.sizeOf(message) > MAX_DIRECT_BYTES || !writing.tryLock()) {
+      return false;
+    }
+    try {
+      if (!waiting.isEmpty() || needsWriter()) {
+        return false;
+      }
+      sentBytes.add(frames.write(message, out));
+      out.flush();
+    } catch (IOException e) {
+      failure = e;
+    } catch (RuntimeException e) {
+      failure = new IOException(e);
+    } finally {
+      writing.unlock();
+    }
+    if (needsWriter()) {
+      LockSupport.unpark(writer);
+    }
+    return true;
+  }
+
+  private boolean needsWriter() {
+    return failure != null || connection.isBehind();
+  }
+
   /// Ends the stream; the thread that writes does the rest.
   void end() {
     ended = true;
@@ -103,8 +148,9 @@ final class OutStream {
   }
 
   private void run() {
+    writing.lock();
     try {
-      write(new ChunkedOutput(connection.out()));
+      write();
     } catch (IOException e) {
       if (!ended) {
         lost(e);
@@ -118,6 +164,7 @@ final class OutStream {
     } finally {
       ended = true;
       connection.close();
+      writing.unlock();
       if (!waiting.isEmpty()) {
         here.inbox().unreachable(member.value());
       }
@@ -136,11 +183,15 @@ final class OutStream {
     here.inbox().unreachable(member.value());
   }
 
-  private void write(ChunkedOutput out) throws IOException {
+  private void write() throws IOException {
     long beat = Math.min(here.options().readTimeout().toNanos(), READER_NANOS) / 3;
     long next = System.nanoTime();
     int unsent = 0;
     while (!ended) {
+      if (failure != null) {
+        throw failure;
+      }
+      connection.catchUp();
       long now = System.nanoTime();
       if (now - next >= 0) {
         frames.writeHeartbeat(out);
@@ -168,8 +219,10 @@ final class OutStream {
   private void sleepUntil(long next) {
     sleeping = true;
     long left = next - System.nanoTime();
-    if (left > 0 && waiting.isEmpty() && !ended) {
+    if (left > 0 && waiting.isEmpty() && !ended && !needsWriter()) {
+      writing.unlock();
       LockSupport.parkNanos(this, left);
+      writing.lock();
     }
     sleeping = false;
   }

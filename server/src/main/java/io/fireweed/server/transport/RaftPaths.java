@@ -236,6 +236,7 @@ final class RaftPaths {
     exchange.beLast();
     Connection connection = exchange.connection();
     connection.readPatiently();
+    connection.writeAhead();
     OutStream stream = peer.attach(kind, connection);
     try {
       if (connection.in().read() >= 0) {
