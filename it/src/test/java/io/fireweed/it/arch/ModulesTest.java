@@ -99,6 +99,7 @@ class ModulesTest {
                 "it.conformance..",
                 "it.durability..",
                 "it.history..",
+                "it.failure..",
                 "it.cluster..")),
         new Fence("at.favre.lib..", Set.of("storage.auth..")),
         new Fence(
@@ -112,6 +113,7 @@ class ModulesTest {
                 "it.conformance..",
                 "it.durability..",
                 "it.history..",
+                "it.failure..",
                 "it.cluster..")),
         new Fence("io.netty..", Set.of("client..", "server..", "it.conformance..")),
         new Fence("com.auth0..", Set.of("server.auth..")),

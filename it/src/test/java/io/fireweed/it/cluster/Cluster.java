@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Members that were started for each other.
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
   /// Members that may join later. Their ports are chosen with the others: nobody else gets them.
   private static final int LATER_MAX = 8;
 
@@ -44,6 +44,11 @@ final class Cluster implements AutoCloseable {
     this.plan = plan;
     this.folder = folder;
     this.flags = List.copyOf(flags);
+  }
+
+  /// {@return a cluster without members so far, which will be at the places of that plan}
+  public static Cluster planned(ClusterPlan plan, Path folder, List<String> flags) {
+    return new Cluster(plan, folder, flags);
   }
 
   /// Starts a new cluster, all members at once, and waits until it serves.
@@ -103,7 +108,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /// {@return one more member, which is neither started nor known to the others}
-  Member place(Kind kind) {
+  public Member place(Kind kind) {
     ClusterPlan.Member place = plan.members().get(placesUsed++);
     Member member = new Member(place, folder.resolve(place.name()), kind, flags);
     members.add(member);
@@ -117,16 +122,16 @@ final class Cluster implements AutoCloseable {
   }
 
   /// {@return those who belong to it now, in the order in which they came}
-  List<Member> members() {
+  public List<Member> members() {
     return members;
   }
 
   /// {@return what `--initial-cluster` says of the present members}
-  ClusterPlan present() {
+  public ClusterPlan present() {
     return new ClusterPlan(plan.token(), members.stream().map(Member::place).toList());
   }
 
-  void awaitReady() {
+  public void awaitReady() {
     try {
       members.forEach(Member::awaitReady);
     } catch (AssertionError e) {
@@ -135,7 +140,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /// {@return the member that all running ones follow}
-  Member awaitLeader() {
+  public Member awaitLeader() {
     List<Member> found = new ArrayList<>();
     Eventually.within(
         Member.PATIENCE,
@@ -158,7 +163,7 @@ final class Cluster implements AutoCloseable {
   /// Waits until every member serves, follows the one leader and holds the same as the others.
   ///
   /// @return the revision that was compared
-  long agree() {
+  public long agree() {
     awaitReady();
     awaitLeader();
     long revision = members.getFirst().catchUp();
@@ -237,7 +242,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /// Starts a member that was added, once all know of it: it ends if it asks one that does not.
-  void startAdded(Member member) {
+  public void startAdded(Member member) {
     members.stream().filter(Member::isAwake).forEach(Member::catchUp);
     member.start(present(), "existing");
   }
@@ -261,7 +266,7 @@ final class Cluster implements AutoCloseable {
     forget(member);
   }
 
-  void awaitEnd(Member member) {
+  public void awaitEnd(Member member) {
     Eventually.within(
         Member.PATIENCE,
         () -> member.name() + " ends, since it was removed\n" + member.lastWords(),

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /// A program that can be a member.
-enum Kind {
+public enum Kind {
   OURS(Subject.OURS) {
     @Override
     EtcdPrograms find() {

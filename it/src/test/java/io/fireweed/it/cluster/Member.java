@@ -2,6 +2,7 @@ package io.fireweed.it.cluster;
 
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
@@ -13,15 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A place in a cluster: name, addresses and directory. The process in it comes and goes.
 ///
 /// Clients ask for the address while the test starts and ends the process: those fields are
 /// volatile, and only the test's thread changes them.
-final class Member implements AutoCloseable {
+public final class Member implements AutoCloseable {
   /// A machine that is busy with other tests may need that long for what takes a second.
-  static final Duration PATIENCE = Duration.ofMinutes(2);
+  public static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(30);
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(3);
@@ -32,6 +34,7 @@ final class Member implements AutoCloseable {
   private volatile Kind kind;
   private volatile @Nullable RealEtcd process;
   private volatile boolean isFrozen;
+  private UnaryOperator<EtcdPrograms> wrap = UnaryOperator.identity();
 
   /// @param flags besides those that say where the member is and who the others are
   Member(ClusterPlan.Member place, Path directory, Kind kind, List<String> flags) {
@@ -41,19 +44,19 @@ final class Member implements AutoCloseable {
     this.flags = List.copyOf(flags);
   }
 
-  String name() {
+  public String name() {
     return place.name();
   }
 
-  ClusterPlan.Member place() {
+  public ClusterPlan.Member place() {
     return place;
   }
 
-  Path directory() {
+  public Path directory() {
     return directory;
   }
 
-  Kind kind() {
+  public Kind kind() {
     return kind;
   }
 
@@ -62,7 +65,7 @@ final class Member implements AutoCloseable {
   /// @param founders who is in the cluster, for a member without data
   /// @param state etcd's `--initial-cluster-state`
   /// @param more flags for this start alone
-  void start(ClusterPlan founders, String state, String... more) {
+  public void start(ClusterPlan founders, String state, String... more) {
     RealEtcd before = process;
     if (before != null) {
       before.close();
@@ -74,17 +77,22 @@ final class Member implements AutoCloseable {
         .forEach(all::add);
     all.addAll(List.of(more));
     isFrozen = false;
-    process = RealEtcd.launch(kind.programs(), founders, place, directory, all);
+    process = RealEtcd.launch(wrap.apply(kind.programs()), founders, place, directory, all);
   }
 
   /// Starts a process on the data that is there.
-  void restart() {
+  public void restart() {
     start(new ClusterPlan("not-read", List.of(place)), "new");
   }
 
   /// The next process will be of that kind.
-  void become(Kind next) {
+  public void become(Kind next) {
     kind = next;
+  }
+
+  /// The next processes will be started by the programs that this gives for those of their kind.
+  public void runThrough(UnaryOperator<EtcdPrograms> wrapper) {
+    wrap = wrapper;
   }
 
   /// The next process will listen for other members there.
@@ -93,14 +101,14 @@ final class Member implements AutoCloseable {
   }
 
   /// Waits until the member serves, with a leader.
-  void awaitReady() {
+  public void awaitReady() {
     running().awaitReady(PATIENCE);
     // It is healthy a moment before it has told the others who it is, and lets clients in.
     Eventually.within(PATIENCE, this::lastWords, () -> status().hasHeader());
   }
 
   /// Waits until it has applied all that is committed by now. {@return its revision}
-  long catchUp() {
+  public long catchUp() {
     long[] revision = new long[1];
     Eventually.within(
         PATIENCE,
@@ -114,27 +122,27 @@ final class Member implements AutoCloseable {
     return revision[0];
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     RealEtcd now = process;
     return now != null && now.isAlive();
   }
 
-  void kill() {
+  public void kill() {
     running().kill();
   }
 
   /// Ends it as an operator would.
-  void stop() {
+  public void stop() {
     running().stop();
   }
 
   /// Takes away the processor: connections stay, answers do not come.
-  void freeze() {
+  public void freeze() {
     isFrozen = true;
     signal("STOP");
   }
 
-  void thaw() {
+  public void thaw() {
     signal("CONT");
     isFrozen = false;
   }
@@ -150,7 +158,7 @@ final class Member implements AutoCloseable {
         .requireSuccess();
   }
 
-  RealEtcd running() {
+  public RealEtcd running() {
     return Objects.requireNonNull(process, () -> name() + " was never started");
   }
 
@@ -158,18 +166,18 @@ final class Member implements AutoCloseable {
     return kind.subject().attach(running());
   }
 
-  Client connect() {
+  public Client connect() {
     return server().connect();
   }
 
-  StatusResponse status() {
+  public StatusResponse status() {
     try (Client client = connect()) {
       return client.patientFor(STATUS_LIMIT).status();
     }
   }
 
   /// {@return the end of its log, for messages of failures}
-  String lastWords() {
+  public String lastWords() {
     return "--- " + name() + ", " + kind + "\n" + server().logText();
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Assumptions;
 ///
 /// The cut is the file system's own shutdown call without a flush of its journal, which ext4 and
 /// xfs share. It models a lost page cache, not a disk that lies about its own.
-final class LoopDisk implements AutoCloseable {
+public final class LoopDisk implements AutoCloseable {
   private static final long BYTES = 400L << 20;
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final long SHUTDOWN = 0x8004587dL;
@@ -30,7 +30,7 @@ final class LoopDisk implements AutoCloseable {
 
   /// Which file system, and how often it writes its journal by itself: ext4 every five seconds, if
   /// nothing else is said.
-  enum Kind {
+  public enum Kind {
     EXT4(List.of("mkfs.ext4", "-q", "-F"), "loop"),
     EXT4_EACH_SECOND(List.of("mkfs.ext4", "-q", "-F"), "loop,commit=1"),
     EXT4_HARDLY_EVER(List.of("mkfs.ext4", "-q", "-F"), "loop,commit=1000"),
@@ -56,7 +56,7 @@ final class LoopDisk implements AutoCloseable {
   }
 
   /// Makes one and mounts it on a new directory, or has the test skipped where that is not allowed.
-  static LoopDisk assume(Kind kind, Path at) throws IOException {
+  public static LoopDisk assume(Kind kind, Path at) throws IOException {
     Files.createDirectories(at);
     Path image = Path.of(at + ".img");
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
@@ -81,7 +81,7 @@ final class LoopDisk implements AutoCloseable {
 
   /// From here on nothing reaches the disk, and what is not on it is lost.
   @SuppressWarnings("restricted")
-  void cutPower() {
+  public void cutPower() {
     Linker linker = Linker.nativeLinker();
     try (Arena arena = Arena.ofConfined()) {
       MethodHandle open =
@@ -146,7 +146,7 @@ final class LoopDisk implements AutoCloseable {
   }
 
   /// The power is back. Nobody may hold a file on it.
-  void mountAgain() {
+  public void mountAgain() {
     run(List.of("umount", at.toString())).requireSuccess();
     mount().requireSuccess();
   }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /// System calls of a running process, disturbed from now on until this is closed. `strace` counts
 /// the calls of every thread by themselves.
-final class Tracer implements AutoCloseable {
+public final class Tracer implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -30,7 +30,7 @@ final class Tracer implements AutoCloseable {
   /// @param calls names with commas between
   /// @param how as `strace` has it, such as `signal=KILL:when=3`
   /// @param more options of `strace`
-  static Tracer attach(long pid, String calls, String how, Path folder, String... more) {
+  public static Tracer attach(long pid, String calls, String how, Path folder, String... more) {
     try {
       Path words = Files.createTempFile(folder, "strace", ".log");
       List<String> command =

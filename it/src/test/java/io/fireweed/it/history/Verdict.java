@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.api.rpc.mvcc.Event;
-import io.fireweed.api.rpc.mvcc.Event.EventType;
+import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.it.history.Finding.Kind;
 import io.fireweed.it.history.History.Op;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
-import io.fireweed.it.served.WatchStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,42 +22,38 @@ import java.util.Set;
 /// Whether a server still knows all it acknowledged, and never said anything else.
 public final class Verdict {
   private static final Duration CHECK_LIMIT = Duration.ofSeconds(30);
-  private static final long FIRST_REVISION = 2;
 
-  private Verdict() {}
+  private final Map<String, List<Op>> byKey;
+  private final List<Finding> findings = new ArrayList<>();
+
+  /// By value. No two calls write the same one, so whatever is there twice was applied twice, and
+  /// a call without an answer whose value is not here never happened.
+  private final Map<String, KeyValue> written = new HashMap<>();
+
+  private Verdict(History history) {
+    this.byKey = history.byKey();
+  }
 
   /// Looks at everything that was ever asked of a server, or of the cluster that it belongs to.
   public static void pass(Server server, History history) {
     try (Client client = server.connect()) {
-      Map<String, List<Op>> byKey = history.byKey();
-      Map<String, Op> now = new HashMap<>();
-      byKey.keySet().forEach(key -> now.put(key, read(client, key)));
-      // The log is read last: a write that a member still held may have come between.
-      Map<Long, Event> log = log(client, client.revision());
-      long last = log.keySet().stream().mapToLong(x -> x).max().orElse(FIRST_REVISION - 1);
-      assertThat(log.keySet())
-          .as("revisions without holes")
-          .hasSize((int) (last - FIRST_REVISION + 1));
-      Set<String> written = written(log.values(), byKey.keySet());
-      byKey.forEach((key, ops) -> key(key, ops, now.get(key), log, written));
-      order(history);
+      assertThat(of(client, history, new Chronicle(1))).isEmpty();
     }
   }
 
-  /// {@return every value that was written to one of the keys} No two calls write the same one, so
-  /// whatever is there twice was one call that was applied twice.
-  private static Set<String> written(Collection<Event> log, Set<String> keys) {
-    Map<String, Long> revisions = new HashMap<>();
-    for (Event event : log) {
-      if (event.getType() == EventType.PUT
-          && keys.contains(event.getKv().getKey().toStringUtf8())) {
-        String value = event.getKv().getValue().toStringUtf8();
-        assertThat(revisions.put(value, event.getKv().getModRevision()))
-            .as("another revision than %d that wrote %s", event.getKv().getModRevision(), value)
-            .isNull();
-      }
-    }
-    return revisions.keySet();
+  /// {@return what is wrong with a history}
+  ///
+  /// @param chronicle begins before the history does, and is read to its end here
+  public static List<Finding> of(Client client, History history, Chronicle chronicle) {
+    Verdict verdict = new Verdict(history);
+    Map<String, Op> now = new HashMap<>();
+    verdict.byKey.keySet().forEach(key -> now.put(key, read(client, key)));
+    // The events are read last: a write that a member still held may have come between.
+    chronicle.readOn(client);
+    chronicle.events().forEach(verdict::note);
+    now.forEach(verdict::key);
+    verdict.order();
+    return verdict.findings;
   }
 
   private static Op read(Client client, String key) {
@@ -67,62 +63,65 @@ public final class Verdict {
     return new Op.Get(value, called, System.nanoTime(), now.getHeader().getRevision());
   }
 
-  /// @param written every value that was ever written: no two writes share one, so a call without
-  ///     an answer whose value is not among them never happened
-  private static void key(
-      String key, List<Op> ops, Op now, Map<Long, Event> log, Set<String> written) {
+  private void note(Event event) {
+    KeyValue row = event.getKv();
+    String value = row.getValue().toStringUtf8();
+    if (event.getType() == Event.EventType.PUT
+        && byKey.containsKey(row.getKey().toStringUtf8())
+        && written.putIfAbsent(value, row) != null) {
+      found(
+          Kind.APPLIED_TWICE,
+          "another revision than %d that wrote %s".formatted(row.getModRevision(), value));
+    }
+  }
+
+  private void key(String key, Op now) {
     List<Op> all = new ArrayList<>();
-    for (Op op : ops) {
-      if (History.wrote(op)) {
-        Event event = log.get(op.revision());
-        assertThat(event).as("acknowledged write of %s: %s", key, op).isNotNull();
-        assertThat(event.getKv().getKey().toStringUtf8()).as("%s", op).isEqualTo(key);
-        assertThat(event.getKv().getValue().toStringUtf8())
-            .as("acknowledged write of %s", key)
-            .isEqualTo(History.written(op));
+    for (Op op : byKey.get(key)) {
+      KeyValue row = written.get(History.written(op));
+      boolean isThere =
+          row != null
+              && row.getModRevision() == op.revision()
+              && row.getKey().equals(Ask.bytes(key));
+      if (History.wrote(op) && !isThere) {
+        found(Kind.LOST_WRITE, "acknowledged write of %s: %s".formatted(key, op));
       }
-      if (!op.isUnknown() || written.contains(History.written(op))) {
+      if (!op.isUnknown() || row != null) {
         all.add(op);
       }
     }
     all.add(now);
-    assertThat(Wgl.check(all, System.nanoTime() + CHECK_LIMIT.toNanos()))
-        .as("%d calls on %s, at last %s", all.size(), key, now)
-        .isEqualTo(Wgl.Result.LINEARIZABLE);
-  }
-
-  /// {@return the only event of each revision, by a watch of all there was}
-  private static Map<Long, Event> log(Client client, long revision) {
-    Map<Long, Event> log = new HashMap<>();
-    try (WatchStream stream = client.watch()) {
-      stream.created(Ask.watch("\0").setRangeEnd(Ask.OPEN).setStartRevision(1));
-      while (log.size() < revision - FIRST_REVISION + 1) {
-        for (Event event : stream.events(1)) {
-          assertThat(log.put(event.getKv().getModRevision(), event))
-              .as("two events at one revision")
-              .isNull();
-        }
-      }
+    Wgl.Result result = Wgl.check(all, System.nanoTime() + CHECK_LIMIT.toNanos());
+    if (result != Wgl.Result.LINEARIZABLE) {
+      found(
+          Kind.NOT_LINEARIZABLE,
+          "%s: %d calls on %s, at last %s".formatted(result, all.size(), key, now));
     }
-    return log;
   }
 
   /// What returned before another began has no later revision; an earlier one if that wrote.
-  private static void order(History history) {
+  private void order() {
     List<Op> answered =
-        history.byKey().values().stream()
-            .flatMap(List::stream)
-            .filter(op -> !op.isUnknown())
-            .toList();
+        byKey.values().stream().flatMap(List::stream).filter(op -> !op.isUnknown()).toList();
     List<Op> byReturn = answered.stream().sorted(Comparator.comparingLong(Op::returnedAt)).toList();
+    Set<Long> taken = new HashSet<>();
     long seen = 0;
     int next = 0;
     for (Op op : answered.stream().sorted(Comparator.comparingLong(Op::calledAt)).toList()) {
       while (next < byReturn.size() && byReturn.get(next).returnedAt() < op.calledAt()) {
         seen = Math.max(seen, byReturn.get(next++).revision());
       }
-      long least = History.wrote(op) ? seen + 1 : seen;
-      assertThat(op.revision()).as("revision of %s", op).isGreaterThanOrEqualTo(least);
+      if (History.wrote(op)
+          ? op.revision() <= seen || !taken.add(op.revision())
+          : op.revision() < seen) {
+        found(
+            History.wrote(op) ? Kind.NOT_LINEARIZABLE : Kind.STALE_READ,
+            "revision of %s, after %d was told".formatted(op, seen));
+      }
     }
+  }
+
+  private void found(Kind kind, String text) {
+    findings.add(new Finding(kind, text));
   }
 }

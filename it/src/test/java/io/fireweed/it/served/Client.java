@@ -33,6 +33,7 @@ import io.fireweed.api.rpc.TxnResponse;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -132,6 +133,17 @@ public final class Client implements AutoCloseable {
 
   public Channel channel() {
     return channel;
+  }
+
+  /// Connects again now, if the connection was lost, and not after a pause that grows.
+  public void hurry() {
+    connection.resetConnectBackoff();
+  }
+
+  /// {@return a client on the same connection whose calls go through `interceptor`}
+  public Client through(ClientInterceptor interceptor) {
+    return new Client(
+        connection, ClientInterceptors.intercept(channel, interceptor), server, limit);
   }
 
   public Server server() {

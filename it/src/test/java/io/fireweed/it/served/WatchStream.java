@@ -129,6 +129,11 @@ public final class WatchStream implements AutoCloseable {
     requests.onCompleted();
   }
 
+  /// {@return whether nothing more will arrive}
+  public boolean isOver() {
+    return end.isDone() && arrived.isEmpty();
+  }
+
   /// {@return how the stream ended, which it must}
   public Refusal end() {
     try {

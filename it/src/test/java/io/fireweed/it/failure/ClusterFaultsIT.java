@@ -1,0 +1,57 @@
+package io.fireweed.it.failure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.it.cluster.Member;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+
+/// A little of the table in every check, and with `-Dslow=true` every variant of every row.
+class ClusterFaultsIT {
+  private static final int ONLY_LATE = 3;
+
+  @Test
+  void promisesHoldAndControlsAreFoundOut() {
+    EtcdPrograms.assume("3.5");
+    ProgramRun tried =
+        ProgramRun.of(
+            List.of(
+                "sh", "-c", "unshare --net sh -ec 'ip link add b type bridge; nft add table f'"),
+            Map.of(),
+            Member.PATIENCE);
+    Assumptions.assumeTrue(tried.exitCode() == 0, "no network namespaces with nftables here");
+    List<String> command = new ArrayList<>(List.of("unshare", "--net"));
+    command.addAll(OwnJvm.command());
+    for (String name : List.of("fireweed.jar", "fireweed.archive", "fireweed.flags")) {
+      command.add("-D" + name + "=" + System.getProperty(name, ""));
+    }
+    command.addAll(
+        List.of(
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            OwnJvm.classPath(),
+            ClusterFaults.class.getName(),
+            "--jobs",
+            "1"));
+    boolean isSlow = Boolean.getBoolean("slow");
+    command.addAll(
+        isSlow
+            ? List.of("--rounds", "6")
+            : List.of(
+                "--rounds", "1", "--members", "ours", "leader-frozen", "control-serializable"));
+
+    ProgramRun run = ProgramRun.of(command, Map.of(), Duration.ofMinutes(isSlow ? 170 : 9));
+
+    assertThat(run.exitCode()).as("%s%s", run.out(), run.err()).isIn(0, ONLY_LATE);
+    assertThat(run.out())
+        .contains("| leader-frozen | ours |", "| control-serializable-reads | ours | 1 |");
+  }
+}
