@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -176,6 +177,11 @@ final class ClusterCalls {
   boolean isAstray(Endpoint endpoint) {
     return !connections.stands(endpoint)
         && options.endpoints().stream().anyMatch(connections::stands);
+  }
+
+  /// {@return whether anybody is left to ask}
+  boolean hasOtherThan(Set<Endpoint> refusing) {
+    return !refusing.containsAll(options.endpoints());
   }
 
   /// {@return whether a stream that has ended so is worth opening again, at the next member}

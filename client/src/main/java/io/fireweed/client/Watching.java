@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 
 /// Any number of watches over one stream, which outlive it: when a connection or a leader is lost,
 /// the next member is asked, each watch from the revision after the last one that was told.
@@ -47,6 +49,10 @@ public final class Watching implements AutoCloseable {
   private final Queue<One> unanswered = new ArrayDeque<>();
   private final Map<Long, One> byId = new HashMap<>();
   private final Queue<WatchNews> ready = new ArrayDeque<>();
+
+  /// Whose last word was that it is a learner. Belongs to the thread that waits.
+  private final Set<Endpoint> learners = new HashSet<>();
+
   private DuplexCall<WatchRequest, WatchResponse> stream;
   private Endpoint endpoint;
   private int added;
@@ -106,6 +112,7 @@ public final class Watching implements AutoCloseable {
         Optional<WatchResponse> response =
             current.next(Duration.ofNanos(Math.min(leftNanos, SILENCE.toNanos())));
         if (response.isPresent()) {
+          learners.clear();
           take(response.get());
         } else if (calls.isAstray(endpoint)) {
           throw Status.UNAVAILABLE.asRuntimeException();
@@ -174,6 +181,11 @@ public final class Watching implements AutoCloseable {
     if (EtcdError.find(status).filter(EtcdError.NO_LEADER::equals).isPresent()) {
       return false;
     }
+    if (CallFaults.isLearner(failure)) {
+      learners.add(endpoint);
+      return calls.hasOtherThan(learners);
+    }
+    learners.remove(endpoint);
     return calls.mayReopen(failure);
   }
 
@@ -187,7 +199,9 @@ public final class Watching implements AutoCloseable {
         stream = open();
       } catch (StatusRuntimeException e) {
         // No token to be had here: the next turn asks the next member.
-        if (!calls.mayReopen(e) && !CallFaults.mayAskAnother(e)) {
+        if (CallFaults.isLearner(e)
+            ? !mayGoOn(e)
+            : !calls.mayReopen(e) && !CallFaults.mayAskAnother(e)) {
           ready.add(new WatchNews.Lost(CallFaults.of("watch", endpoint, e)));
         }
         return;

@@ -74,6 +74,31 @@ class FailoverTest {
     assertThat(nextTeller(watch(client(learner, voter)))).isEqualTo(voter);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"UNAVAILABLE", "FAILED_PRECONDITION"})
+  void aWatchAmongLearnersAloneEndsWithTheirRefusal(Status.Code code) throws Exception {
+    dialLimit = PATIENCE;
+    String words = EtcdError.NOT_SUPPORTED_FOR_LEARNER.text();
+    int one = member(FreePorts.one(), code.toStatus().withDescription(words));
+    int other = member(FreePorts.one(), code.toStatus().withDescription(words));
+    for (EtcdClient client : List.of(client(one, other), client(one, one), client(one))) {
+      assertThat(watch(client).next(PATIENCE).orElseThrow())
+          .matches(
+              news ->
+                  news instanceof WatchNews.Lost(var why) && Watching.reason(why).equals(words));
+    }
+  }
+
+  @Test
+  void aWatchBesideALearnerWaitsForAVoterThatIsDown() throws Exception {
+    int late = FreePorts.one();
+    int learner = member(FreePorts.one(), EtcdError.NOT_SUPPORTED_FOR_LEARNER.status());
+    Watching watching = watch(client(learner, late));
+    assertThat(watching.next(Duration.ofSeconds(1))).isEmpty();
+    member(late, Status.OK);
+    assertThat(nextTeller(watching)).isEqualTo(late);
+  }
+
   @Test
   void aWatchThatIsEndedPassesOverWhoHangs() throws Exception {
     int first = member(FreePorts.one(), Status.UNAVAILABLE);
