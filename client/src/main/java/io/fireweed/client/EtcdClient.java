@@ -60,6 +60,19 @@ public final class EtcdClient implements AutoCloseable {
     return new EtcdClient(options, Connections.open(options));
   }
 
+  /// {@return one more client, with the same login, files and limits}
+  public EtcdClient to(List<Endpoint> others) {
+    return open(
+        new ClientOptions(
+            others,
+            options.callLimit(),
+            options.dialLimit(),
+            options.tls(),
+            options.login(),
+            options.token(),
+            options.wires()));
+  }
+
   /// {@return the endpoints, in the order given}
   public List<Endpoint> endpoints() {
     return options.endpoints();

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.MemberAddRequest;
 import io.fireweed.api.rpc.MemberAddResponse;
+import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.api.rpc.MemberPromoteRequest;
 import io.fireweed.api.rpc.MemberPromoteResponse;
 import io.fireweed.api.rpc.MemberRemoveRequest;
@@ -52,7 +53,12 @@ final class MemberCommands {
                 "Adds a member into the cluster",
                 "",
                 List.of(
-                    peerUrls, Flag.onOff("learner", "indicates if the new member is raft learner")),
+                    peerUrls,
+                    Flag.onOff("learner", "indicates if the new member is raft learner"),
+                    Flag.onOff("wait", "wait until the member has started; run again, it goes on"),
+                    Flag.onOff("promote", "wait, and promote the learner when it has caught up"),
+                    Flag.duration("wait-timeout", "0s", "how long to wait at most; 0 is for ever"),
+                    Flag.strings("client-urls", "", "client URLs for the printed command line")),
                 new Command.Body.Leaf(any, MemberCommands::add)),
             MemberList.command(),
             new Command(
@@ -89,18 +95,42 @@ final class MemberCommands {
     for (String url : urls) {
       requireScheme(url);
     }
+    call.list("client-urls").forEach(MemberCommands::requireScheme);
+    if (call.isOn("promote") && !call.isOn("learner")) {
+      throw KeyRange.bad("--promote needs --learner");
+    }
+    boolean waits = call.isOn("wait") || call.isOn("promote");
+    if (call.isGiven("wait-timeout") && !waits) {
+      throw KeyRange.bad("--wait-timeout needs --wait");
+    }
     MemberAddRequest request =
         MemberAddRequest.newBuilder()
             .addAllPeerURLs(urls)
             .setIsLearner(call.isOn("learner"))
             .build();
     try (Online online = Online.open(call)) {
-      MemberAddResponse answer = online.ask(Rpc.MEMBER_ADD, request);
+      if (waits || !request.getIsLearner()) {
+        // Also ends a call with wrong endpoints, before anything waits.
+        List<Member> members =
+            online.ask(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance()).getMembersList();
+        MemberAdvice.findWarning(members, request).ifPresent(online.err()::println);
+      }
+      MemberJoin join = new MemberJoin(call, online);
+      MemberAddResponse answer =
+          waits ? join.addOnce(request) : online.ask(Rpc.MEMBER_ADD, request);
       String done = answer.getMember().getIsLearner() ? " added as learner to" : " added to";
       print(online, answer, answer.getHeader(), answer.getMember().getID(), done);
       if (online.format() == OutputFormat.SIMPLE) {
         configuration(call.arguments().getFirst(), answer, online.out());
         tellWhoCannotJoin(online);
+      }
+      online.out().flush();
+      if (!MemberAdvice.hasStarted(answer.getMember())) {
+        MemberAdvice.start(call.arguments().getFirst(), answer, call.list("client-urls"))
+            .forEach(online.err()::println);
+      }
+      if (waits) {
+        join.complete(answer.getMember().getID());
       }
       return ExitCode.DONE;
     }
