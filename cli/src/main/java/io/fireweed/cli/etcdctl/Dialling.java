@@ -7,6 +7,8 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.TlsFiles;
 import io.fireweed.client.UserLogin;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.server.discovery.SrvRecords;
 import java.io.Console;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,18 +92,24 @@ final class Dialling {
     return bytes <= 0 ? fallback : (int) Math.min(bytes, Integer.MAX_VALUE);
   }
 
+  private static List<String> discovered(Invocation call) {
+    try {
+      return SrvRecords.SYSTEM.endpoints(
+          call.text(GlobalFlags.DISCOVERY),
+          call.text(GlobalFlags.DISCOVERY_NAME),
+          call.isOn(GlobalFlags.INSECURE_DISCOVERY)
+              ? SrvRecords.Wanted.ALL
+              : SrvRecords.Wanted.ENCRYPTED);
+    } catch (UnavailableException e) {
+      throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()));
+    }
+  }
+
   /// {@return the endpoints of the flag, in its order, or those that are found by their domain}
   static List<Place> places(Invocation call) {
     boolean tls = isTls(call, Side.SOURCE);
     List<String> texts =
-        isGiven(call, GlobalFlags.DISCOVERY)
-            ? SrvRecords.endpoints(
-                call.text(GlobalFlags.DISCOVERY),
-                call.text(GlobalFlags.DISCOVERY_NAME),
-                call.isOn(GlobalFlags.INSECURE_DISCOVERY)
-                    ? SrvRecords.Wanted.ALL
-                    : SrvRecords.Wanted.ENCRYPTED)
-            : call.list(GlobalFlags.ENDPOINTS);
+        isGiven(call, GlobalFlags.DISCOVERY) ? discovered(call) : call.list(GlobalFlags.ENDPOINTS);
     List<Place> places = new ArrayList<>();
     for (String text : texts) {
       places.add(new Place(text.strip(), endpoint(text.strip(), tls)));

@@ -32,12 +32,15 @@ final class FirstStart {
   List<MemberRow> makeLog(Disk disk, MemberDir places, LogOptions options)
       throws IOException, InterruptedException {
     Founding.requireNothing(disk, places);
+    Discovery discovery = new Discovery(disk, config);
+    MemberConfig listed = config.listing(discovery.members(questions, names));
     Beginning beginning =
         switch (config.bootstrap().state()) {
-          case NEW -> Founding.beginning(config, questions, names, options.dialect());
-          case EXISTING -> new Joining(config, questions, names).beginning();
+          case NEW -> Founding.beginning(listed, questions, names, options.dialect());
+          case EXISTING -> new Joining(listed, questions, names).beginning();
         };
     DurableLog.create(disk, places, beginning.metadata(), beginning.entries(), options).close();
+    discovery.finish();
     return beginning.members();
   }
 }

@@ -5,6 +5,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.server.cluster.Release;
+import io.fireweed.server.config.Bootstrap;
 import io.fireweed.server.config.MemberConfig;
 import io.fireweed.server.http.HttpRoutes;
 import io.fireweed.server.metrics.Metrics;
@@ -55,6 +56,15 @@ final class PeerSide implements AutoCloseable {
             config.raft().writeTimeout(),
             Clock.systemUTC());
     return new PeerSide(config, tls, port);
+  }
+
+  /// For a first start. Whoever forges an SRV record can have a public certificate for its target:
+  /// without an authority of their own, members must show one for the domain, as in etcd.
+  void distrustSrvTargets() {
+    if (config.bootstrap().source() instanceof Bootstrap.DnsSrv srv
+        && config.security().peer().authority().isEmpty()) {
+      tls.expect(srv.domain());
+    }
   }
 
   /// {@return what asks other members, from now on}

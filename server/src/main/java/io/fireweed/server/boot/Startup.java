@@ -109,9 +109,12 @@ final class Startup {
     DataRights.look(places.dataDir());
     List<MemberRow> met = List.of();
     if (!Founding.hasLog(measured, places)) {
+      peers.distrustSrvTargets();
       met =
           new FirstStart(config, peers.client(), PatientHostNames.ofSystem())
               .makeLog(measured, places, logOptions());
+    } else {
+      new Discovery(disk, config).skip();
     }
     try (StandingLog found = StandingLog.find(measured, places, logOptions())) {
       StoredPlace stored = ReceivedDb.settle(disk, places.db(), found.storage().snapshot());

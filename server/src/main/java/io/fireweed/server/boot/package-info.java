@@ -2,6 +2,7 @@
 ///
 /// | found | what happens |
 /// |---|---|
+/// | nothing, and no list of members | [Discovery] finds one first |
 /// | nothing, for a new cluster | [Founding]: a log whose first entries are the members |
 /// | nothing, for one that is there | [Joining]: an empty log, which the leader fills |
 /// | nothing, but the others know this member | refused: it has forgotten its votes |

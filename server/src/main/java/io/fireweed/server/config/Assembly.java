@@ -119,7 +119,10 @@ final class Assembly {
         "existing".equals(settings.text("initial-cluster-state"))
             ? Bootstrap.State.EXISTING
             : Bootstrap.State.NEW,
-        settings.text("initial-cluster-token"),
+        settings
+            .ifAny("discovery")
+            .or(() -> settings.ifAny("discovery-token"))
+            .orElse(settings.text("initial-cluster-token")),
         settings.on("strict-reconfig-check"),
         settings.on("force-new-cluster"),
         settings.ifAny(ClusterFlags.VERSION).flatMap(EtcdRelease::find));
@@ -134,7 +137,12 @@ final class Assembly {
           settings.span("discovery-dial-timeout"),
           settings.span("discovery-request-timeout"),
           settings.span("discovery-keepalive-time"),
-          settings.span("discovery-keepalive-timeout"));
+          settings.span("discovery-keepalive-timeout"),
+          discoveryAccess());
+    }
+    if (settings.ifAny("discovery").isPresent()) {
+      return new Bootstrap.V2Directory(
+          settings.text("discovery"), settings.text("discovery-proxy"));
     }
     Optional<String> domain = settings.ifAny("discovery-srv");
     if (domain.isPresent()) {
@@ -153,6 +161,26 @@ final class Assembly {
     } catch (RefusedException e) {
       throw new BadSettingException("error setting up initial cluster: " + e.getMessage());
     }
+  }
+
+  private Bootstrap.Access discoveryAccess() {
+    Optional<Path> certificate = settings.ifAny("discovery-cert").map(RawWords::path);
+    Optional<Path> authority = settings.ifAny("discovery-cacert").map(RawWords::path);
+    boolean skipVerify = settings.on("discovery-insecure-skip-tls-verify");
+    String user = settings.text("discovery-user");
+    String password = settings.text("discovery-password");
+    int colon = password.isEmpty() ? user.indexOf(':') : -1;
+    return new Bootstrap.Access(
+        certificate.isPresent()
+            || authority.isPresent()
+            || skipVerify
+            || !settings.on("discovery-insecure-transport"),
+        skipVerify,
+        certificate,
+        settings.ifAny("discovery-key").map(RawWords::path),
+        authority,
+        colon < 0 ? user : user.substring(0, colon),
+        colon < 0 ? password : user.substring(colon + 1));
   }
 
   private RaftTuning raft() {

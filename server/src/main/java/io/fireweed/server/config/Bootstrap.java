@@ -2,6 +2,7 @@ package io.fireweed.server.config;
 
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.schema.EtcdRelease;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,10 +30,34 @@ public record Bootstrap(
   }
 
   /// Who the first members are.
-  public sealed interface Source permits Listed, Registry, DnsSrv {}
+  public sealed interface Source permits Listed, V2Directory, Registry, DnsSrv {}
 
   /// Names and peer addresses as `--initial-cluster` lists them.
   public record Listed(InitialCluster cluster) implements Source {}
+
+  /// A directory of the v2 API.
+  ///
+  /// @param url as it was typed: its text is the cluster's token
+  /// @param proxy of HTTP; may be empty
+  public record V2Directory(String url, String proxy) implements Source {}
+
+  /// How the cluster of a [Registry] is entered.
+  ///
+  /// @param tls whether an endpoint without a scheme speaks TLS
+  /// @param user empty for nobody
+  public record Access(
+      boolean tls,
+      boolean skipVerify,
+      Optional<Path> certificate,
+      Optional<Path> key,
+      Optional<Path> authority,
+      String user,
+      String password) {
+    @Override
+    public String toString() {
+      return "Access[user=" + user + "]";
+    }
+  }
 
   /// Keys in another cluster.
   public record Registry(
@@ -41,7 +66,8 @@ public record Bootstrap(
       Duration dialTimeout,
       Duration requestTimeout,
       Duration keepaliveTime,
-      Duration keepaliveTimeout)
+      Duration keepaliveTimeout,
+      Access access)
       implements Source {
     public Registry {
       endpoints = List.copyOf(endpoints);

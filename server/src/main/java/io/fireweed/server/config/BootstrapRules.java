@@ -31,17 +31,9 @@ public final class BootstrapRules {
   }
 
   private static InitialCluster listed(MemberConfig config) {
-    return switch (config.bootstrap().source()) {
-      case Bootstrap.Listed list -> list.cluster();
-      case Bootstrap.Registry registry ->
-          throw new BadSettingException(
-              config.bootstrap().state() == Bootstrap.State.EXISTING
-                  ? "discovery URL should not be set when joining existing initial cluster"
-                  : "a cluster is not looked up in another one; list its members in"
-                      + " --initial-cluster");
-      case Bootstrap.DnsSrv srv ->
-          throw new BadSettingException(
-              "a cluster is not looked up by SRV records; list its members in --initial-cluster");
-    };
+    if (config.bootstrap().source() instanceof Bootstrap.Listed(InitialCluster cluster)) {
+      return cluster;
+    }
+    throw new BadSettingException("the first members are not listed, and were not looked up");
   }
 }

@@ -46,6 +46,8 @@ final class ClusterFlags {
               URLS,
               "http://localhost:2379",
               "What clients are told; needed when listen-client-urls is set."),
+          Flag.of("discovery", TEXT, "", "Discovery over the v2 API: URL of the token."),
+          Flag.of("discovery-proxy", TEXT, "", "Discovery over the v2 API: HTTP proxy."),
           Flag.of("discovery-token", TEXT, "", "Discovery: the cluster's token."),
           Flag.of("discovery-endpoints", TEXTS, "", "Discovery: endpoints of the other cluster."),
           Flag.of("discovery-dial-timeout", DURATION, "2s", "Discovery: to connect."),

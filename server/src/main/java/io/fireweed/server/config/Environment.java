@@ -17,6 +17,8 @@ final class Environment {
   private static final Set<String> OTHERS =
       Set.of("ETCD_VERSION", "ETCD_UNSUPPORTED_ARCH", "ETCD_VERIFY", "ETCD_CONFIG_FILE");
 
+  private static final Set<String> SECRET = Set.of("discovery-user", "discovery-password");
+
   private Environment() {}
 
   /// @throws BadSettingException if a value cannot be, or a flag was given as well
@@ -91,6 +93,10 @@ final class Environment {
           "invalid value \"" + value + "\" for " + variable + ": " + e.getMessage());
     }
     remarks.add(
-        new Remark(Level.INFO, "recognized and used environment variable", variable, value));
+        new Remark(
+            Level.INFO,
+            "recognized and used environment variable",
+            variable,
+            SECRET.contains(flag.name()) ? "***" : value));
   }
 }

@@ -103,10 +103,40 @@ final class FileSettings {
     switch (key) {
       case "client-transport-security" -> tls(key, value, "");
       case "peer-transport-security" -> tls(key, value, "peer-");
+      case "discovery-config" -> discovery(key, value);
       default ->
           Flags.find(key)
               .or(() -> OldNames.today(key))
               .ifPresentOrElse(flag -> set(flag, key, value), () -> unknown(key));
+    }
+  }
+
+  /// @param key with those of the maps around it, between dots
+  private void discovery(String key, Object value) {
+    switch (key.substring("discovery-config".length())) {
+      case "", ".client", ".client.secure", ".client.auth" -> {
+        if (!(value instanceof Map<?, ?> map)) {
+          throw new BadSettingException("invalid " + key);
+        }
+        map.forEach(
+            (name, inner) ->
+                Optional.ofNullable(inner).ifPresent(given -> discovery(key + "." + name, given)));
+      }
+      case ".client.auth.username" -> set(Flags.require("discovery-user"), key, value);
+      case ".token",
+          ".client.endpoints",
+          ".client.dial-timeout",
+          ".client.request-timeout",
+          ".client.keepalive-time",
+          ".client.keepalive-timeout",
+          ".client.secure.cert",
+          ".client.secure.key",
+          ".client.secure.cacert",
+          ".client.secure.insecure-transport",
+          ".client.secure.insecure-skip-tls-verify",
+          ".client.auth.password" ->
+          set(Flags.require("discovery-" + key.substring(key.lastIndexOf('.') + 1)), key, value);
+      default -> unknown(key);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.server.config;
 
+import io.fireweed.format.peers.InitialCluster;
 import java.util.List;
 import java.util.Map;
 
@@ -38,13 +39,30 @@ public record MemberConfig(
     };
   }
 
+  /// {@return the same, as if the first members that were discovered had been listed}
+  public MemberConfig listing(InitialCluster members) {
+    Bootstrap listed =
+        new Bootstrap(
+            new Bootstrap.Listed(members),
+            bootstrap.state(),
+            bootstrap.token(),
+            bootstrap.strictReconfigCheck(),
+            bootstrap.forceNew(),
+            bootstrap.version());
+    return with(listed, security);
+  }
+
   /// {@return the same, with other settings of TLS}
   public MemberConfig with(Security other) {
+    return with(bootstrap, other);
+  }
+
+  private MemberConfig with(Bootstrap beginning, Security other) {
     return new MemberConfig(
         name,
         directories,
         urls,
-        bootstrap,
+        beginning,
         raft,
         backend,
         limits,

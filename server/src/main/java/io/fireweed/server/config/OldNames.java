@@ -66,9 +66,6 @@ final class OldNames {
   private static final String NO_V2 =
       "there is no v2 API any more: leave the flag out and let clients speak v3 (Patroni: name the"
           + " section of its configuration `etcd3:`, not `etcd:`)";
-  private static final String NO_V2_DISCOVERY =
-      "clusters are not found over the v2 API any more: use --discovery-endpoints and"
-          + " --discovery-token, or --initial-cluster";
   private static final String NO_PROXY =
       "there is no proxy of the v2 API any more: leave the flag out, clients reach a member"
           + " directly";
@@ -78,8 +75,6 @@ final class OldNames {
       Stream.of(
               Flag.of("enable-v2", Flag.Kind.GONE_SWITCH, "", NO_V2),
               Flag.of(PREFIX + "enable-v2v3", Flag.Kind.GONE, "", NO_V2),
-              Flag.of("discovery", Flag.Kind.GONE, "", NO_V2_DISCOVERY),
-              Flag.of("discovery-proxy", Flag.Kind.GONE, "", NO_V2_DISCOVERY),
               Flag.of("proxy", Flag.Kind.GONE, "", NO_PROXY),
               Flag.of("debug", Flag.Kind.GONE_SWITCH, "", "write --log-level=debug instead"),
               Flag.of("log-package-levels", Flag.Kind.GONE, "", "write --log-level instead"))

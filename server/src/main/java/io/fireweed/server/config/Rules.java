@@ -7,6 +7,7 @@ import io.fireweed.server.config.LogSettings.Level;
 import io.fireweed.server.config.Security.TlsVersion;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What settings must be to each other, in etcd's order and words.
 final class Rules {
@@ -99,10 +100,19 @@ final class Rules {
     boolean srv = settings.ifAny("discovery-srv").isPresent();
     boolean list =
         settings.isSet("initial-cluster") && settings.ifAny("initial-cluster").isPresent();
-    if ((endpoints ? 1 : 0) + (srv ? 1 : 0) + (list ? 1 : 0) > 1) {
+    boolean url = settings.ifAny("discovery").isPresent();
+    if ((url ? 1 : 0) + (endpoints ? 1 : 0) + (srv ? 1 : 0) + (list ? 1 : 0) > 1) {
       throw new BadSettingException(
           "multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\","
               + " \"discovery\", \"discovery-endpoints\" or \"discovery-srv\"");
+    }
+    if (settings.ifAny("discovery-proxy").isPresent()
+        && Stream.of("token", "endpoints", "cert", "key", "cacert", "user", "password")
+            .anyMatch(name -> settings.ifAny("discovery-" + name).isPresent())) {
+      throw new BadSettingException(
+          "both v2 discovery settings (discovery, discovery-proxy) and v3 discovery settings"
+              + " (discovery-token, discovery-endpoints, discovery-cert, discovery-key,"
+              + " discovery-cacert, discovery-user, discovery-password) are set");
     }
     if (settings.ifAny("discovery-token").isPresent() != endpoints) {
       throw new BadSettingException("both --discovery-token and --discovery-endpoints must be set");

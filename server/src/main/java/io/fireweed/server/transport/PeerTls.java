@@ -44,6 +44,7 @@ public final class PeerTls {
   private final List<Path> files;
   private List<FileStamp> stamps;
   private Contexts contexts;
+  private volatile Optional<String> serverName = Optional.empty();
 
   private PeerTls(Security security, List<Path> files, List<FileStamp> stamps, Contexts contexts) {
     this.settings = security.peer();
@@ -72,6 +73,11 @@ public final class PeerTls {
     return new PeerTls(security, files, stamps, read(peer));
   }
 
+  /// From now on, whoever is called must have a certificate for that name instead of its host.
+  public void expect(String name) {
+    serverName = Optional.of(name);
+  }
+
   /// {@return whether there is a certificate to answer with}
   boolean canAnswer() {
     return settings.certificate().isPresent() && settings.key().isPresent();
@@ -96,8 +102,9 @@ public final class PeerTls {
     return socket;
   }
 
-  /// {@return the socket with which to call `host` over `raw`; its handshake has not begun}
-  SSLSocket call(Socket raw, String host, int port) throws IOException {
+  /// {@return the socket with which to call `target` over `raw`; its handshake has not begun}
+  SSLSocket call(Socket raw, String target, int port) throws IOException {
+    String host = serverName.orElse(target);
     SSLSocket socket =
         (SSLSocket) current().calling().getSocketFactory().createSocket(raw, host, port, true);
     SSLParameters parameters = parameters(socket);

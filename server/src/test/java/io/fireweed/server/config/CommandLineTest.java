@@ -225,7 +225,6 @@ class CommandLineTest {
     "--enable-v2, etcd3:",
     "--enable-v2=true, etcd3:",
     "--experimental-enable-v2v3=/v2, etcd3:",
-    "--discovery=http://a/b, --discovery-endpoints",
     "--proxy=on, reach a member directly",
     "--debug, --log-level=debug",
   })

@@ -1,0 +1,126 @@
+package io.fireweed.server.discovery;
+
+import io.fireweed.format.fault.UnavailableException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Hashtable;
+import java.util.List;
+import javax.naming.Context;
+import javax.naming.NameNotFoundException;
+import javax.naming.NamingEnumeration;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
+import javax.naming.directory.InitialDirContext;
+
+/// The URLs that a domain names for a service: `etcd-client` or `etcd-server`.
+///
+/// | records | URLs |
+/// |---|---|
+/// | `_SERVICE-ssl._tcp.DOMAIN` | `https://` |
+/// | `_SERVICE._tcp.DOMAIN` | `http://` |
+///
+/// With a name, `-NAME` stands before `._tcp`. A record is `priority weight port host`; encrypted
+/// ones come first, then the lowest priority, then the highest weight.
+public final class SrvRecords {
+  /// Asks the name servers of this machine.
+  public static final SrvRecords SYSTEM = new SrvRecords("dns:");
+
+  /// Which of them count.
+  public enum Wanted {
+    ALL,
+    ENCRYPTED
+  }
+
+  /// One record.
+  public record Target(String scheme, String host, int port, int priority, int weight) {
+    public String url() {
+      return scheme + "://" + host + ":" + port;
+    }
+  }
+
+  private static final String RECORD = "SRV";
+  private static final int RECORD_WORDS = 4;
+  private static final String FACTORY = "com.sun.jndi.dns.DnsContextFactory";
+
+  private final String nameServers;
+
+  /// @param nameServers as a URL of the JDK's DNS provider: `dns://127.0.0.1:53`
+  public SrvRecords(String nameServers) {
+    this.nameServers = nameServers;
+  }
+
+  /// {@return the URLs for clients}
+  ///
+  /// @throws UnavailableException if there are no records of either kind
+  public List<String> endpoints(String domain, String name, Wanted wanted) {
+    return targets("etcd-client", domain, name).stream()
+        .filter(target -> wanted == Wanted.ALL || target.scheme().equals("https"))
+        .map(Target::url)
+        .toList();
+  }
+
+  /// {@return the records of a service}
+  ///
+  /// @throws UnavailableException if there are none of either kind
+  public List<Target> targets(String service, String domain, String name) {
+    String rest = (name.isEmpty() ? "" : "-" + name) + "._tcp." + domain;
+    List<String> failures = new ArrayList<>();
+    List<Target> targets = new ArrayList<>(look("https", "_" + service + "-ssl" + rest, failures));
+    targets.addAll(look("http", "_" + service + rest, failures));
+    if (failures.size() == 2) {
+      throw new UnavailableException("dns lookup errors: " + String.join(" and ", failures));
+    }
+    return List.copyOf(targets);
+  }
+
+  /// Records of DNS are texts: nothing of them is turned into objects.
+  @SuppressWarnings({"BanJNDI", "JdkObsolete"})
+  private List<Target> look(String scheme, String service, List<String> failures) {
+    Hashtable<String, String> environment = new Hashtable<>();
+    environment.put(Context.INITIAL_CONTEXT_FACTORY, FACTORY);
+    environment.put(Context.PROVIDER_URL, nameServers);
+    try {
+      InitialDirContext context = new InitialDirContext(environment);
+      try {
+        Attribute records = context.getAttributes(service, new String[] {RECORD}).get(RECORD);
+        return records == null ? missing(service, failures) : read(scheme, records);
+      } finally {
+        context.close();
+      }
+    } catch (NameNotFoundException e) {
+      return missing(service, failures);
+    } catch (NamingException | NumberFormatException e) {
+      failures.add("lookup " + service + ": " + e.getMessage());
+      return List.of();
+    }
+  }
+
+  private static List<Target> missing(String service, List<String> failures) {
+    failures.add("lookup " + service + ": no such host");
+    return List.of();
+  }
+
+  private static List<Target> read(String scheme, Attribute records) throws NamingException {
+    List<Target> targets = new ArrayList<>();
+    NamingEnumeration<?> values = records.getAll();
+    while (values.hasMore()) {
+      String[] words = String.valueOf(values.next()).split(" ", -1);
+      if (words.length == RECORD_WORDS && !words[3].equals(".")) {
+        String host =
+            words[3].endsWith(".") ? words[3].substring(0, words[3].length() - 1) : words[3];
+        targets.add(
+            new Target(
+                scheme,
+                host,
+                Integer.parseInt(words[2]),
+                Integer.parseInt(words[0]),
+                Integer.parseInt(words[1])));
+      }
+    }
+    return targets.stream()
+        .sorted(
+            Comparator.comparingInt(Target::priority)
+                .thenComparing(Comparator.comparingInt(Target::weight).reversed()))
+        .toList();
+  }
+}
