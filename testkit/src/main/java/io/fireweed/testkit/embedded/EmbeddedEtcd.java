@@ -5,7 +5,6 @@ import io.fireweed.server.boot.RunningMember;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,8 +34,6 @@ public final class EmbeddedEtcd
         BeforeEachCallback,
         AfterEachCallback,
         AfterAllCallback {
-  private static final int PORT_ATTEMPTS_MAX = 5;
-
   private final EmbeddedPlan plan;
   private Optional<Place> place = Optional.empty();
   private Optional<Run> run = Optional.empty();
@@ -191,7 +188,7 @@ public final class EmbeddedEtcd
       try {
         return begin(place());
       } catch (IOException | RuntimeException failed) {
-        if (attempt == PORT_ATTEMPTS_MAX || !isPortTaken(failed)) {
+        if (attempt == Ports.ATTEMPTS_MAX || !Ports.isTaken(failed)) {
           throw failed;
         }
         place = Optional.of(new Place(data, temporary, place().ports().withOtherClient()));
@@ -202,14 +199,6 @@ public final class EmbeddedEtcd
   private Run begin(Place at) throws IOException, InterruptedException {
     MortalDisk disk = new MortalDisk(new LocalDisk());
     return new Run(RunningMember.start(disk, plan.config(at.data(), at.ports())), disk);
-  }
-
-  private static boolean isPortTaken(Throwable failed) {
-    Throwable cause = failed;
-    while (cause != null && !(cause instanceof BindException)) {
-      cause = cause.getCause();
-    }
-    return cause != null;
   }
 
   @Override

@@ -80,15 +80,20 @@ public final class EmbeddedEtcdBuilder {
   /// @throws IllegalArgumentException if a flag sets what this class decides: name, directories,
   ///     ports, TLS, forcing
   public EmbeddedEtcdBuilder flags(String... more) {
+    flags.addAll(requireFree(more));
+    return this;
+  }
+
+  /// {@return the flags, if none of them sets what an embedded member decides itself}
+  static List<String> requireFree(String... more) {
     for (String flag : more) {
       String set = flag.replaceFirst("^--?", "").replaceFirst("=.*", "");
       if (OWN.contains(set)) {
         throw new IllegalArgumentException(
             "a flag that the builder leaves to its caller expected, found --" + set);
       }
-      flags.add(flag);
     }
-    return this;
+    return List.of(more);
   }
 
   /// {@return a member that is not started yet: what `@RegisterExtension` takes}

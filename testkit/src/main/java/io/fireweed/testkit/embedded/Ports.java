@@ -1,13 +1,26 @@
 package io.fireweed.testkit.embedded;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 
 /// Two ports of 127.0.0.1 that nobody held a moment ago.
 ///
-/// @param peer stands in the member's peer URL, from which its id follows; nobody listens there
+/// @param peer for other members; of one that is alone it only decides the id
 record Ports(int client, int peer) {
+  /// How often a start is tried that finds a port taken.
+  static final int ATTEMPTS_MAX = 5;
+
+  /// {@return whether a start failed because somebody holds a port}
+  static boolean isTaken(Throwable failed) {
+    Throwable cause = failed;
+    while (cause != null && !(cause instanceof BindException)) {
+      cause = cause.getCause();
+    }
+    return cause != null;
+  }
+
   /// Both sockets are open at once, so the ports differ.
   static Ports free() throws IOException {
     InetAddress here = InetAddress.ofLiteral("127.0.0.1");

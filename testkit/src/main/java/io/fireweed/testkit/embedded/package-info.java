@@ -1,7 +1,7 @@
 /// An etcd inside the JVM of a test: no container, no process, no port to choose.
 ///
-/// [EmbeddedEtcd] is all of the API; it runs the member that `bin/etcd` runs, on a directory that
-/// etcd can open afterwards.
+/// [EmbeddedEtcd], one member, and [EmbeddedCluster], three, are all of the API; they run the
+/// member that `bin/etcd` runs, on a directory that etcd can open afterwards.
 ///
 /// ```java
 /// class OrdersTest {
@@ -30,6 +30,7 @@
 /// Callers: tests, of this project and of others. Invariants: nothing listens outside 127.0.0.1; a
 /// closed object leaves no port, no thread of its own and, unless the directory was given, no file.
 /// [MortalDisk] ends all writing at once, as the end of a process does; [Ports] finds free ones.
+/// Each [ClusterSeat] is reached by the others through its [PeerRelay], where a cut is made.
 @NullMarked
 package io.fireweed.testkit.embedded;
 

@@ -11,7 +11,11 @@ import java.util.Optional;
 /// Keys and values as texts, by our client.
 record Keys(EtcdClient client, Endpoint endpoint) implements AutoCloseable {
   static Keys of(EmbeddedEtcd etcd) {
-    Endpoint endpoint = Endpoint.parse(etcd.clientUrl());
+    return at(etcd.clientUrl());
+  }
+
+  static Keys at(String url) {
+    Endpoint endpoint = Endpoint.parse(url);
     return new Keys(EtcdClient.open(ClientOptions.of(List.of(endpoint))), endpoint);
   }
 
