@@ -8,6 +8,7 @@ import io.fireweed.fixtures.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster that began at 3.7 goes down release by release, until Go's 3.5 takes its directories.
@@ -44,5 +45,32 @@ class DowngradeIT {
         assertThat(cluster.agree()).isEqualTo(revision);
       }
     }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  void aCancelledDowngradeIsTakenBack() {
+    try (Cluster cluster = Cluster.found(temporary, List.of(OURS), "--downgrade-check-time=1h")) {
+      Member member = cluster.members().getFirst();
+      cluster.insist("downgrade", "validate", "3.6");
+      assertThat(member.status().getDowngradeInfo().getEnabled()).isFalse();
+      assertThat(cluster.etcdctl("downgrade", "validate", "3.5").err())
+          .contains("invalid downgrade target");
+
+      cluster.etcdctl("downgrade", "enable", "3.6").requireSuccess();
+      awaitStorage(member, "3.6.0");
+      assertThat(cluster.etcdctl("downgrade", "validate", "3.5").err()).contains("in progress");
+
+      cluster.etcdctl("downgrade", "cancel").requireSuccess();
+      assertThat(member.status().getDowngradeInfo().getEnabled()).isFalse();
+      awaitStorage(member, "3.7.0");
+    }
+  }
+
+  private static void awaitStorage(Member member, String version) {
+    Eventually.within(
+        Member.PATIENCE,
+        member::lastWords,
+        () -> member.status().getStorageVersion().equals(version));
   }
 }

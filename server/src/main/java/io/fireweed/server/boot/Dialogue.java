@@ -79,7 +79,12 @@ final class Dialogue {
             threads);
     Optional<EtcdVersion> wanted = config.bootstrap().version().map(EtcdRelease::version);
     this.versions =
-        new VersionMonitor(member, survey(requestTimeout), founded(config, member), wanted);
+        new VersionMonitor(
+            member,
+            survey(requestTimeout),
+            founded(config, member),
+            wanted,
+            config.integrity().downgradeCheckTime());
     ReadableLog log = new ReadableLog(running.log(), running.state(), survey(requestTimeout));
     OutdatedChecks checks = new OutdatedChecks(member, survey(requestTimeout));
     DowngradeReadiness downgrade = new DowngradeReadiness(member, running.state(), running.log());

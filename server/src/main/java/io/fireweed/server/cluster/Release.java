@@ -1,15 +1,20 @@
 package io.fireweed.server.cluster;
 
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.DowngradeRow;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.server.member.Member;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /// Which etcd a member speaks as, and which release its cluster is on.
 public final class Release {
   /// What clients are told as the server's version.
   public static final EtcdVersion SERVER = new EtcdVersion(3, 7, 1);
+
+  /// The first version that is too new.
+  static final EtcdVersion NEXT = new EtcdVersion(SERVER.major(), SERVER.minor() + 1, 0);
 
   private final Member member;
 
@@ -46,6 +51,18 @@ public final class Release {
   /// {@return whether a cluster can ever be downgraded to that release}
   public static boolean canBeTarget(EtcdVersion target) {
     return ClusterVersionRule.canBeLoweredTo(target);
+  }
+
+  /// Refuses the db of a cluster that is on a later release, whose entries may mean anything.
+  ///
+  /// @param cluster the version that the db names
+  public static void requireNotNewer(Path db, Optional<EtcdVersion> cluster) {
+    if (cluster.isPresent() && cluster.get().compareTo(NEXT) >= 0) {
+      throw new RefusedException(
+          "%s: invalid downgrade; server version is lower than determined cluster version: expected at most %s, found %s"
+              .formatted(db, SERVER, cluster.get()),
+          "start it with the release that wrote it, and lower the version: etcdctl downgrade enable");
+    }
   }
 
   /// {@return the downgrade that is under way, if one is}

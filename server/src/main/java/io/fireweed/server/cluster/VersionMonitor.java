@@ -7,6 +7,7 @@ import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.auth.AuthStore.Caller;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -20,13 +21,17 @@ import org.slf4j.LoggerFactory;
 /// lead. It blocks until the others have answered and the change is applied.
 public final class VersionMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(VersionMonitor.class);
-  private static final EtcdVersion NEXT_RELEASE =
-      new EtcdVersion(Release.SERVER.major(), Release.SERVER.minor() + 1, 0);
 
   private final Member member;
   private final Release release;
   private final VersionSurvey survey;
-  private final ClusterVersionRule rule;
+  private final EtcdVersion founded;
+  private final WantedVersion wanted;
+
+  /// Every how many turns the end of a downgrade is looked for; 0 for never.
+  private final long checkTurns;
+
+  private long turnsSinceCheck;
 
   /// Whether a new cluster was given one more turn to start: members seldom start all at once, and
   /// until they have, nobody knows its version.
@@ -34,16 +39,26 @@ public final class VersionMonitor {
 
   /// @param founded what a new cluster of ours begins with
   /// @param wanted up to which version the operator wants a cluster of ours raised
+  /// @param downgradeCheck between two looks for the end of a downgrade; zero for none
   public VersionMonitor(
-      Member member, VersionSurvey survey, EtcdVersion founded, Optional<EtcdVersion> wanted) {
+      Member member,
+      VersionSurvey survey,
+      EtcdVersion founded,
+      Optional<EtcdVersion> wanted,
+      Duration downgradeCheck) {
     this.member = member;
     this.release = new Release(member);
     this.survey = survey;
-    this.rule = new ClusterVersionRule(founded, wanted);
+    this.founded = founded;
+    this.wanted = new WantedVersion(wanted);
+    this.checkTurns =
+        downgradeCheck.isZero() ? 0 : Math.max(1, downgradeCheck.dividedBy(VersionTimer.PERIOD));
   }
 
   /// Does what there is to do, if this member leads.
   public synchronized void look() {
+    wanted.see(release.cluster(), target());
+    long term = member.cluster().term();
     if (!leads()) {
       return;
     }
@@ -52,19 +67,24 @@ public final class VersionMonitor {
       return;
     }
     others.ofGo().stream()
-        .filter(version -> version.compareTo(NEXT_RELEASE) >= 0)
+        .filter(version -> version.compareTo(Release.NEXT) >= 0)
         .forEach(VersionMonitor::tellNewer);
     Optional<EtcdVersion> cluster = release.cluster();
     if (cluster.isEmpty() && !others.isComplete() && !hasWaited) {
       hasWaited = true;
       return;
     }
-    Optional<EtcdVersion> target =
-        release.downgrade().map(DowngradeRow::targetVersion).flatMap(EtcdVersion::find);
-    Optional<EtcdVersion> next = rule.next(cluster, target, others);
+    Optional<EtcdVersion> target = target();
+    Optional<EtcdVersion> next =
+        new ClusterVersionRule(founded, wanted.find(term)).next(cluster, target, others);
     if (next.isPresent()) {
+      target.ifPresent(lower -> wanted.lowering(lower, term));
       set(cluster, next.get(), EntryForm.of(others, cluster));
-    } else if (target.isPresent() && target.equals(cluster) && isReached(target.get(), others)) {
+    } else if (target.isPresent()
+        && target.equals(cluster)
+        && isCheckDue()
+        && isReached(target.get(), others)) {
+      wanted.finished();
       LOG.atInfo()
           .addKeyValue("cluster-version", target.get())
           .log("the cluster has been downgraded");
@@ -72,6 +92,18 @@ public final class VersionMonitor {
           InternalRaftRequest.newBuilder()
               .setDowngradeInfoSet(DowngradeInfoSetRequest.newBuilder().setEnabled(false)));
     }
+  }
+
+  private Optional<EtcdVersion> target() {
+    return release.downgrade().map(DowngradeRow::targetVersion).flatMap(EtcdVersion::find);
+  }
+
+  private boolean isCheckDue() {
+    if (checkTurns == 0) {
+      return false;
+    }
+    turnsSinceCheck = (turnsSinceCheck + 1) % checkTurns;
+    return turnsSinceCheck == 0;
   }
 
   private static void tellNewer(EtcdVersion version) {

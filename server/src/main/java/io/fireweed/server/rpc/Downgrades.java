@@ -43,12 +43,15 @@ final class Downgrades {
               .readBarrier()
               .thenApply(_ -> validated(request.getVersion()))
               .thenCompose(_ -> set(target(request.getVersion()).toString(), caller));
-      case CANCEL ->
-          release.downgrade().isPresent()
-              ? set("", caller)
-              : CompletableFuture.completedFuture(response());
+      case CANCEL -> member.readBarrier().thenCompose(_ -> cancel(caller));
       case UNRECOGNIZED -> throw new IllegalArgumentException("unknown downgrade action");
     };
+  }
+
+  private CompletableFuture<DowngradeResponse> cancel(Caller caller) {
+    return release.downgrade().isPresent()
+        ? set("", caller)
+        : CompletableFuture.completedFuture(response());
   }
 
   private DowngradeResponse validated(String text) {

@@ -1,13 +1,16 @@
 package io.fireweed.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.schema.MemberId;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -97,5 +100,12 @@ class VersionRulesTest {
   })
   void entriesTakeTheFormThatAllCanRead(String cluster, String members, EntryForm form) {
     assertThat(EntryForm.of(survey(members), version(cluster))).isEqualTo(form);
+  }
+
+  @Test
+  void theDbOfALaterReleaseIsRefused() {
+    Release.requireNotNewer(Path.of("db"), EtcdVersion.find("3.7.0"));
+    assertThatThrownBy(() -> Release.requireNotNewer(Path.of("db"), EtcdVersion.find("3.8.0")))
+        .hasMessageContaining("invalid downgrade");
   }
 }
