@@ -9,9 +9,11 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.print.Json;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.recovery.doctor.Complaint;
 import io.fireweed.recovery.doctor.Diagnosis;
 import io.fireweed.recovery.doctor.Doctor;
+import io.fireweed.recovery.doctor.VersionReach;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -34,6 +36,8 @@ final class DoctorVerb implements Action {
 
       JSON, stable: dir, verdict (healthy, impaired, damaged, in-use), complaints[] {cause, severity
       (damage, warning, note), message, next}; next is left out where there is nothing to do.
+      If the db names the cluster's version: version {cluster, shutsOut[], raises[] {to, shutsOut[]}},
+      the releases of etcd that cannot be members now, and those that each raise would add to them.
 
       Exit codes: 0 healthy or impaired; 3 damaged; 4 etcd runs on the directory; 5 not a data directory.
 
@@ -88,7 +92,44 @@ final class DoctorVerb implements Action {
               + complaint.message());
       complaint.next().ifPresent(next -> out.println("  next: " + next));
     }
+    diagnosis.version().ifPresent(version -> print(version, out));
     out.println("verdict    " + word(diagnosis));
+  }
+
+  private static void print(VersionReach version, PrintStream out) {
+    out.println(
+        "version    cluster at " + version.cluster() + ", shuts out " + named(version.shutOut()));
+    for (EtcdRelease raise : version.raises()) {
+      out.println(
+          "           a raise to "
+              + raise.label()
+              + " shuts out "
+              + named(version.shutOutBy(raise)));
+    }
+  }
+
+  private static String named(List<EtcdRelease> releases) {
+    return releases.isEmpty()
+        ? "no etcd from 3.4 on"
+        : "etcd " + String.join(", ", releases.stream().map(EtcdRelease::label).toList());
+  }
+
+  private static void version(VersionReach version, Json json) {
+    json.name("version").beginObject().name("cluster").value(version.cluster().toString());
+    shutsOut(version.shutOut(), json);
+    json.name("raises").beginArray();
+    for (EtcdRelease raise : version.raises()) {
+      json.beginObject().name("to").value(raise.label());
+      shutsOut(version.shutOutBy(raise), json);
+      json.end();
+    }
+    json.end().end();
+  }
+
+  private static void shutsOut(List<EtcdRelease> releases, Json json) {
+    json.name("shutsOut").beginArray();
+    releases.forEach(release -> json.value(release.label()));
+    json.end();
   }
 
   private static Json json(Diagnosis diagnosis) {
@@ -103,7 +144,9 @@ final class DoctorVerb implements Action {
       complaint.next().ifPresent(next -> json.name("next").value(next));
       json.end();
     }
-    return json.end().end();
+    json.end();
+    diagnosis.version().ifPresent(version -> version(version, json));
+    return json.end();
   }
 
   private static String word(Diagnosis diagnosis) {

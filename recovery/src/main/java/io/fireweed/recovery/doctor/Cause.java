@@ -71,7 +71,9 @@ public enum Cause {
   /// A file or directory that its own owner cannot use.
   CLOSED_MODE,
   /// A directory that others may enter.
-  OPEN_MODE;
+  OPEN_MODE,
+  /// The log shows a start with `--force-new-cluster`.
+  FORCED_CLUSTER;
 
   /// {@return the word for JSON and for people, as in `wal-torn`}
   public String word() {

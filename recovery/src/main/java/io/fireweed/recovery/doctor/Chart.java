@@ -1,6 +1,7 @@
 package io.fireweed.recovery.doctor;
 
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.recovery.doctor.Complaint.Severity;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ final class Chart {
 
   private final MemberDir place;
   private final List<Complaint> complaints = new ArrayList<>();
+  private Optional<VersionReach> version = Optional.empty();
 
   Chart(MemberDir place) {
     this.place = place;
@@ -53,13 +55,19 @@ final class Chart {
     add(new Complaint(cause, Severity.NOTE, message, Optional.empty()));
   }
 
+  void version(EtcdVersion cluster) {
+    version = Optional.of(new VersionReach(cluster));
+  }
+
   boolean has(Cause cause) {
     return complaints.stream().anyMatch(complaint -> complaint.cause() == cause);
   }
 
   Diagnosis diagnosis() {
     return new Diagnosis(
-        place, complaints.stream().sorted(Comparator.comparing(Complaint::severity)).toList());
+        place,
+        complaints.stream().sorted(Comparator.comparing(Complaint::severity)).toList(),
+        version);
   }
 
   private void add(Complaint complaint) {

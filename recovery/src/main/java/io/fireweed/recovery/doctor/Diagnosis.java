@@ -4,12 +4,15 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.recovery.doctor.Complaint.Severity;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// Everything the doctor found.
 ///
 /// @param complaints the worst first
-public record Diagnosis(MemberDir place, List<Complaint> complaints) {
+/// @param version of the cluster, if the db is whole and names one
+public record Diagnosis(
+    MemberDir place, List<Complaint> complaints, Optional<VersionReach> version) {
   /// The result in one word.
   public enum Verdict {
     /// A member starts on it, and nothing in it needs a look.
@@ -36,6 +39,11 @@ public record Diagnosis(MemberDir place, List<Complaint> complaints) {
 
   public Diagnosis {
     complaints = List.copyOf(complaints);
+  }
+
+  /// Of a directory that names no version.
+  public Diagnosis(MemberDir place, List<Complaint> complaints) {
+    this(place, complaints, Optional.empty());
   }
 
   public Verdict verdict() {

@@ -17,6 +17,8 @@ import io.fireweed.recovery.salvage.DbEvidence;
 import io.fireweed.recovery.salvage.Electorate;
 import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.LogEvidence;
+import io.fireweed.recovery.salvage.Loss;
+import io.fireweed.recovery.salvage.SalvagePlan;
 import io.fireweed.recovery.salvage.Survivor;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,7 +67,7 @@ final class LogExam {
               "do not start etcd on it: " + chart.salvage());
         } else if (db.isPresent()) {
           compare(survivor, survey, db.get());
-          oldMembers(survivor, db.get());
+          history(survivor, db.get(), metadata.nodeId());
           owner(db.get(), new MemberId(metadata.nodeId()));
         }
       }
@@ -275,15 +277,36 @@ final class LogExam {
     }
   }
 
-  /// Members in the db that the log's configuration does not have.
-  private void oldMembers(Survivor survivor, DbExam.Facts facts) {
-    List<Long> voters;
+  /// What the changes of members in the log tell.
+  private void history(Survivor survivor, DbExam.Facts facts, long owner) {
+    SalvagePlan.Evidence evidence;
     try {
-      voters =
-          voters(new Inquest(disk, List.of(survivor), Optional.empty()).evidence().electorate());
+      evidence = new Inquest(disk, List.of(survivor), Optional.empty()).evidence();
     } catch (Fault | IOException unreadable) {
       return;
     }
+    List<Long> voters = voters(evidence.electorate());
+    for (Loss doubt : evidence.doubts()) {
+      if (doubt instanceof Loss.Forced(long index)) {
+        String what = "entry " + index + " was written by --force-new-cluster";
+        if (index > evidence.certain() && voters.contains(owner)) {
+          chart.damage(
+              Cause.FORCED_CLUSTER,
+              what + " and is not committed: that start was interrupted",
+              "start the member with --force-new-cluster once more");
+        } else {
+          chart.note(
+              Cause.FORCED_CLUSTER,
+              what + "; the members left behind may hold acknowledged writes that this log lacks",
+              chart.salvage());
+        }
+      }
+    }
+    oldMembers(voters, facts);
+  }
+
+  /// Members in the db that the log's configuration does not have.
+  private void oldMembers(List<Long> voters, DbExam.Facts facts) {
     TreeSet<MemberId> old = new TreeSet<>();
     for (MemberRow row : facts.members().present().values()) {
       if (row.role() == MemberRow.Role.VOTER && !voters.contains(row.id().value())) {

@@ -4,12 +4,15 @@ import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.schema.AlarmRow;
+import io.fireweed.format.schema.ClusterKey;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.check.SchemaFit;
 import io.fireweed.format.schema.check.SchemaFit.Misfit;
 import io.fireweed.format.schema.check.SchemaFit.Weight;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.util.Optional;
 
@@ -90,6 +93,10 @@ final class RowExam {
 
   /// What the releases other than the one that wrote it would say.
   private void versions() {
+    tx.findBucket(EtcdBucket.CLUSTER.bytes())
+        .flatMap(bucket -> bucket.find(ClusterKey.CLUSTER_VERSION.bytes()))
+        .flatMap(row -> EtcdVersion.find(Bytes.of(row).toUtf8()))
+        .ifPresent(chart::version);
     for (EtcdRelease release : EtcdRelease.values()) {
       for (Misfit misfit : SchemaFit.find(tx, release, members.present().keySet())) {
         if (misfit.weight() == Weight.BLOCKS_START) {
