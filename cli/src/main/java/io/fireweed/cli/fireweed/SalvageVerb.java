@@ -98,8 +98,9 @@ final class SalvageVerb implements Action {
     }
     SalvagePlan plan = decide(call, inquest, tail);
     if (call.isOn("plan")) {
-      printer.print(inquest, plan);
-      return plan.losses().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
+      SalvagePlan foreseen = inquest.foresee(plan);
+      printer.print(inquest, foreseen);
+      return foreseen.losses().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
     }
     requireNew(call.pathFlag("output"));
     SalvageReport report;

@@ -7,6 +7,7 @@ import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,5 +77,43 @@ class OtherLifeTest {
     assertThat(restore("s2.db --evidence young")).contains("no client has seen a higher one");
     assertThat(salvage("young --wal-dir oldwal").requireExit(4).err())
         .contains("its own lies beside it");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " --plan"})
+  void aStaleLogIsNotProvenBesideADbOfAHigherRevision(String more) throws IOException {
+    unpack("bumped-second-life");
+    new LocalDisk().deleteTree(cluster.resolve("young/member/wal"));
+    assertThat(salvage("young --wal-dir oldwal" + more).requireExit(3).out())
+        .contains("was left aside, but is at revision 10000000");
+  }
+
+  @Test
+  void aDbOfAnEarlierLifeDoesNotTellTheBump() throws IOException {
+    unpack("bumped-second-life");
+    Files.copy(
+        cluster.resolve("old/member/snap/db"),
+        cluster.resolve("young/member/snap/db"),
+        StandardCopyOption.REPLACE_EXISTING);
+    assertThat(restore("s1.db --evidence young")).contains(" 1000000000000 are added");
+  }
+
+  @Test
+  void purgedSegmentsMayHaveHeldARestore() throws IOException {
+    unpack("purged-earlier-life");
+    Files.copy(cluster.resolve("old/member/snap/db"), cluster.resolve("copy.db"));
+    String words = "copy.db --skip-hash-check --evidence old";
+    assertThat(restore(words)).doesNotContain(" 1000000000000 are added");
+    Files.delete(cluster.resolve("old/member/snap/db"));
+    assertThat(restore(words)).contains(" 1000000000000 are added");
+  }
+
+  @Test
+  void theDoctorTellsAForcedHistoryFromTheOldOne() {
+    unpack("force-new-cluster-mixed");
+    assertThat(FireweedRun.of("doctor", cluster.resolve("m1")).requireExit(0).out())
+        .contains("NOTE  forced-cluster");
+    assertThat(FireweedRun.of("doctor", cluster.resolve("m2")).out())
+        .doesNotContain("forced-cluster");
   }
 }

@@ -20,8 +20,8 @@ import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalSurvey;
 import io.fireweed.format.wire.Origin;
+import io.fireweed.recovery.salvage.HiddenBump;
 import io.fireweed.recovery.salvage.Inquest;
-import io.fireweed.recovery.salvage.LogEvidence;
 import io.fireweed.recovery.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -136,11 +136,8 @@ public record RevisionCeiling(
     Db highest =
         dbs.stream().max(Comparator.comparingLong(db -> db.ceiling(lastEntry))).orElseThrow();
     List<Db> ofMembers = dbs.subList(1 + files.size(), dbs.size());
-    boolean isBumpUnknown = ofMembers.isEmpty() && isAnyRestored(disk, places);
-    Optional<String> missing =
-        isBumpUnknown
-            ? Optional.of("the logs begin with a restore, and no db tells how far that was bumped")
-            : missing(disk, dbs, logs);
+    Optional<String> bump = HiddenBump.find(disk, places);
+    Optional<String> missing = bump.isPresent() ? bump : missing(disk, dbs, logs);
     if (missing.isEmpty()
         && ofMembers.stream().allMatch(db -> db.ceiling(lastEntry) < highest.revision)) {
       missing = Optional.of("no member's db shows that these logs lead to " + highest.path);
@@ -149,18 +146,8 @@ public record RevisionCeiling(
         highest.ceiling(lastEntry),
         highest.told(lastEntry),
         missing,
-        isBumpUnknown ? MARGIN_OVER_A_BUMP : MARGIN,
+        bump.isPresent() ? MARGIN_OVER_A_BUMP : MARGIN,
         later(dbs, logs));
-  }
-
-  private static boolean isAnyRestored(Disk disk, List<MemberDir> places) throws IOException {
-    for (MemberDir place : places) {
-      if (LogEvidence.look(disk, place.walDir()) instanceof LogEvidence.Present log
-          && log.beginsWithARestore()) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static Optional<Path> later(List<Db> dbs, List<Log> logs) {

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /// Brings the survivors together: one history, its best log, its voters, its bases.
 ///
@@ -132,6 +133,41 @@ public record Inquest(
     }
     return new SalvagePlan.Evidence(
         fragments, bases, known.index(), Electorate.of(last, vouching.witnesses()), doubts);
+  }
+
+  /// {@return a plan as it can be told without a replay: only its base's revision is known}
+  public SalvagePlan foresee(SalvagePlan plan) {
+    return reaching(plan, Salvage.baseRevision(plan.base()));
+  }
+
+  /// {@return the plan with a loss for each db that was left aside and is beyond `revision`}
+  /// Indexes begin anew with every restore; revisions do not.
+  SalvagePlan reaching(SalvagePlan plan, long revision) {
+    if (hasSoundMajority(plan.electorate())) {
+      return plan;
+    }
+    SalvagePlan judged = plan;
+    for (Survivor survivor : survivors) {
+      for (DbEvidence db : survivor.dbs()) {
+        if (db instanceof DbEvidence.Foreign aside && aside.revision() > revision) {
+          judged = judged.with(new Loss.DbBeyond(aside.path(), aside.revision(), revision));
+        }
+      }
+    }
+    return judged;
+  }
+
+  /// Whether most voters have a whole log beside its own db, and no db that was left aside: they
+  /// prove the result by themselves.
+  private boolean hasSoundMajority(Electorate electorate) {
+    Set<Long> sound = Vouching.of(survivors).witnesses();
+    for (Survivor survivor : survivors) {
+      if (survivor.wholeDbs().isEmpty()
+          || survivor.dbs().stream().anyMatch(DbEvidence.Foreign.class::isInstance)) {
+        survivor.memberId().ifPresent(sound::remove);
+      }
+    }
+    return Electorate.of(ConfState.ofVoters(electorate.voters()), sound).proves();
   }
 
   private void requireOneHistory() {

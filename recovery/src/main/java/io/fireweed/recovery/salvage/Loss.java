@@ -125,6 +125,20 @@ public sealed interface Loss {
     }
   }
 
+  /// A db that does not belong to the logs has got further than they lead.
+  ///
+  /// @param revision of that db
+  /// @param reached what the result is known to reach
+  record DbBeyond(Path db, long revision, long reached) implements Loss {
+    @Override
+    public String message() {
+      return ("%s was left aside, but is at revision %d, and the result is known to reach only %d:"
+              + " the logs may be of an earlier life of the cluster; look for the log of that db"
+              + " (--wal-dir), or move the db away if it is another cluster's")
+          .formatted(db, revision, reached);
+    }
+  }
+
   /// Entries left out because the operator said so.
   record Dropped(long first, long last) implements Loss {
     @Override

@@ -162,9 +162,10 @@ public final class Salvage {
       Proven proven = prove(work);
       SnapshotSeal.close(disk, work, proven.digest());
       AtomicFile.publish(disk, work, absolute);
+      SalvagePlan judged = inquest.reaching(plan, proven.status().revision());
       return new SalvageReport(
           output,
-          rebuilt.inDispute() > 0 ? plan.with(new Loss.InDispute(rebuilt.inDispute())) : plan,
+          rebuilt.inDispute() > 0 ? judged.with(new Loss.InDispute(rebuilt.inDispute())) : judged,
           inquest.survivors(),
           baseRevision(plan.base()),
           proven.status().revision(),
@@ -310,7 +311,7 @@ public final class Salvage {
     }
   }
 
-  private static long baseRevision(BaseCandidate base) {
+  static long baseRevision(BaseCandidate base) {
     return base.source().state().map(DbEvidence.Whole::revision).orElse(0L);
   }
 

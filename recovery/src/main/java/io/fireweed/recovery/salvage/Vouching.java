@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The members whose logs are here, each counted once: by the directory that reaches furthest. If
 /// the log of that one is not whole, no older copy vouches for what the member acknowledged.
@@ -47,19 +48,40 @@ record Vouching(Map<Long, Survivor> furthest) {
     return ids;
   }
 
-  /// {@return the same, without those whose log has or had another entry in the place of one}
+  /// {@return the same, without those whose log has or had another entry in the place of a forced
+  /// one, or would have won an election against the log that was forced}
   Set<Long> witnessesOf(KnownCommitted entry) {
     Set<Long> ids = witnesses();
     furthest.forEach(
         (id, survivor) -> {
-          if (parts(survivor, entry) || overwrote(survivor, entry.index())) {
+          if (parts(survivor, entry)
+              || overwrote(survivor, entry.index())
+              || outranks(survivor, entry)) {
             ids.remove(id);
           }
         });
     return ids;
   }
 
-  /// `--force-new-cluster` writes over what its member did not know to be committed yet.
+  /// A forced member of ours keeps its tail, even one that a later leader had replaced elsewhere.
+  private boolean outranks(Survivor survivor, KnownCommitted forced) {
+    long before = forced.index() - 1;
+    long term =
+        furthest.values().stream()
+            .flatMap(any -> holding(any, forced))
+            .flatMapToLong(fragment -> fragment.termAt(before).stream())
+            .min()
+            .orElse(0);
+    return holding(survivor, forced).findAny().isEmpty()
+        && survivor.end().compareTo(new LogPosition(term, before)) > 0;
+  }
+
+  private static Stream<LogFragment> holding(Survivor survivor, KnownCommitted entry) {
+    return survivor.soundFragments().stream()
+        .filter(fragment -> fragment.termAt(entry.index()).equals(entry.term()));
+  }
+
+  /// Etcd's `--force-new-cluster` writes over what its member did not know to be committed yet.
   private static boolean overwrote(Survivor survivor, long index) {
     return survivor.log() instanceof LogEvidence.Present(var survey, _, _)
         && survey.findings().stream()
