@@ -49,6 +49,9 @@ class ForcedClusterIT {
 
       learner.start(cluster.present(), "new", "--force-new-cluster");
       learner.awaitReady();
+      assertThat(learner.running().logText())
+          .contains(
+              "one log of 2 proves nothing", " DIR_OF_", "does not prove that they have stopped");
       cluster.fill("after", 10);
       assertThat(cluster.agree()).isGreaterThanOrEqualTo(1 + 100 + 10);
     }

@@ -3,14 +3,13 @@ package io.fireweed.server.boot;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.raftlog.ConfState;
+import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.RaftSnapshot;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wal.EntryCursor;
-import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalRepair;
 import io.fireweed.raft.Config;
 import io.fireweed.raft.Limits;
@@ -20,6 +19,7 @@ import io.fireweed.raft.Switch;
 import io.fireweed.raft.log.LogPosition;
 import io.fireweed.raft.trace.Trace;
 import io.fireweed.server.cluster.PeerQuestions;
+import io.fireweed.server.cluster.Release;
 import io.fireweed.server.config.MemberConfig;
 import io.fireweed.server.config.RaftTuning;
 import io.fireweed.server.log.DurableLog;
@@ -43,6 +43,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +84,6 @@ final class Startup {
 
   private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
   private static final Limits LIMITS = LogRoom.HEAP.coreLimits();
-  private static final Duration GLANCE = Duration.ofSeconds(1);
   private static final Trace TRACE = new LoggedTrace();
 
   private final Disk disk;
@@ -121,11 +121,14 @@ final class Startup {
       Resumption at = settled(found, stored, Resumption.of(places, found, stored));
       if (config.bootstrap().forceNew()) {
         at.requireWholeLog(places, found.storage());
+      } else {
+        ForcedCluster.requireNoneBegun(places, found, at);
       }
       LiveState state = parts.opened(state());
+      Release.requireNotNewer(places.db(), state.look(tables -> tables.members().clusterVersion()));
+      Optional<ForcedCluster> forced = Optional.empty();
       if (config.bootstrap().forceNew()) {
-        requireMember(state, at, new MemberId(found.metadata().nodeId()));
-        requireSilence(state, found.metadata());
+        forced = Optional.of(forced(found, state, at));
       } else {
         OwnPlace.require(
             places.dataDir(),
@@ -145,12 +148,8 @@ final class Startup {
         state.settle(at.atApplied());
       }
       tell(durable, state);
-      if (config.bootstrap().forceNew()) {
-        List<Entry> changes =
-            ForcedCluster.entries(durable, at.committed(), at.members(), logOptions());
-        if (!changes.isEmpty()) {
-          durable.overwrite(changes);
-        }
+      if (forced.isPresent()) {
+        forced.get().carryOut(durable, peerUrls(), logOptions().dialect());
       }
       PeerTransport transport =
           parts.opened(
@@ -194,47 +193,36 @@ final class Startup {
                         .formatted(places.dataDir(), known.hint().orElse("")))));
   }
 
-  /// Whoever was removed cannot be added again, not even alone.
-  private void requireMember(LiveState state, Resumption at, MemberId self) {
-    ConfState now = at.members();
-    boolean isMember = now.voters().contains(self.value()) || now.learners().contains(self.value());
-    boolean wasMember =
-        at.atApplied().voters().contains(self.value())
-            || at.atApplied().learners().contains(self.value())
-            || state.look(tables -> tables.members().isRemoved(self));
-    if (!isMember && wasMember) {
-      throw new RefusedException(
-          "%s: --force-new-cluster wants a member, found that %s was removed from its cluster"
-              .formatted(places.dataDir(), self),
-          "its data can still be had: fireweed salvage %s --output FILE"
-              .formatted(places.dataDir()));
+  /// {@return what `--force-new-cluster` will do, if nothing speaks against it}
+  private ForcedCluster forced(StandingLog found, LiveState state, Resumption at)
+      throws InterruptedException {
+    MemberId self = new MemberId(found.metadata().nodeId());
+    ForcedCluster plan =
+        ForcedCluster.plan(
+            places, found.storage(), self.value(), at.applied().index(), at.atApplied());
+    List<MemberRow> rows = new ArrayList<>(plan.named());
+    rows.addAll(state.look(tables -> List.copyOf(tables.members().members())));
+    OldMembers others = new OldMembers(found.metadata(), rows);
+    if (!plan.isMember()) {
+      if (state.look(tables -> tables.members().isRemoved(self))) {
+        throw ForcedCluster.removed(places, self);
+      }
+      others.requireFree(places, peerUrls());
     }
+    others.requireSilence(new PeerQuestions(peers.client()));
+    others.warn(places);
+    LOG.atInfo()
+        .addKeyValue("commit-index", at.committed())
+        .addKeyValue("last-kept-index", plan.kept())
+        .log(
+            plan.kept() == found.storage().lastIndex()
+                ? "keeping the whole log"
+                : "keeping the log up to this member's own uncommitted removal");
+    return plan;
   }
 
-  /// Members that this one forgets would be told that they were removed, and end for good; what
-  /// they have acknowledged without it is on their disks alone.
-  private void requireSilence(LiveState state, WalMetadata self) throws InterruptedException {
-    List<String> others =
-        state.look(tables -> List.copyOf(tables.members().members())).stream()
-            .filter(row -> row.id().value() != self.nodeId())
-            .flatMap(row -> row.peerUrls().stream())
-            .toList();
-    PeerQuestions questions = new PeerQuestions(peers.client());
-    List<String> alive =
-        Neighbours.all(
-                others,
-                url -> questions.cluster(url, GLANCE).id().value() == self.clusterId() ? url : "")
-            .stream()
-            .filter(url -> !url.isEmpty())
-            .toList();
-    if (!alive.isEmpty()) {
-      throw new RefusedException(
-          "--force-new-cluster makes this member forget the others, but members of its cluster"
-              + " still run at "
-              + String.join(", ", alive),
-          "what they acknowledged without this one would be lost: start it without the flag; or, if"
-              + " they are to be given up, stop them first");
-    }
+  private List<String> peerUrls() {
+    return config.urls().advertisePeer().stream().map(PeerUrl::text).toList();
   }
 
   /// {@return the same with members that can count, now that db and log are known to fit}

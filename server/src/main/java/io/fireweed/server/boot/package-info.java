@@ -11,7 +11,7 @@
 /// | a db without its log | refused: without the log nobody knows what was acknowledged |
 /// | a db that is ahead of its log | refused if nobody else could bring back what is missing |
 /// | a db older than the log's beginning | refused |
-/// | `--force-new-cluster` | [ForcedCluster]: the others are removed |
+/// | `--force-new-cluster` | [ForcedCluster] keeps the log and removes the [OldMembers] |
 ///
 /// [RunningMember] is the door: it opens all parts in order, and closes them in the other. Ports
 /// come first, so that who finds one taken leaves no trace; they answer when there is a member.

@@ -8,6 +8,7 @@ import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
@@ -65,16 +66,18 @@ class LoneVoterTailTest {
     Bytes row =
         type == ConfChangeType.REMOVE_NODE
             ? Bytes.EMPTY
-            : MemberRow.voter(new MemberId(NEWCOMER), List.of("http://127.0.0.1:1"), "").value();
+            : MemberRow.voter(
+                    new MemberId(NEWCOMER), List.of("http://127.0.0.1:" + FreePorts.one()), "")
+                .value();
     return new ConfChange(0, type, NEWCOMER, row).encode(LogOptions.DEFAULT.dialect());
   }
 
-  private static Bytes put(String key) {
+  static Bytes put(String key) {
     PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     return Bytes.of(InternalRaftRequest.newBuilder().setID(4711).setPut(put).build().toByteArray());
   }
 
-  private static long count(RunningMember member, String key) {
+  static long count(RunningMember member, String key) {
     InetSocketAddress address = (InetSocketAddress) member.clientAddresses().getFirst();
     ManagedChannel channel = NettyChannelBuilder.forAddress(address).usePlaintext().build();
     try {
@@ -119,27 +122,12 @@ class LoneVoterTailTest {
   }
 
   @Test
-  void aForcedClusterKeepsWhatWasAcknowledgedWhileItWasAlone() throws Exception {
-    start().close();
-    append(
-        List.of(EntryType.NORMAL, EntryType.CONF_CHANGE, EntryType.NORMAL),
-        List.of(put("alone"), change(ConfChangeType.ADD_NODE), put("with another")));
-
-    try (RunningMember member = start("--force-new-cluster")) {
-      assertThat(count(member, "alone")).isEqualTo(1);
-      assertThat(count(member, "with another")).isZero();
-    }
-    try (RunningMember member = start()) {
-      assertThat(count(member, "alone")).isEqualTo(1);
-    }
-  }
-
-  @Test
   void aDirectoryOfEtcdKilledRightAfterAVoterWasAddedHasTwo() throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume("3.5");
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m1"))) {
       var _ =
-          etcd.etcdctl("member", "add", "m2", "--peer-urls=http://127.0.0.1:1").requireSuccess();
+          etcd.etcdctl("member", "add", "m2", "--peer-urls=http://127.0.0.1:" + FreePorts.one())
+              .requireSuccess();
       etcd.kill();
     }
 

@@ -8,6 +8,7 @@ import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RangeResponse;
+import io.fireweed.fixtures.FreePorts;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LayeredDisk;
@@ -136,7 +137,8 @@ class RunningMemberTest {
     List<Entry> founders = new ArrayList<>();
     for (long id = 1; id <= 3; id++) {
       MemberRow row =
-          MemberRow.voter(new MemberId(id), List.of("http://127.0.0.1:" + id), "m" + id);
+          MemberRow.voter(
+              new MemberId(id), List.of("http://127.0.0.1:" + FreePorts.one()), "m" + id);
       ConfChange change = new ConfChange(0, ConfChangeType.ADD_NODE, id, row.value());
       founders.add(new Entry(1, id, EntryType.CONF_CHANGE, change.encode(options.dialect())));
     }

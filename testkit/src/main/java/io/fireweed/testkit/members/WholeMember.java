@@ -2,6 +2,7 @@ package io.fireweed.testkit.members;
 
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.raftlog.ConfChange;
 import io.fireweed.format.raftlog.ConfChangeType;
@@ -23,6 +24,7 @@ import io.fireweed.raft.ReadMode;
 import io.fireweed.raft.Switch;
 import io.fireweed.raft.log.LogPosition;
 import io.fireweed.raft.trace.Trace;
+import io.fireweed.server.boot.ForcedCluster;
 import io.fireweed.server.lease.LeaseRules;
 import io.fireweed.server.lease.LeaseTimer;
 import io.fireweed.server.lease.Lessor;
@@ -172,10 +174,24 @@ final class WholeMember {
     }
   }
 
-  /// `--force-new-cluster`, as etcd does it: what is not known to be committed is dropped, then
-  /// the others are removed.
+  /// `--force-new-cluster`, by chance as a member of ours does it, or as etcd does: what is not
+  /// known to be committed is dropped, then the others are removed.
   private void standAlone(DurableLog log, StoredPlace at) throws IOException {
     long committed = Math.max(at.index(), log.hardState().commit());
+    if (cluster.random().nextBoolean()) {
+      try {
+        ForcedCluster plan = ForcedCluster.plan(places, log, id, at.index(), at.confState());
+        long shared =
+            log.entries(committed + 1, plan.kept() + 1, Long.MAX_VALUE).stream()
+                .takeWhile(entry -> entry.equals(cluster.committed().entries().get(entry.index())))
+                .count();
+        plan.carryOut(log, List.of(WholeCluster.urlOf(id)), options.dialect());
+        cluster.committed().endAt(committed + shared);
+        return;
+      } catch (RefusedException removed) {
+        // Its own removal is in the tail, which etcd drops.
+      }
+    }
     ConfState members = at.confState();
     for (Entry entry : log.entries(at.index() + 1, committed + 1, Long.MAX_VALUE)) {
       members = entry.type() == EntryType.NORMAL ? members : members.after(entry);
