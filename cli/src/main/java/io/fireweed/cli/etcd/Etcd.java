@@ -73,9 +73,7 @@ public final class Etcd {
 
   private static int dispatch(List<String> arguments, Terminal terminal) throws IOException {
     if (!arguments.isEmpty() && PROXIES.contains(arguments.getFirst())) {
-      terminal.err().println("etcd: " + arguments.getFirst() + " is not part of this program");
-      terminal.err().println("hint: clients reach a member without a proxy between");
-      return FAILED;
+      return ProxyCommands.run(arguments, terminal);
     }
     return switch (CommandLine.read(arguments, terminal.environment())) {
       case Invocation.ShowVersion version -> {

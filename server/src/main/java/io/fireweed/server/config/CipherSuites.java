@@ -55,7 +55,7 @@ public final class CipherSuites {
   /// {@return the JDK's names of Go's suites}
   ///
   /// @throws BadSettingException in etcd's words, if one is unknown, or beyond this JVM
-  static List<String> standard(List<String> names) {
+  public static List<String> standard(List<String> names) {
     if (names.isEmpty()) {
       return names;
     }

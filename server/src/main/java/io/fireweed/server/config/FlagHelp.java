@@ -21,6 +21,12 @@ public final class FlagHelp {
           etcd --config-file
             Path of a file of settings. With it, all other flags and the environment are ignored.
 
+          etcd gateway start
+            Pass TCP connections on to members.
+
+          etcd grpc-proxy start
+            Pass gRPC calls on to members.
+
         """;
   }
 

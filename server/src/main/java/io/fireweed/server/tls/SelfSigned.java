@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param certificate good for the hosts it was made for
 /// @param key PKCS#8, for the owner's eyes only
-record SelfSigned(Path certificate, Path key) {
+public record SelfSigned(Path certificate, Path key) {
   private static final Logger LOG = LoggerFactory.getLogger(SelfSigned.class);
 
   private static final Duration YEAR = Duration.ofDays(365);
@@ -51,7 +51,8 @@ record SelfSigned(Path certificate, Path key) {
   private static final int PEM_LINE = 64;
 
   /// {@return the pair in a folder, made now if there is none or its time has passed}
-  static SelfSigned in(Path folder, List<String> hosts, int years, Clock clock) throws IOException {
+  public static SelfSigned in(Path folder, List<String> hosts, int years, Clock clock)
+      throws IOException {
     SelfSigned pair = new SelfSigned(folder.resolve("cert.pem"), folder.resolve("key.pem"));
     if (pair.isGood(clock.instant())) {
       return pair;
