@@ -21,7 +21,7 @@ public final class ClusterBench {
   private static final String JOIN = "join";
 
   /// Three compilers share the processor with the load.
-  private static final Duration WARM_UP = Duration.ofSeconds(20);
+  private static final Duration WARM_UP = Duration.ofSeconds(90);
 
   private final Path root;
   private final Path work;
@@ -41,7 +41,7 @@ public final class ClusterBench {
     this.chosen = List.copyOf(chosen);
   }
 
-  private Map<String, Comparison.Job<Team>> rows() {
+  private Map<String, Comparison.Job<Team>> rows(Duration span) {
     Map<String, Comparison.Job<Team>> rows = new LinkedHashMap<>();
     for (int clients : List.of(64, 512)) {
       rows.put("put-" + clients, team -> puts(team).run(clients, span));
@@ -71,7 +71,7 @@ public final class ClusterBench {
   public void run() throws IOException {
     clear();
     try {
-      if (!rows().isEmpty()) {
+      if (!rows(span).isEmpty()) {
         calls();
         clear();
       }
@@ -102,12 +102,22 @@ public final class ClusterBench {
         new Load(team, "KV/Put", _ -> Requests.put("read", keys[0]++ % Requests.READ_KEYS))
             .run(64, Duration.ofSeconds(1));
       }
-      gets(team).run(64, WARM_UP);
-      puts(team).run(64, WARM_UP);
+      warmUp(team);
     }
     Comparison<Team> table = new Comparison<>(teams, rounds, span);
-    for (var row : rows().entrySet()) {
+    for (var row : rows(span).entrySet()) {
       table.row(row.getKey(), row.getValue());
+    }
+  }
+
+  /// With every row, again and again: a new kind of load makes a JVM compile anew.
+  private void warmUp(Team team) throws IOException {
+    boolean compiles = team.equals(teams.getFirst());
+    long until = System.nanoTime() + (compiles ? WARM_UP.toNanos() : 0);
+    while (System.nanoTime() - until < 0) {
+      for (Comparison.Job<Team> row : rows(Duration.ofMillis(500)).values()) {
+        Measured _ = row.run(team);
+      }
     }
   }
 
@@ -121,7 +131,7 @@ public final class ClusterBench {
       }
       Team team = Team.start(programs, plan, folder);
       teams.add(team);
-      puts(team.throughLeader()).run(8, WARM_UP);
+      puts(team.throughLeader()).run(4, WARM_UP.dividedBy(teams.size() == 1 ? 2 : 20));
     }
     IO.println("\n| join | server | seconds | p99 of puts µs | leader MiB | new member MiB |");
     IO.println("|---|---|---:|---:|---:|---:|");
