@@ -72,10 +72,17 @@ final class SnapshotReceiver {
       exchange.refuse(500, "failed to save KV snapshot (another one is being received)");
       return;
     }
+    Optional<String> failure;
     try {
-      receive(exchange, message, inbox.get());
+      failure = receive(exchange, message, inbox.get());
     } finally {
       end(receipt);
+    }
+    // Only now: whoever has the answer may send the next one at once.
+    if (failure.isPresent()) {
+      exchange.refuse(500, "failed to save KV snapshot (" + failure.get() + ")");
+    } else {
+      exchange.answer(204, Map.of(), new byte[0]);
     }
   }
 
@@ -112,8 +119,8 @@ final class SnapshotReceiver {
     }
   }
 
-  private void receive(PeerExchange exchange, InstallSnapshot message, Inbox inbox)
-      throws IOException {
+  /// {@return why the db was not saved, if it was not}
+  private Optional<String> receive(PeerExchange exchange, InstallSnapshot message, Inbox inbox) {
     NetworkMetrics metrics = transport.metrics();
     String from = new MemberId(message.from()).toString();
     long index = message.snapshot().index();
@@ -135,14 +142,12 @@ final class SnapshotReceiver {
           .addKeyValue("error", Words.of(e))
           .log("failed to save incoming database snapshot");
       String kept = e instanceof CorruptException ? "it is damaged: " : "";
-      exchange.refuse(500, "failed to save KV snapshot (" + kept + Words.of(e) + ")");
-      return;
+      return Optional.of(kept + Words.of(e));
     } finally {
       metrics.snapshotReceiptsInflight().with(from).add(-1);
     }
     metrics.peerReceived().with(from).add(size);
     inbox.receive(message);
-    exchange.answer(204, Map.of(), new byte[0]);
     metrics.snapshotReceipts().with(from).increment();
     metrics.snapshotReceiptSeconds().with(from).observeSince(began);
     LOG.atInfo()
@@ -150,5 +155,6 @@ final class SnapshotReceiver {
         .addKeyValue("remote-snapshot-sender-id", from)
         .addKeyValue("incoming-snapshot-index", index)
         .log("received and saved database snapshot");
+    return Optional.empty();
   }
 }

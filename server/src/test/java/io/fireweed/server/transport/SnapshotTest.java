@@ -67,10 +67,12 @@ class SnapshotTest {
         assertThat(there.db().sizeBytes()).isEqualTo(Files.size(received(10)));
       }
       // The same again: the one that is there may be named by the log already.
-      // In a later term, for the receiver answers a moment before it is free for the same one.
-      leader.inbox.outcomes.clear();
-      leader.transport.send(List.of(new InstallSnapshot(2, 1, 6, TRIGGER.snapshot())));
-      awaitOutcome(leader, SnapshotOutcome.ARRIVED);
+      // Whoever has answered is free for the next one of the same term.
+      for (int i = 0; i < 5; i++) {
+        leader.inbox.outcomes.clear();
+        leader.transport.send(List.of(TRIGGER));
+        awaitOutcome(leader, SnapshotOutcome.ARRIVED);
+      }
       assertThat(leftBehind()).containsExactly(received(10));
     }
   }
