@@ -31,8 +31,11 @@ import org.slf4j.LoggerFactory;
 /// | check | who asks | a finding |
 /// |---|---|---|
 /// | [#requireEqual] | a member that starts, before it takes part | it does not start |
-/// | [#compare] | the leader, now and then | the CORRUPT alarm for one member |
-/// | [#compareCompactions] | the leader, after compactions | the same, for each that is outvoted |
+/// | [#compare] | the leader, now and then | the CORRUPT alarm for each that is outvoted |
+/// | [#compareCompactions] | the leader, after compactions | the same |
+///
+/// The leader's data counts no more than another's: whoever is named will be wiped. Etcd's periodic
+/// check differs in that, and names a sound follower when the leader is damaged.
 ///
 /// Hashes can be compared only of one revision and after the same compaction. Every call blocks
 /// until the others have answered.
@@ -110,24 +113,27 @@ public final class CorruptionChecks {
     Map<MemberId, PeerHash> others = ask(before.currentRevision());
     member.readBarrier().join();
     KeyspaceHash now = upkeep.hashKv(0);
-    Optional<MemberId> suspect = Optional.empty();
-    if (now.currentRevision() == before.currentRevision()
-        && now.compactRevision() == before.compactRevision()
-        && now.hash() != before.hash()) {
-      suspect = Optional.of(new MemberId(member.id()));
+    boolean hasChanged =
+        now.currentRevision() == before.currentRevision()
+            && now.compactRevision() == before.compactRevision()
+            && now.hash() != before.hash();
+    List<MemberId> ahead =
+        others.entrySet().stream()
+            .filter(
+                other ->
+                    other.getValue().currentRevision() > now.currentRevision()
+                        || other.getValue().compactRevision() > now.compactRevision())
+            .map(Map.Entry::getKey)
+            .toList();
+    Map<MemberId, PeerHash> comparable = comparable(before, others);
+    if (hasChanged || ahead.size() >= majority()) {
+      raise(member.id(), before.currentRevision());
+    } else if (!ahead.isEmpty()) {
+      boolean isOutvoted = 1 + others.size() - ahead.size() >= majority();
+      ahead.forEach(who -> raise(isOutvoted ? who.value() : NOBODY, before.currentRevision()));
+    } else if (differ(before, comparable)) {
+      accuse(before, comparable);
     }
-    for (Map.Entry<MemberId, PeerHash> other : others.entrySet()) {
-      PeerHash its = other.getValue();
-      boolean isAhead =
-          its.currentRevision() > now.currentRevision()
-              || its.compactRevision() > now.compactRevision();
-      boolean differs =
-          its.compactRevision() == before.compactRevision() && its.hash() != before.hash();
-      if (suspect.isEmpty() && (isAhead || differs)) {
-        suspect = Optional.of(other.getKey());
-      }
-    }
-    suspect.ifPresent(found -> raise(found.value(), before.currentRevision()));
     LOG.atInfo()
         .addKeyValue("number-of-peers-checked", others.size())
         .log("finished peer corruption check");
@@ -144,14 +150,14 @@ public final class CorruptionChecks {
       if (own.hashRevision() <= comparedRevision) {
         break;
       }
-      Map<MemberId, PeerHash> others = ask(own.hashRevision());
-      others.values().removeIf(its -> its.compactRevision() != own.compactRevision());
+      Map<MemberId, PeerHash> others = comparable(own, ask(own.hashRevision()));
       checked++;
-      boolean isEqual = others.values().stream().allMatch(its -> its.hash() == own.hash());
-      if (!isEqual) {
+      if (differ(own, others)) {
+        // It is asked again: the alarm may get lost, and who was silent may make a majority.
         accuse(own, others);
+        break;
       }
-      if (!isEqual || others.size() == others().size()) {
+      if (others.size() == others().size()) {
         comparedRevision = own.hashRevision();
         break;
       }
@@ -162,11 +168,25 @@ public final class CorruptionChecks {
         .log("finished compaction hash check");
   }
 
+  private static Map<MemberId, PeerHash> comparable(KeyspaceHash own, Map<MemberId, PeerHash> all) {
+    Map<MemberId, PeerHash> alike = new TreeMap<>(all);
+    alike.values().removeIf(its -> its.compactRevision() != own.compactRevision());
+    return alike;
+  }
+
+  private static boolean differ(KeyspaceHash own, Map<MemberId, PeerHash> others) {
+    return others.values().stream().anyMatch(its -> its.hash() != own.hash());
+  }
+
+  private int majority() {
+    return (others().size() + 1) / 2 + 1;
+  }
+
   /// Those whom more than half of all members contradict; nobody by name, if no hash has that many.
   private void accuse(KeyspaceHash own, Map<MemberId, PeerHash> others) {
     Map<Integer, Integer> votes = new HashMap<>(Map.of(own.hash(), 1));
     others.values().forEach(its -> votes.merge(its.hash(), 1, Integer::sum));
-    int quorum = (others().size() + 1) / 2 + 1;
+    int quorum = majority();
     Optional<Integer> right =
         votes.entrySet().stream()
             .filter(hash -> hash.getValue() >= quorum)

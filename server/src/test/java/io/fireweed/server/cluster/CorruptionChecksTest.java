@@ -111,6 +111,33 @@ class CorruptionChecksTest {
   }
 
   @Test
+  void aLeaderThatIsOutvotedNamesItself() throws IOException {
+    answers(2, own.hash() + 1, own.currentRevision(), own.compactRevision());
+    answers(3, own.hash() + 1, own.currentRevision(), own.compactRevision());
+    checks().compare();
+    assertThat(accused()).containsExactly(MadeMember.ID);
+  }
+
+  @Test
+  void aLeaderThatHasLostRevisionsNamesItselfOnceMostSaySo() throws IOException {
+    answers(2, own.hash(), own.currentRevision() + 1, own.compactRevision());
+    checks().compare();
+    answers(3, own.hash(), own.currentRevision() + 1, own.compactRevision());
+    checks().compare();
+    assertThat(accused()).containsExactly(0L, MadeMember.ID);
+  }
+
+  @Test
+  void aLateAnswerAboutACompactionDecidesWhoIsNamed() throws IOException {
+    CorruptionChecks checks = checks(new KeyspaceHash(7, 3, 2, 9));
+    answers(2, 8, 9, 2);
+    checks.compareCompactions();
+    answers(3, 7, 9, 2);
+    checks.compareCompactions();
+    assertThat(accused()).containsExactly(0L, 2L);
+  }
+
+  @Test
   void whoCompactedLessOrIsSilentProvesNothing() throws IOException {
     answers(2, own.hash() + 1, own.currentRevision(), own.compactRevision() - 1);
     checks().compare();
