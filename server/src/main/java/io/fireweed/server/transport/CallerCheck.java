@@ -28,18 +28,25 @@ final class CallerCheck {
           "x509: certificate is valid for %s, not %s"
               .formatted(String.join(", ", addresses), caller));
     }
+    // The address itself, where it has no name.
     String called = from.getCanonicalHostName();
     boolean isNamed =
         names.stream()
             .anyMatch(
                 name ->
-                    CertificateNames.matches(name, called)
+                    (!called.equals(caller) && covers(name, called))
                         || (!name.startsWith("*.") && leadsTo(name, from)));
     if (!isNamed) {
       throw new CertificateException(
           "tls: \"%s\" does not match any of DNSNames %s"
-              .formatted(caller, String.join(" ", names).transform(all -> "[" + all + "]")));
+              .formatted(caller, "[\"" + String.join("\" \"", names) + "\"]"));
     }
+  }
+
+  /// Unlike in a server's certificate, a wildcard stands for any number of labels.
+  static boolean covers(String name, String host) {
+    return CertificateNames.matches(name, host)
+        || (name.startsWith("*.") && host.endsWith(name.substring(1)));
   }
 
   private static boolean isSame(String address, InetAddress from) {

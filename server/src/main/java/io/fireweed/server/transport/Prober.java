@@ -6,7 +6,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.server.peer.PeerClient.Answer;
 import io.fireweed.server.peer.PeerClient.Question;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -80,10 +82,19 @@ final class Prober {
       if (isTime(TELL_FAILURE_NANOS)) {
         LOG.atWarn()
             .addKeyValue("remote-peer-id", member)
-            .addKeyValue("error", Words.of(e))
+            .addKeyValue("error", why(url, e))
             .log("prober detected unhealthy status");
       }
     }
+  }
+
+  /// Who refuses a caller's address hangs up after the handshake, without a word.
+  private static String why(String url, Exception failure) {
+    boolean hungUp = failure instanceof EOFException || failure instanceof SocketException;
+    return hungUp && url.startsWith("https:")
+        ? Words.of(failure)
+            + "; hint: the peer hung up, as it does if this member's certificate does not name the address that it calls from; look for 'rejected connection' in the peer's log"
+        : Words.of(failure);
   }
 
   private boolean isTime(long period) {

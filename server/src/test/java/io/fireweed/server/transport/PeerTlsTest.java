@@ -105,6 +105,15 @@ class PeerTlsTest {
 
   /// Many clients offer HTTP/2 first; etcd's members offer nothing.
   @Test
+  void aCallersWildcardCoversNamesOfAnyDepth() {
+    assertThat(CallerCheck.covers("*.svc.local", "etcd.svc.local")).isTrue();
+    assertThat(CallerCheck.covers("*.svc.local", "etcd-0.etcd.ns.svc.local")).isTrue();
+    assertThat(CallerCheck.covers("*.svc.local", "svc.local")).isFalse();
+    assertThat(CallerCheck.covers("*.svc.local", "othersvc.local")).isFalse();
+    assertThat(CallerCheck.covers("svc.local", "etcd.svc.local")).isFalse();
+  }
+
+  @Test
   void nobodyIsEverPromisedHttp2() throws Exception {
     TestAuthority authority = TestAuthority.create(work, "peers");
     PeerTls tls = tls(authority, authority.member("a", "a", "IP:127.0.0.1"));
