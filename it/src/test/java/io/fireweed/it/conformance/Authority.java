@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;
@@ -63,7 +64,7 @@ public final class Authority {
     return folder.resolve(name + ".crt");
   }
 
-  X509Certificate certificate() {
+  public X509Certificate certificate() {
     return certificate;
   }
 
@@ -80,10 +81,19 @@ public final class Authority {
     return issue("O=somebody", Instant.now());
   }
 
+  /// {@return a certificate for exactly these names and IPv4 addresses, or for none}
+  public Identity issueOnlyFor(List<String> hosts) {
+    return issue("CN=member", Instant.now(), hosts);
+  }
+
   private Identity issue(String subject, Instant from, String... hostnames) {
+    return issue(
+        subject, from, Stream.concat(Stream.of("127.0.0.1"), Stream.of(hostnames)).toList());
+  }
+
+  private Identity issue(String subject, Instant from, List<String> hosts) {
     KeyPair ofSubject = newKeys();
-    X509Certificate issued =
-        sign(new X500Name(subject), ofSubject, from, false, List.of(hostnames));
+    X509Certificate issued = sign(new X500Name(subject), ofSubject, from, false, hosts);
     Path file = folder.resolve(issued.getSerialNumber() + ".crt");
     Path key = folder.resolve(issued.getSerialNumber() + ".key");
     write(file, "CERTIFICATE", encoded(issued));
@@ -121,13 +131,11 @@ public final class Authority {
             ofSubject.getPublic());
     try {
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(ca));
-      if (!ca) {
-        GeneralName[] names = new GeneralName[hostnames.size() + 1];
-        names[0] = new GeneralName(GeneralName.iPAddress, "127.0.0.1");
-        for (int i = 0; i < hostnames.size(); i++) {
-          names[i + 1] = new GeneralName(GeneralName.dNSName, hostnames.get(i));
-        }
+      if (!hostnames.isEmpty()) {
+        GeneralName[] names = hostnames.stream().map(Authority::host).toArray(GeneralName[]::new);
         builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
+      }
+      if (!ca) {
         KeyPurposeId[] both = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
         builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(both));
       }
@@ -137,6 +145,11 @@ public final class Authority {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  private static GeneralName host(String host) {
+    return new GeneralName(
+        host.matches("[0-9.]+") ? GeneralName.iPAddress : GeneralName.dNSName, host);
   }
 
   private static Instant yesterday(Instant day) {
