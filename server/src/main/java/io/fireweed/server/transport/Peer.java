@@ -4,11 +4,13 @@ import io.fireweed.format.schema.MemberId;
 import io.fireweed.raft.message.LogMessage.Append;
 import io.fireweed.raft.message.LogMessage.Heartbeat;
 import io.fireweed.raft.message.LogMessage.InstallSnapshot;
+import io.fireweed.raft.message.MessageType;
 import io.fireweed.raft.message.PeerMessage;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,10 @@ final class Peer {
 
   /// After this long without any sign of life a member is no longer busy, but gone.
   private static final Duration LOST = Duration.ofSeconds(30);
+
+  /// What a member also sends when it hears nothing.
+  private static final Set<MessageType> UNPROMPTED =
+      Set.of(MessageType.PRE_VOTE, MessageType.VOTE, MessageType.PROPOSE, MessageType.READ_INDEX);
 
   private final MemberId member;
   private final Surroundings here;
@@ -65,7 +71,7 @@ final class Peer {
         new InStream.Listener() {
           @Override
           public void heard(PeerMessage message) {
-            answered();
+            noteAnswer(message);
             here.inbox().receive(message);
           }
 
@@ -140,8 +146,10 @@ final class Peer {
   }
 
   /// Something has come from this member, on whatever way.
-  void answered() {
-    unansweredSince = 0;
+  void noteAnswer(PeerMessage message) {
+    if (!UNPROMPTED.contains(message.type())) {
+      unansweredSince = 0;
+    }
   }
 
   /// Writes to a connection that the member has opened, in the place of the one before.

@@ -148,7 +148,7 @@ final class RaftPaths {
       exchange.refuse(500, "error processing raft message");
       return;
     }
-    transport.peer(message.from()).ifPresent(Peer::answered);
+    transport.peer(message.from()).ifPresent(peer -> peer.noteAnswer(message));
     inbox.get().receive(message);
     exchange.answer(204, Map.of(), new byte[0]);
   }
