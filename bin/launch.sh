@@ -284,6 +284,8 @@ choose_flags() {
     server)
       tuning='-XX:+UseG1GC -Xms32m -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError
         -XX:TrimNativeHeapInterval=10000 -Dio.netty.leakDetection.level=disabled'
+      # With less inlining the second compiler is done in a third of the time.
+      tuning="$tuning -XX:InlineSmallCode=500 -XX:FreqInlineSize=100"
       # Left alone, G1 doubles a small heap whenever it works for 1 % of the time, and keeps it. So
       # the heap grows region by region, and is given back half a minute after the load has gone.
       tuning="$tuning -XX:G1HeapRegionSize=4m -XX:G1PeriodicGCInterval=15000

@@ -21,7 +21,7 @@ public final class ClusterBench {
   private static final String JOIN = "join";
 
   /// Three compilers share the processor with the load.
-  private static final Duration WARM_UP = Duration.ofSeconds(90);
+  private static final Duration WARM_UP = Duration.ofSeconds(80);
 
   private final Path root;
   private final Path work;

@@ -46,6 +46,13 @@ public final class Crc32c {
     if (size < SHORT) {
       return updateShort(seed, bytes);
     }
+    CRC32C crc = seeded(seed);
+    feed(crc, bytes);
+    return (int) crc.getValue();
+  }
+
+  /// {@return a checksum that goes on from `seed`}
+  public static CRC32C seeded(int seed) {
     CRC32C crc = new CRC32C();
     if (seed != 0) {
       int word = preimage(seed);
@@ -53,8 +60,7 @@ public final class Crc32c {
         crc.update(word >>> shift & 0xff);
       }
     }
-    feed(crc, bytes);
-    return (int) crc.getValue();
+    return crc;
   }
 
   /// {@return the four bytes, as a little-endian word, whose checksum is `crc`}

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /// Writes a log byte for byte as etcd does.
 ///
@@ -320,7 +321,9 @@ public final class WalWriter implements AutoCloseable {
   }
 
   private void write(RecordType type, Bytes data) throws IOException {
-    crc = Crc32c.update(crc, data.segment());
+    CRC32C sum = Crc32c.seeded(crc);
+    data.feed(sum);
+    crc = (int) sum.getValue();
     frame(
         new ProtoWriter(data.length() + 24)
             .varint(1, type.code())
@@ -338,14 +341,14 @@ public final class WalWriter implements AutoCloseable {
       return;
     }
     buffer.putLong(Frame.lengthField(record.length()));
-    buffer.put(record.segment().asByteBuffer());
+    buffer.put(record.buffer());
     buffer.put(new byte[padding]);
   }
 
   private void writeLong(ProtoWriter record, int padding) throws IOException {
     buffer.putLong(Frame.lengthField(record.length()));
     flush();
-    file.write(record.segment().asByteBuffer(), written);
+    file.write(record.buffer(), written);
     written += record.length();
     buffer.put(new byte[padding]);
   }

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /// An immutable byte string, ordered by unsigned bytes as bbolt and etcd order keys.
 public final class Bytes implements Comparable<Bytes> {
@@ -27,7 +28,14 @@ public final class Bytes implements Comparable<Bytes> {
 
   /// {@return a copy of the segment}
   public static Bytes of(MemorySegment segment) {
-    return segment.byteSize() == 0 ? EMPTY : new Bytes(segment.toArray(ValueLayout.JAVA_BYTE));
+    if (segment.byteSize() == 0) {
+      return EMPTY;
+    }
+    if (segment.heapBase().orElse(null) instanceof byte[] array) {
+      int from = (int) segment.address();
+      return new Bytes(Arrays.copyOfRange(array, from, from + (int) segment.byteSize()));
+    }
+    return new Bytes(segment.toArray(ValueLayout.JAVA_BYTE));
   }
 
   /// {@return the UTF-8 bytes of `text`}
@@ -48,6 +56,16 @@ public final class Bytes implements Comparable<Bytes> {
   /// Takes ownership of `bytes` without a copy; for builders in this package only.
   static Bytes owning(byte[] bytes) {
     return new Bytes(bytes);
+  }
+
+  /// {@return the array itself, to be read only}
+  byte[] content() {
+    return content;
+  }
+
+  /// Feeds a checksum, without the copy that it would make of a read-only buffer.
+  public void feed(CRC32C checksum) {
+    checksum.update(content);
   }
 
   public int length() {

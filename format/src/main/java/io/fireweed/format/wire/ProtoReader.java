@@ -3,6 +3,8 @@ package io.fireweed.format.wire;
 import io.fireweed.format.fault.CorruptException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// A forward cursor over the fields of one protobuf message.
 ///
@@ -36,6 +38,15 @@ public final class ProtoReader {
   private static final int MAX_GROUP_DEPTH = 10_000;
 
   private final MemorySegment source;
+
+  /// What `source` is a view of, if that is known. Until the JVM has compiled a reader fully, a
+  /// byte of an array costs a twentieth of one of a segment.
+  private final byte @Nullable [] array;
+
+  /// Where the message begins in `source`, and in `array`.
+  private final long start;
+
+  private final int arrayStart;
   private final Origin origin;
   private final long limit;
   private long position;
@@ -43,13 +54,31 @@ public final class ProtoReader {
   private WireType type = WireType.VARINT;
 
   public ProtoReader(MemorySegment source, Origin origin) {
+    this(
+        source,
+        source.heapBase().orElse(null) instanceof byte[] all ? all : null,
+        0,
+        source.byteSize(),
+        origin);
+  }
+
+  /// Reads a message that lies at `origin`.
+  public ProtoReader(Bytes source, Origin origin) {
+    this(source.segment(), source.content(), 0, source.length(), origin);
+  }
+
+  private ProtoReader(
+      MemorySegment source, byte @Nullable [] array, long start, long limit, Origin origin) {
     this.source = source;
+    this.array = array;
+    this.start = start;
+    this.arrayStart = (int) (source.address() + start);
+    this.limit = limit;
     this.origin = origin;
-    this.limit = source.byteSize();
   }
 
   public ProtoReader(Bytes source, String name) {
-    this(source.segment(), new Origin(name, 0));
+    this(source, new Origin(name, 0));
   }
 
   /// Moves to the next field. {@return false at the end of the message}
@@ -111,6 +140,12 @@ public final class ProtoReader {
 
   /// {@return a view of the current length-delimited field, as long-lived as the source}
   public MemorySegment segment() {
+    long length = passDelimited();
+    return source.asSlice(start + position - length, length);
+  }
+
+  /// {@return the length of the field, whose end is the position from now on}
+  private long passDelimited() {
     require(WireType.LENGTH_DELIMITED);
     long length = readVarint();
     if (length < 0 || length > limit - position) {
@@ -119,14 +154,18 @@ public final class ProtoReader {
           "at most " + (limit - position),
           Long.toUnsignedString(length));
     }
-    MemorySegment slice = source.asSlice(position, length);
     position += length;
-    return slice;
+    return length;
   }
 
   /// {@return a copy of the current length-delimited field}
   public Bytes bytes() {
-    return Bytes.of(segment());
+    if (array == null) {
+      return Bytes.of(segment());
+    }
+    int length = (int) passDelimited();
+    int end = arrayStart + (int) position;
+    return length == 0 ? Bytes.EMPTY : Bytes.owning(Arrays.copyOfRange(array, end - length, end));
   }
 
   /// {@return the current length-delimited field as text, which must be UTF-8}
@@ -138,8 +177,9 @@ public final class ProtoReader {
 
   /// {@return a reader over the current length-delimited field}
   public ProtoReader message() {
-    MemorySegment slice = segment();
-    return new ProtoReader(slice, origin.plus(position - slice.byteSize()));
+    long length = passDelimited();
+    long from = position - length;
+    return new ProtoReader(source, array, start + from, length, origin.plus(from));
   }
 
   /// Passes over the current field, whatever its type.
@@ -147,7 +187,7 @@ public final class ProtoReader {
     switch (type) {
       case VARINT -> readVarint();
       case FIXED64 -> advance(Long.BYTES);
-      case LENGTH_DELIMITED -> segment();
+      case LENGTH_DELIMITED -> passDelimited();
       case GROUP -> skipGroup();
       case FIXED32 -> advance(Integer.BYTES);
     }
@@ -211,7 +251,11 @@ public final class ProtoReader {
       if (position == limit) {
         throw corrupt("varint", "another byte", "the end of the message");
       }
-      byte b = source.get(ValueLayout.JAVA_BYTE, position++);
+      byte b =
+          array != null
+              ? array[arrayStart + (int) position]
+              : source.get(ValueLayout.JAVA_BYTE, start + position);
+      position++;
       value |= (long) (b & 0x7f) << (7 * i);
       if (b >= 0) {
         if (i == MAX_VARINT_BYTES - 1 && b > 1) {

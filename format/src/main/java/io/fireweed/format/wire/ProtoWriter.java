@@ -1,6 +1,7 @@
 package io.fireweed.format.wire;
 
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -32,7 +33,15 @@ public final class ProtoWriter {
   }
 
   public ProtoWriter bytes(int field, Bytes value) {
-    return bytes(field, value.segment());
+    return bytes(field, value.content(), value.length());
+  }
+
+  private ProtoWriter bytes(int field, byte[] value, int size) {
+    lengthPrefix(field, size);
+    ensure(size);
+    System.arraycopy(value, 0, buffer, length, size);
+    length += size;
+    return this;
   }
 
   public ProtoWriter bytes(int field, MemorySegment value) {
@@ -53,7 +62,7 @@ public final class ProtoWriter {
   }
 
   public ProtoWriter message(int field, ProtoWriter value) {
-    return bytes(field, value.segment());
+    return bytes(field, value.buffer, value.length);
   }
 
   /// {@return the number of bytes written so far}
@@ -64,6 +73,11 @@ public final class ProtoWriter {
   /// {@return a view of what was written, valid until the next call}
   public MemorySegment segment() {
     return MemorySegment.ofArray(buffer).asSlice(0, length);
+  }
+
+  /// {@return the same view as a buffer}
+  public ByteBuffer buffer() {
+    return ByteBuffer.wrap(buffer, 0, length);
   }
 
   public Bytes toBytes() {

@@ -86,18 +86,18 @@ final class CommandDecoder {
   /// @throws CorruptException if its data is no request; the message names the index
   /// @throws UnsupportedException if it is a kind of request that is not known
   static Request decode(Entry entry) {
-    MemorySegment data = entry.data().segment();
+    Bytes data = entry.data();
     Origin where = new Origin("entry " + Long.toUnsignedString(entry.index()), 0);
     return switch (entry.type()) {
       case NORMAL -> entry.data().isEmpty() ? Request.ofNobody(NO_EFFECT) : internal(data, where);
       case CONF_CHANGE ->
-          Request.ofNobody(new Command.MemberChange(ConfChange.decode(data, where)));
+          Request.ofNobody(new Command.MemberChange(ConfChange.decode(data.segment(), where)));
       case CONF_CHANGE_V2 ->
-          Request.ofNobody(new Command.MemberChanges(ConfChangeV2.decode(data, where)));
+          Request.ofNobody(new Command.MemberChanges(ConfChangeV2.decode(data.segment(), where)));
     };
   }
 
-  private static Request internal(MemorySegment data, Origin where) {
+  private static Request internal(Bytes data, Origin where) {
     ProtoReader reader = new ProtoReader(data, where);
     Caller caller = Caller.NOBODY;
     Command command = null;

@@ -1,18 +1,20 @@
 package io.fireweed.storage.backend;
 
-import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
 import java.lang.foreign.MemorySegment;
 import java.util.Optional;
 
 /// The `key` bucket: committed rows, followed by those of two batches. Rows leave it only with a
 /// commit, see [BufferedBackend#write].
 record BufferedKeyRows(BufferedBackend backend) implements BucketRows {
+  private static final Origin NEW_ROW = new Origin("new row of the bucket key", 0);
+
   @Override
   public void put(MemorySegment key, MemorySegment value) {
-    RevisionKey row = RevisionKey.decode(key, backend.origin(EtcdBucket.KEY));
+    RevisionKey row = RevisionKey.decode(key, NEW_ROW);
     backend
         .gathered()
         .append(row.revision().main(), row.revision().sub(), row.kind(), Bytes.of(value));
