@@ -60,7 +60,7 @@ final class Host implements AutoCloseable {
 
   /// Connections with the other break at once, with all that was on its way.
   void reject(Host other) {
-    rule(other, "ip protocol tcp reject with tcp reset");
+    rule(other, "tcp flags and rst == 0 reject with tcp reset");
   }
 
   void lose(Host other, int percent) {
