@@ -2,6 +2,7 @@ package io.fireweed.server.loop;
 
 import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.raftlog.Entry;
+import io.fireweed.format.raftlog.EntryType;
 import io.fireweed.format.raftlog.RaftSnapshot;
 import io.fireweed.raft.Node;
 import io.fireweed.raft.Ready;
@@ -61,6 +62,9 @@ public final class CoreTurns {
   private long givenToLog;
 
   private long doneByLog;
+
+  /// Tasks for the state that change the members, and for which the log has been forced.
+  private int forcedChanges;
   private @Nullable StorageAppended lastStored;
 
   /// Whether a membership change was decided that is not applied yet.
@@ -207,6 +211,7 @@ public final class CoreTurns {
               queueBehind(state.lead());
               toState.add(new StateTask.Lead(state));
             });
+    boolean hasChange = false;
     Outbox others = new Outbox();
     List<PeerMessage> requests = new ArrayList<>();
     for (Message message : ready.messages()) {
@@ -218,10 +223,16 @@ public final class CoreTurns {
         }
         case PeerMessage peer -> others.add(peer);
         case StorageAppend work -> toLog.add(new LogTask.Append(work, requests));
-        case StorageApply work -> toState.add(new StateTask.Apply(work));
+        case StorageApply work -> {
+          toState.add(new StateTask.Apply(work));
+          hasChange |= hasChange(work);
+        }
         case StorageMessage answer ->
             throw new IllegalStateException("work expected from the core, found " + answer);
       }
+    }
+    if (hasChange) {
+      toLog.add(new LogTask.Force());
     }
     others.sendTo(peers);
     if (!ready.readStates().isEmpty()) {
@@ -249,8 +260,26 @@ public final class CoreTurns {
   }
 
   /// {@return the next task for the state, null if there is none; given out once}
+  ///
+  /// A change of the members waits until the log durably knows it to be committed. A member that
+  /// forgot that in a power cut would wait for the vote of one that it has sent away.
   public @Nullable StateTask takeStateTask() {
+    if (toState.peek() instanceof StateTask.Apply(StorageApply work) && hasChange(work)) {
+      if (forcedChanges == 0) {
+        return null;
+      }
+      forcedChanges--;
+    }
     return toState.poll();
+  }
+
+  private static boolean hasChange(StorageApply work) {
+    for (Entry entry : work.entries()) {
+      if (entry.type() != EntryType.NORMAL) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// {@return old entries to be read from the log's files by whoever may wait for them; given out
@@ -290,6 +319,7 @@ public final class CoreTurns {
           }
         }
       }
+      case LogTask.Force _ -> forcedChanges++;
       case LogTask.Snapshot(RaftSnapshot taken, var stored) -> {
         log.rememberSnapshot(taken);
         stored.complete(true);

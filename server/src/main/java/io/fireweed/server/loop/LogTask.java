@@ -19,4 +19,7 @@ public sealed interface LogTask {
 
   /// The member's own state is durable up to this place.
   record Snapshot(RaftSnapshot taken, CompletableFuture<Boolean> stored) implements LogTask {}
+
+  /// Makes the commit index durable, which else waits for the next entries.
+  record Force() implements LogTask {}
 }

@@ -25,6 +25,11 @@ public final class LogTurns {
     for (LogTask task : tasks) {
       switch (task) {
         case LogTask.Append append -> appends.add(append);
+        case LogTask.Force _ -> {
+          write(appends);
+          appends.clear();
+          log.force();
+        }
         case LogTask.Snapshot snapshot -> {
           write(appends);
           appends.clear();

@@ -17,6 +17,9 @@ import io.fireweed.raft.RoleName;
 import io.fireweed.raft.SnapshotOutcome;
 import io.fireweed.raft.Status;
 import io.fireweed.raft.StepOutcome;
+import io.fireweed.raft.message.Ballot;
+import io.fireweed.raft.message.ElectionMessage.VoteRequest;
+import io.fireweed.raft.message.LogMessage.Heartbeat;
 import io.fireweed.raft.message.LogMessage.InstallSnapshot;
 import io.fireweed.raft.message.Message;
 import io.fireweed.raft.message.PeerMessage;
@@ -61,6 +64,8 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
 
   /// How long a removed member goes on, so that the others hear what it has to say.
   private static final long FAREWELL_NANOS = 1_000_000_000L;
+
+  private static final long LAST_FAREWELL_NANOS = 30 * FAREWELL_NANOS;
 
   /// How long a member has to take up the log behind a snapshot that it was sent.
   private static final long CATCH_UP_NANOS = 30_000_000_000L;
@@ -410,12 +415,26 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
 
   @Override
   public void receive(PeerMessage message) {
-    loop.receive(message);
+    if (message instanceof VoteRequest request && isFromLastVoter(request)) {
+      // It has the removal, which nobody could commit without it, and lacks only the news of that.
+      long term = request.ballot() == Ballot.PRE_VOTE ? request.term() - 1 : request.term();
+      peers.send(
+          List.of(
+              new Heartbeat(request.from(), id, term, application.removalIndex(), Bytes.EMPTY)));
+    } else {
+      loop.receive(message);
+    }
   }
 
   @Override
   public void receive(InstallSnapshot message) {
     loop.receive(message);
+  }
+
+  private boolean isFromLastVoter(VoteRequest request) {
+    return application.removedNanos().isPresent()
+        && application.members().voters().equals(List.of(request.from()))
+        && request.lastIndex() >= application.removalIndex();
   }
 
   @Override
@@ -446,6 +465,15 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
 
   @Override
   public void removed() {
+    // A learner may be the one that says so, while the last voter does not know.
+    boolean isInDoubt =
+        application.removedNanos().isPresent() && !application.members().learners().isEmpty();
+    if (!isInDoubt) {
+      leave();
+    }
+  }
+
+  private void leave() {
     LOG.atWarn()
         .addKeyValue("local-member-id", new MemberId(id))
         .log("the member has been permanently removed from the cluster");
@@ -513,9 +541,15 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
     if (!ended.isDone()) {
       application
           .removedNanos()
-          .filter(since -> now - since >= FAREWELL_NANOS)
-          .ifPresent(_ -> removed());
+          .filter(since -> now - since >= farewellNanos())
+          .ifPresent(_ -> leave());
     }
+  }
+
+  /// The last voter can learn of the removal from nobody else, nor be elected before it has. It
+  /// says when it has, by refusing this member.
+  private long farewellNanos() {
+    return application.members().voters().size() == 1 ? LAST_FAREWELL_NANOS : FAREWELL_NANOS;
   }
 
   private void hurry(long now, long end) {

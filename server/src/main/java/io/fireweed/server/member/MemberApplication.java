@@ -64,6 +64,7 @@ final class MemberApplication implements Application {
   private volatile boolean readsAlone;
   private volatile boolean isInstalling;
   private volatile Optional<Long> removedNanos = Optional.empty();
+  private volatile long removalIndex;
   private boolean leads;
   private boolean isLeadTold;
   private long membersIndex;
@@ -145,6 +146,11 @@ final class MemberApplication implements Application {
   /// {@return when this member was removed from its cluster, if it was; for any thread}
   Optional<Long> removedNanos() {
     return removedNanos;
+  }
+
+  /// {@return the index of the change that removed it} Only once it [is removed][#removedNanos].
+  long removalIndex() {
+    return removalIndex;
   }
 
   /// {@return how often another leader was seen; for any thread}
@@ -295,6 +301,7 @@ final class MemberApplication implements Application {
     if (event == ApplyResult.MemberEvent.REMOVED) {
       peers.remove(who.value());
       if (who.value() == self) {
+        removalIndex = membersIndex;
         removedNanos = Optional.of(nanoClock.getAsLong());
       }
     } else {

@@ -10,8 +10,10 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MemberRow.Role;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.storage.apply.ApplyResult;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Adds members, learners among them, promotes and removes them, one change after the other, as a
 /// careful operator would: only while everybody is there.
@@ -22,6 +24,7 @@ final class ClusterChanges {
 
   private final WholeCluster cluster;
   private final long pauseNanos;
+  private final Set<Long> proposed = new HashSet<>();
 
   /// @param pauseNanos between two attempts, on average
   ClusterChanges(WholeCluster cluster, long pauseNanos) {
@@ -36,16 +39,18 @@ final class ClusterChanges {
   private void act() {
     begin();
     Optional<WholeMember.Life> asked = cluster.any().life();
-    if (cluster.isCalm() || asked.isEmpty()) {
+    if (asked.isEmpty()) {
       return;
     }
     List<MemberRow> now = cluster.listed(asked.get().state());
+    // An addition may have taken effect without an answer.
+    now.stream().map(row -> row.id().value()).filter(proposed::contains).forEach(cluster::join);
     boolean allThere =
         !now.isEmpty()
             && now.stream()
                 .allMatch(
                     row -> cluster.find(row.id().value()).flatMap(WholeMember::life).isPresent());
-    if (allThere) {
+    if (allThere && !cluster.isCalm()) {
       choose(asked.get(), now);
     }
   }
@@ -65,6 +70,7 @@ final class ClusterChanges {
 
   private void add(WholeMember.Life asked, Role role) {
     long id = cluster.newId();
+    proposed.add(id);
     MemberRow row =
         new MemberRow(
             new MemberId(id), List.of(WholeCluster.urlOf(id)), role, MemberAttributes.NONE);

@@ -291,7 +291,9 @@ public final class WholeCluster {
               life ->
                   text.append(life.member().cluster())
                       .append(" revision ")
-                      .append(life.state().revision()),
+                      .append(life.state().revision())
+                      .append(" ")
+                      .append(life.state().confState()),
               () -> text.append("down"));
       text.append("; ");
     }
@@ -467,9 +469,11 @@ public final class WholeCluster {
     return "http://m" + id + ":2380";
   }
 
-  /// Starts a member that was added.
+  /// Starts a member that was added, unless that has been done.
   void join(long id) {
-    add(id).start();
+    if (!members.containsKey(id)) {
+      add(id).start();
+    }
   }
 
   /// {@return how long a synchronization takes now}
