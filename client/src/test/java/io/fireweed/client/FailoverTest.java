@@ -91,6 +91,7 @@ class FailoverTest {
 
   @Test
   void aWatchBesideALearnerWaitsForAVoterThatIsDown() throws Exception {
+    dialLimit = PATIENCE;
     int late = FreePorts.one();
     int learner = member(FreePorts.one(), EtcdError.NOT_SUPPORTED_FOR_LEARNER.status());
     Watching watching = watch(client(learner, late));

@@ -1,7 +1,6 @@
 package io.fireweed.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
@@ -26,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -75,12 +75,13 @@ class DiscoveryIT {
         "--discovery-proxy=" + service.clientAddress());
     http("PUT", url + "/_config/size?value=2");
 
-    Thread first =
-        Thread.ofPlatform()
-            .start(
-                () ->
-                    assertThatThrownBy(() -> open(0, flag))
-                        .isInstanceOf(InterruptedException.class));
+    FutureTask<?> opening =
+        new FutureTask<>(
+            () -> {
+              open(0, flag);
+              return true;
+            });
+    Thread first = Thread.ofPlatform().start(opening);
     try {
       Eventually.within(
           Member.PATIENCE, () -> "a registration", () -> http("GET", url).contains("m1="));
@@ -88,6 +89,7 @@ class DiscoveryIT {
       first.interrupt();
       first.join();
     }
+    assertThat(opening.state()).isEqualTo(Future.State.FAILED);
     RealEtcd go =
         RealEtcd.launch(
             partner.programs(),

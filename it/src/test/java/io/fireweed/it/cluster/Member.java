@@ -148,7 +148,7 @@ public final class Member implements AutoCloseable {
   }
 
   /// {@return whether it may answer}
-  boolean isAwake() {
+  public boolean isAwake() {
     return isRunning() && !isFrozen;
   }
 

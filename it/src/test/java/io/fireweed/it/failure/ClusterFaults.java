@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 /// Ends with 0 if everything held, 1 if a promise was broken or a control was not found out, 2 for
 /// wrong words, and 3 if nothing but a time was missed, as may happen on a busy machine.
 public final class ClusterFaults {
+  private static final int PROGRESS_ROUNDS = 10;
+
   private final List<String> chosen = new ArrayList<>();
   private final Set<Site> open = ConcurrentHashMap.newKeySet();
   private List<String> mixes = Stream.of(Mix.values()).map(Mix::label).toList();
@@ -134,6 +136,9 @@ public final class ClusterFaults {
           try (Round round = new Round(site, number, seed, tally)) {
             row.play().on(round);
             round.end();
+            if ((number + 1) % PROGRESS_ROUNDS == 0) {
+              System.err.println("so far: " + tally.line());
+            }
           }
         }
       }

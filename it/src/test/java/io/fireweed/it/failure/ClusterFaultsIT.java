@@ -23,7 +23,11 @@ class ClusterFaultsIT {
     ProgramRun tried =
         ProgramRun.of(
             List.of(
-                "sh", "-c", "unshare --net sh -ec 'ip link add b type bridge; nft add table f'"),
+                "sh",
+                "-c",
+                "unshare --net sh -ec 'ip link add b0 type bridge; ip link add type veth;"
+                    + " nsenter --version; nft add table f; nft add chain f c;"
+                    + " nft add rule f c reject with tcp reset'"),
             Map.of(),
             Member.PATIENCE);
     Assumptions.assumeTrue(tried.exitCode() == 0, "no network namespaces with nftables here");

@@ -20,6 +20,8 @@ import java.util.List;
 /// Disks, clocks, links and power.
 final class MachineFailures {
   private static final Duration TROUBLE = Duration.ofSeconds(3);
+  private static final Duration SLOW_FORCE = Duration.ofMillis(1500);
+  private static final Duration FORCE_BEFORE_CUT = Duration.ofMillis(200);
   private static final int LOST_PERCENT = 30;
 
   private enum Trouble {
@@ -56,8 +58,7 @@ final class MachineFailures {
       throws IOException {
     Site site = round.site();
     return switch (trouble) {
-      case SLOW_DISK ->
-          Tracer.attach(victim.running().pid(), "fdatasync", "delay_enter=1500000", site.folder());
+      case SLOW_DISK -> slow(site, victim, SLOW_FORCE);
       case FULL_DISK -> fill(round, victim);
       case CLOCK -> {
         jump(site, victim, Duration.ofDays(round.number() % 2 == 0 ? 1 : -1));
@@ -72,6 +73,14 @@ final class MachineFailures {
       }
       case DELAYED_PACKETS -> site.host(victim).delay();
     };
+  }
+
+  private static Tracer slow(Site site, Member member, Duration force) {
+    return Tracer.attach(
+        member.running().pid(),
+        "fdatasync",
+        "delay_enter=" + force.toMillis() * 1000,
+        site.folder());
   }
 
   /// Fills the disk, and writes until the member has noticed. It may end; then it is started again.
@@ -118,9 +127,16 @@ final class MachineFailures {
     }
   }
 
+  /// The disks are slow before, so that whatever is acknowledged too early is not on them.
   static void powerCut(Round round) {
     List<Member> all = round.begin();
-    round.site().disks().forEach(LoopDisk::cutPower);
+    List<Tracer> slow = all.stream().map(one -> slow(round.site(), one, FORCE_BEFORE_CUT)).toList();
+    try {
+      round.awaitWrites(all);
+      round.site().disks().forEach(LoopDisk::cutPower);
+    } finally {
+      slow.forEach(Tracer::close);
+    }
     all.forEach(Member::kill);
     round.site().disks().forEach(LoopDisk::mountAgain);
     all.forEach(Member::restart);

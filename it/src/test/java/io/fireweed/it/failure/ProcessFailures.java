@@ -58,6 +58,7 @@ final class ProcessFailures {
     try (var _ = new LeaseHolder(round, others);
         var _ = round.answering(others)) {
       round.last(Duration.ofMillis(300)); // At any moment between two ticks.
+      round.site().makeLeader(all.getFirst());
       strike.accept(all.getFirst());
       long struck = System.nanoTime();
       Eventually.within(
@@ -65,7 +66,9 @@ final class ProcessFailures {
           others.getFirst()::lastWords,
           () -> others.stream().anyMatch(one -> leads(round.client(one).status())));
       round.elected(Duration.ofNanos(System.nanoTime() - struck));
-      round.last(away);
+      try (var _ = round.answering(all.stream().filter(Member::isAwake).toList())) {
+        round.last(away);
+      }
       mend.accept(all.getFirst());
       round.awaitWrites(all);
       round.last(Duration.ofMillis(500)); // Ended leases are looked for twice a second.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.WatchCreateRequest;
+import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -50,6 +52,7 @@ final class Round implements AutoCloseable {
   private Optional<Traffic> traffic = Optional.empty();
   private Chronicle chronicle = new Chronicle(1);
   private long compacted;
+  private List<KeyValue> earlier = List.of();
 
   /// Something that holds from when it is made until it is closed.
   interface Span extends AutoCloseable {
@@ -63,7 +66,7 @@ final class Round implements AutoCloseable {
     this.number = number;
     this.random = new Random(seed + number * 7919L);
     this.tally = tally;
-    this.prefix = "r" + number + "/";
+    this.prefix = prefix(number);
   }
 
   Site site() {
@@ -103,6 +106,7 @@ final class Round implements AutoCloseable {
             new Watcher(member, client(member), request.setStartRevision(revision + 1).build()));
       }
     }
+    insist(leader, client -> earlier = earlierRows(client));
     List<Client> noted =
         site.members().stream().map(one -> client(one).through(calls.of(one, reads))).toList();
     traffic = Optional.of(new Traffic(noted, prefix, history, random.nextLong()));
@@ -225,6 +229,15 @@ final class Round implements AutoCloseable {
     watchers.forEach(Watcher::close);
     List<Finding> findings = new ArrayList<>();
     insist(witness, client -> findings.addAll(Verdict.of(client, history, chronicle)));
+    insist(
+        witness,
+        client -> {
+          Set<KeyValue> now = Set.copyOf(earlierRows(client));
+          earlier.stream()
+              .filter(row -> !now.contains(row))
+              .forEach(
+                  row -> findings.add(new Finding(Finding.Kind.LOST_WRITE, "earlier: " + row)));
+        });
     WatchRules rules = new WatchRules(chronicle.events(), compacted);
     watchers.forEach(watcher -> findings.addAll(watcher.findings(rules, compacted)));
     try {
@@ -234,6 +247,15 @@ final class Round implements AutoCloseable {
     }
     findings.forEach(finding -> tally.found(number, finding));
     tally.played(history.acknowledgedWrites(), calls.longestPause());
+  }
+
+  /// {@return the keys of the rounds before the last, which no late write reaches any more}
+  private List<KeyValue> earlierRows(Client client) {
+    return client.range(Ask.range("r").setRangeEnd(Ask.bytes(prefix(number - 1)))).getKvsList();
+  }
+
+  private static String prefix(int number) {
+    return "r%06d/".formatted(number);
   }
 
   private long endRevision(Member member) {

@@ -23,8 +23,8 @@ final class Traffic implements AutoCloseable {
   /// processor time, or waits for a timeout.
   private static final int FIRST_MILLIS = 15;
 
-  private static final int LAST_MILLIS = 100;
-  private static final int CALLS_OF_MILLI = 8;
+  private static final int LAST_MILLIS = 120;
+  private static final int CALLS_OF_MILLI = 2;
 
   /// Longer than a member may take to refuse.
   private static final Duration CALL_LIMIT = Duration.ofSeconds(15);
@@ -59,7 +59,11 @@ final class Traffic implements AutoCloseable {
     String key = prefix + number / CALLS_OF_KEYS + "/" + own.nextInt(KEYS);
     if (number % PAIR_EACH == 0) {
       client.hurry();
-      callers.submit(() -> client.txn(pair(own, prefix + number)));
+      String value = prefix + number;
+      callers.execute(
+          () ->
+              recorder.put(
+                  key, value, () -> client.txn(pair(own, key, value)).getHeader().getRevision()));
     } else {
       callers.execute(() -> recorder.call(client, own, key, prefix + number));
     }
@@ -69,9 +73,10 @@ final class Traffic implements AutoCloseable {
         TimeUnit.MILLISECONDS);
   }
 
-  private TxnRequest.Builder pair(Random own, String value) {
+  private TxnRequest.Builder pair(Random own, String key, String value) {
     String other = prefix + PAIRS + "b";
     return Ask.txn()
+        .addSuccess(Ask.op(Ask.put(key, value)))
         .addSuccess(Ask.op(Ask.put(prefix + PAIRS + "a", value)))
         .addSuccess(own.nextBoolean() ? Ask.op(Ask.put(other, value)) : Ask.op(Ask.delete(other)));
   }

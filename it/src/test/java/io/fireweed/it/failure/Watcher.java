@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
 /// Watches through one member, asks for progress now and then, and where the stream breaks goes on
 /// behind the last revision that it was told of.
 final class Watcher implements AutoCloseable {
-  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration POLL = Duration.ofMillis(250);
   private static final int PROGRESS_EACH = 10;
 
   private final Member member;
@@ -31,6 +31,7 @@ final class Watcher implements AutoCloseable {
   private volatile long next;
   private volatile boolean isOver;
   private long skippedTo;
+  private boolean isDropped;
 
   Watcher(Member member, Client client, WatchCreateRequest request) {
     this.member = member;
@@ -59,6 +60,7 @@ final class Watcher implements AutoCloseable {
         }
         WatchResponse told = stream.poll(POLL).orElse(null);
         if (told != null && told.getCanceled()) {
+          isDropped |= told.getCompactRevision() == 0;
           skippedTo = Math.max(skippedTo, told.getCompactRevision());
           next = Math.max(next, skippedTo + 1);
           return;
@@ -82,6 +84,7 @@ final class Watcher implements AutoCloseable {
 
   /// {@return what is wrong with what it was told} When it is closed.
   List<Finding> findings(WatchRules rules, long compacted) {
+    assertThat(isDropped).as("a watch cancelled by %s", member.name()).isFalse();
     assertThat(skippedTo)
         .as("compact revision told by %s", member.name())
         .isLessThanOrEqualTo(compacted);

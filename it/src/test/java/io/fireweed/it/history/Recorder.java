@@ -7,6 +7,7 @@ import io.fireweed.it.served.Client;
 import io.grpc.StatusRuntimeException;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /// Makes calls and writes each of them down, with its answer or without one.
 public final class Recorder {
@@ -34,7 +35,7 @@ public final class Recorder {
   public Answer call(Client client, Random random, String key, String value) {
     int draw = random.nextInt(10);
     if (draw < 6) {
-      return put(client, key, value);
+      return put(key, value, () -> client.put(key, value));
     }
     History.Op.Get read;
     long called = System.nanoTime();
@@ -53,10 +54,11 @@ public final class Recorder {
     return range.getCount() == 0 ? "" : range.getKvs(0).getValue().toStringUtf8();
   }
 
-  private Answer put(Client client, String key, String value) {
+  /// @param call puts the value, in whatever way, and gives the revision
+  public Answer put(String key, String value, LongSupplier call) {
     long called = System.nanoTime();
     try {
-      long revision = client.put(key, value);
+      long revision = call.getAsLong();
       history.add(key, new History.Op.Put(value, called, System.nanoTime(), revision));
       acknowledged.incrementAndGet();
       return Answer.GIVEN;

@@ -145,8 +145,8 @@ final class NewcomerGate implements Inbox {
   }
 
   @Override
-  public void removed() {
-    member.removed();
+  public void removed(long teller) {
+    member.removed(teller);
   }
 
   @Override

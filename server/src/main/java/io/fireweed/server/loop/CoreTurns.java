@@ -304,6 +304,7 @@ public final class CoreTurns {
         log.remember(work);
         if (work.snapshot().isPresent()) {
           members = work.snapshot().get().confState();
+          queueBehind(node.status().softState().lead());
           toState.add(new StateTask.Install(work.snapshot().get()));
         }
         for (Message response : work.responses()) {
@@ -363,6 +364,7 @@ public final class CoreTurns {
           case TAKEN -> node.applyChange(change);
           case REFUSED -> node.refuseChange();
         };
+    queueBehind(node.status().softState().lead());
     return members;
   }
 }

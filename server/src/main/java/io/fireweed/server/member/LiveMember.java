@@ -113,6 +113,9 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
   /// Until when most of the first election timeout may be skipped.
   private Optional<Long> mayHurryUntil = Optional.empty();
 
+  /// When a learner said that this member was removed.
+  private volatile Optional<Long> toldNanos = Optional.empty();
+
   /// Somebody waits until `target` leads.
   private record Transfer(long target, long deadlineNanos, CompletableFuture<Void> done) {}
 
@@ -464,13 +467,18 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
   }
 
   @Override
-  public void removed() {
-    // A learner may be the one that says so, while the last voter does not know.
-    boolean isInDoubt =
-        application.removedNanos().isPresent() && !application.members().learners().isEmpty();
-    if (!isInDoubt) {
+  public void removed(long teller) {
+    // What a learner knows, the last voter may not.
+    ConfState members = application.members();
+    if (members.learners().contains(teller) && otherVoters() == 1) {
+      toldNanos = toldNanos.or(() -> Optional.of(nanoClock.getAsLong()));
+    } else {
       leave();
     }
+  }
+
+  private long otherVoters() {
+    return application.members().voters().stream().filter(voter -> voter != id).count();
   }
 
   private void leave() {
@@ -541,6 +549,7 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
     if (!ended.isDone()) {
       application
           .removedNanos()
+          .or(() -> toldNanos)
           .filter(since -> now - since >= farewellNanos())
           .ifPresent(_ -> leave());
     }
@@ -549,7 +558,7 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
   /// The last voter can learn of the removal from nobody else, nor be elected before it has. It
   /// says when it has, by refusing this member.
   private long farewellNanos() {
-    return application.members().voters().size() == 1 ? LAST_FAREWELL_NANOS : FAREWELL_NANOS;
+    return otherVoters() == 1 ? LAST_FAREWELL_NANOS : FAREWELL_NANOS;
   }
 
   private void hurry(long now, long end) {

@@ -21,7 +21,7 @@ public interface Inbox {
   void snapshotEnded(InstallSnapshot message, SnapshotOutcome outcome);
 
   /// Another member says that this one was removed from the cluster for good.
-  void removed();
+  void removed(long teller);
 
   /// A member of `cluster`, another one, takes this member for one of its own.
   void claimedBy(ClusterId cluster);

@@ -206,7 +206,7 @@ final class InStream {
           .addKeyValue("local-member-id", here.self())
           .addKeyValue("remote-peer-id", member)
           .log("the member has been permanently removed from the cluster");
-      here.inbox().removed();
+      here.inbox().removed(member.value());
     } else if (code == 412) {
       Pipeline.tellIgnored(text, url, member, here);
     }

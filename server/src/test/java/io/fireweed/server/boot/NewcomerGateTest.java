@@ -128,7 +128,7 @@ class NewcomerGateTest {
     public void snapshotEnded(InstallSnapshot message, SnapshotOutcome outcome) {}
 
     @Override
-    public void removed() {}
+    public void removed(long teller) {}
 
     @Override
     public void claimedBy(ClusterId cluster) {}

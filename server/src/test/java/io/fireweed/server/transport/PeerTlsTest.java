@@ -103,7 +103,6 @@ class PeerTlsTest {
     }
   }
 
-  /// Many clients offer HTTP/2 first; etcd's members offer nothing.
   @Test
   void aCallersWildcardCoversNamesOfAnyDepth() {
     assertThat(CallerCheck.covers("*.svc.local", "etcd.svc.local")).isTrue();
@@ -113,6 +112,7 @@ class PeerTlsTest {
     assertThat(CallerCheck.covers("svc.local", "etcd.svc.local")).isFalse();
   }
 
+  /// Many clients offer HTTP/2 first; etcd's members offer nothing.
   @Test
   void nobodyIsEverPromisedHttp2() throws Exception {
     TestAuthority authority = TestAuthority.create(work, "peers");

@@ -250,8 +250,8 @@ class RealMembersIT {
     public void claimedBy(ClusterId cluster) {}
 
     @Override
-    public void removed() {
-      kept.removed();
+    public void removed(long teller) {
+      kept.removed(teller);
     }
   }
 

@@ -41,7 +41,7 @@ final class RecordedInbox implements Inbox {
   public void claimedBy(ClusterId cluster) {}
 
   @Override
-  public void removed() {
+  public void removed(long teller) {
     removals.incrementAndGet();
   }
 }

@@ -128,7 +128,8 @@ final class WholeNetwork {
   private void hand(WholeMember from, WholeMember.Life to, PeerMessage message) {
     MemberId caller = new MemberId(from.id());
     if (cluster.hasLeavers() && to.state().look(tables -> tables.members().isRemoved(caller))) {
-      from.plan(delay(), () -> from.life().ifPresent(life -> life.member().removed()));
+      from.plan(
+          delay(), () -> from.life().ifPresent(life -> life.member().removed(to.member().id())));
     } else {
       to.member().receive(message);
     }

@@ -21,7 +21,8 @@ class WholeClusterTest {
     int runs = given == null ? GATE_RUNS : 1;
     for (long seed = first; seed < first + runs; seed++) {
       try {
-        assertThat(WholeCluster.run(seed, 3, MICROS).counts()).containsKey(Agenda.COMPLETE);
+        assertThat(WholeCluster.run(seed, 3, MICROS).counts())
+            .containsKeys(Agenda.COMPLETE, seed % 2 == 0 ? Agenda.SNAPSHOTS : Agenda.WRITES);
       } catch (AssertionError | RuntimeException failed) {
         throw new AssertionError(
             "repeat: ./dev sim --members 3 --seed %d --minutes %s".formatted(seed, MICROS / 60e6),
