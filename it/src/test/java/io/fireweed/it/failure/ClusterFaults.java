@@ -147,6 +147,7 @@ public final class ClusterFaults {
       }
     } catch (Exception | AssertionError broken) {
       tally.found(number, new Finding(Finding.Kind.OTHER, broken.toString()));
+      System.err.println("broken off: " + tally.line());
     }
   }
 

@@ -20,6 +20,7 @@ final class LeaseHolder implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(200);
 
   private final Round round;
+  private final boolean isGoFrozen;
   private final List<Member> through;
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
   private volatile long id;
@@ -27,7 +28,9 @@ final class LeaseHolder implements AutoCloseable {
   private volatile long foundGoneAt;
   private int turn;
 
-  LeaseHolder(Round round, List<Member> through) {
+  /// @param isGoFrozen whether a leader of Go's will wake, which is known to revoke living leases
+  LeaseHolder(Round round, List<Member> through, boolean isGoFrozen) {
+    this.isGoFrozen = isGoFrozen;
     this.round = round;
     this.through = through;
     round.insist(through.getFirst(), client -> id = client.grant(0, TTL.toSeconds()).getID());
@@ -56,7 +59,9 @@ final class LeaseHolder implements AutoCloseable {
       Eventually.within(
           Member.PATIENCE, () -> "a renewal", () -> renewedAt > now || foundGoneAt != 0);
     }
-    if (foundGoneAt != 0) {
+    if (foundGoneAt != 0 && isGoFrozen) {
+      round.remark("a living lease ended after a leader of Go's was frozen (etcd-io/etcd#15247)");
+    } else if (foundGoneAt != 0) {
       Duration after = Duration.ofNanos(foundGoneAt - renewedAt);
       assertThat(after).as("from a renewal to the end of its lease").isGreaterThanOrEqualTo(TTL);
       round.late("a lease ended, since no renewal got through for " + Tally.seconds(after));

@@ -46,7 +46,7 @@ final class MachineFailures {
             : all.getLast();
     List<Member> others = site.without(List.of(victim));
     try (var _ = round.undisturbed(others);
-        var _ = new LeaseHolder(round, others);
+        var _ = new LeaseHolder(round, others, false);
         var _ = strike(round, trouble, victim)) {
       round.last(TROUBLE);
       round.awaitWrites(others);

@@ -6,6 +6,7 @@ import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
@@ -55,7 +56,8 @@ final class ProcessFailures {
       Round round, Consumer<Member> strike, Duration away, Consumer<Member> mend) throws Exception {
     List<Member> all = round.begin();
     List<Member> others = all.subList(1, all.size());
-    try (var _ = new LeaseHolder(round, others);
+    boolean isGoFrozen = away.equals(LeaseHolder.TTL) && all.getFirst().kind() != Kind.OURS;
+    try (var _ = new LeaseHolder(round, others, isGoFrozen);
         var _ = round.answering(others)) {
       round.last(Duration.ofMillis(300)); // At any moment between two ticks.
       round.site().makeLeader(all.getFirst());

@@ -211,6 +211,10 @@ final class Round implements AutoCloseable {
     tally.late(number, what);
   }
 
+  void remark(String what) {
+    tally.remark(what);
+  }
+
   void elected(Duration after) {
     tally.elected(after);
   }

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// What the rounds of one row with one mix of members came to.
@@ -25,6 +27,7 @@ final class Tally {
   private final List<Duration> elections = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
   private final List<String> late = new ArrayList<>();
+  private final Map<String, Integer> remarks = new TreeMap<>();
   private Duration longestPause = Duration.ZERO;
   private long writes;
   private int rounds;
@@ -55,6 +58,11 @@ final class Tally {
 
   void late(int round, String what) {
     late.add("round %d: %s".formatted(round, what));
+  }
+
+  /// Something that is none of our faults.
+  void remark(String what) {
+    remarks.merge(what, 1, Integer::sum);
   }
 
   void elected(Duration after) {
@@ -106,6 +114,7 @@ final class Tally {
     if (isWrong()) {
       faults.stream().limit(NOTES_MAX).forEach(notes::add);
     }
+    remarks.forEach((what, times) -> notes.add(times + " rounds: " + what));
     late.stream().limit(NOTES_MAX).forEach(notes::add);
     return notes.stream().map(note -> row.name() + ", " + mix.label() + ", " + note).toList();
   }
