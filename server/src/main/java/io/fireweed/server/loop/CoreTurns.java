@@ -7,9 +7,13 @@ import io.fireweed.format.raftlog.RaftSnapshot;
 import io.fireweed.raft.Node;
 import io.fireweed.raft.Ready;
 import io.fireweed.raft.RoleName;
+import io.fireweed.raft.Status;
+import io.fireweed.raft.StepOutcome;
+import io.fireweed.raft.log.EntrySizes;
 import io.fireweed.raft.message.Ballot;
 import io.fireweed.raft.message.ElectionMessage.VoteRequest;
 import io.fireweed.raft.message.LogMessage.InstallSnapshot;
+import io.fireweed.raft.message.LogMessage.Propose;
 import io.fireweed.raft.message.Message;
 import io.fireweed.raft.message.PeerMessage;
 import io.fireweed.raft.message.StorageMessage;
@@ -23,6 +27,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +62,17 @@ public final class CoreTurns {
   private final Patience statePatience;
   private final int restTicks;
   private ConfState members;
+
+  /// Proposals of others that nobody took, for how long the first has waited, and their data.
+  private final List<Propose> passedOn = new ArrayList<>();
+
+  private int passedOnTicks;
+  private long passedOnBytes;
+
+  /// What was committed some ticks ago, which a leader's own log does not hold yet.
+  private long awaitedIndex;
+
+  private int behindTicks;
 
   /// Tasks that the log was given, and those of them that it has done.
   private long givenToLog;
@@ -112,6 +128,21 @@ public final class CoreTurns {
     }
   }
 
+  /// Takes a message of another member. Proposals that come while leadership changes hands are kept
+  /// for the next leader: their sender would hear nothing until its time is over.
+  public void receive(PeerMessage message) {
+    if (node.step(message) == StepOutcome.DROPPED && message instanceof Propose refused) {
+      if (passedOn.isEmpty()) {
+        passedOnTicks = 0;
+        passedOnBytes = 0;
+      }
+      if (passedOnBytes < MAX_PROPOSAL_BYTES) {
+        passedOnBytes += EntrySizes.data(refused.entries());
+        passedOn.add(refused);
+      }
+    }
+  }
+
   /// One tick of the clock that the core counts its timeouts in.
   ///
   /// A leader whose disk has stopped could send heartbeats for ever, and nobody would take over; so
@@ -120,12 +151,34 @@ public final class CoreTurns {
   /// @param awaitedCall see [Application#awaitedCall]
   public void tick(long awaitedCall) {
     node.tick();
+    handOverIfSlow();
+    if (!passedOn.isEmpty() && ++passedOnTicks > 2 * node.electionTicks()) {
+      passedOn.clear();
+    }
     boolean isLogOver = logPatience.isOverAt(givenToLog == doneByLog ? 0 : doneByLog + 1);
     boolean isStateOver = statePatience.isOverAt(awaitedCall);
     if (isLogOver) {
       giveUpLeading("the log's disk does not answer; giving up leadership", LOG_PATIENCE);
     } else if (isStateOver) {
       giveUpLeading("the db's disk does not answer; giving up leadership", STATE_PATIENCE);
+    }
+  }
+
+  /// The others commit without a leader's slow disk, but it alone renews leases, and only when it
+  /// has applied all. So it hands over when they are an election timeout ahead.
+  private void handOverIfSlow() {
+    if (log.lastIndex() >= awaitedIndex) {
+      awaitedIndex = node.committed();
+      behindTicks = 0;
+    } else if (++behindTicks % node.electionTicks() == 0) {
+      node.status().members().stream()
+          .filter(other -> !other.isLearner() && other.match() > log.lastIndex())
+          .max(Comparator.comparingLong(Status.Member::match))
+          .ifPresent(
+              next -> {
+                LOG.warn("the log's disk is slower than the followers'; transferring leadership");
+                node.transferLeadership(next.id());
+              });
     }
   }
 
@@ -197,7 +250,11 @@ public final class CoreTurns {
   /// Takes from the core what it wants done, and sends what needs no waiting for.
   public void pump() {
     while (node.isReady()) {
-      hand(node.ready());
+      Ready ready = node.ready();
+      hand(ready);
+      if (ready.softState().isPresent()) {
+        passedOn.removeIf(kept -> node.step(kept) != StepOutcome.DROPPED);
+      }
     }
   }
 

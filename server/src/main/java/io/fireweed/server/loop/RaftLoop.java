@@ -361,7 +361,7 @@ public final class RaftLoop implements Loop, AutoCloseable {
         case Work.Call<?> call -> call.run(core.node());
         case Work.Received(PeerMessage message) -> {
           receivedBytes.addAndGet(-bytes(message));
-          core.node().step(message);
+          core.receive(message);
         }
         case Work.Written(List<LogTask> tasks) -> {
           handedOut -= tasks.size();

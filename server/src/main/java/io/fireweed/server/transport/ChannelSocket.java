@@ -94,7 +94,7 @@ final class ChannelSocket extends Socket {
         return count;
       }
 
-      /// TLS reads so much before it closes, so that no reset takes its last alert away.
+      // TLS reads so much before it closes, so that no reset takes its last alert away.
       @Override
       public int available() throws IOException {
         return remote instanceof InetSocketAddress

@@ -103,7 +103,7 @@ final class TurnedLoop implements Loop {
 
   @Override
   public void receive(PeerMessage message) {
-    waiting.add(() -> core.node().step(message));
+    waiting.add(() -> core.receive(message));
     plan();
   }
 

@@ -56,6 +56,22 @@ class WholeClusterTest {
     cluster.end();
   }
 
+  /// Nobody else could renew a lease.
+  @Test
+  void aLeaderWhoseLogIsSlowHandsOver() {
+    WholeCluster cluster = WholeCluster.of(GATE_SEED, 3, Honesty.HONEST);
+    cluster.begin();
+    cluster.calm();
+    cluster.runUntil(5 * SECOND);
+    WholeMember leader = leader(cluster).orElseThrow();
+
+    leader.stall(3 * SECOND, 0);
+    cluster.runUntil(7 * SECOND);
+
+    assertThat(leader(cluster)).isPresent().get().isNotEqualTo(leader);
+    cluster.end();
+  }
+
   /// {@return who leads by its own word and that of most}
   private static Optional<WholeMember> leader(WholeCluster cluster) {
     return cluster.members().stream()
