@@ -45,6 +45,8 @@ class ModulesTest {
         new Arrows("client", List.of("format", "api")),
         new Arrows("recovery", List.of("storage", "format", "client", "api")),
         new Arrows("cli", List.of("recovery", "server", "storage", "format", "client", "api")),
+        // Shipped without the rest of its module.
+        new Arrows("testkit.embedded", List.of("server", "recovery", "format")),
         new Arrows(
             "testkit",
             List.of("server", "recovery", "storage", "raft", "format", "api", "fixtures")));
@@ -120,7 +122,7 @@ class ModulesTest {
         new Fence(
             "org.bouncycastle..", Set.of("server.auth..", "server.tls..", "it.conformance..")),
         new Fence("org.snakeyaml..", Set.of("recovery.restore..", "server.config..")),
-        new Fence("org.slf4j..", Set.of("server..", "cli.etcd..")),
+        new Fence("org.slf4j..", Set.of("server..", "cli.etcd..", "embedded..")),
         new Fence("ch.qos.logback..", Set.of("cli.etcd.log.."))); // nobody else binds a log
   }
 
@@ -145,6 +147,19 @@ class ModulesTest {
                         use ->
                             JavaClass.Predicates.resideInAPackage(fence.vendor())
                                 .test(use.getTargetClass())));
+  }
+
+  @Test
+  void anEmbeddedMemberNamesJUnitInOnePlace() {
+    noClasses()
+        .that()
+        .resideInAPackage(ROOT + "testkit.embedded")
+        .and()
+        .haveNameNotMatching(".*(JUnitCallbacks|Test)")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("org.junit..")
+        .check(ProjectClasses.all());
   }
 
   @Test

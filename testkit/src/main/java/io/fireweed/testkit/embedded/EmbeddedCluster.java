@@ -17,11 +17,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.BeforeEachCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// An etcd of three members in this JVM, for tests of what a program does when one of them fails.
 ///
@@ -29,12 +24,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// do there. As a JUnit extension it lives as long as its field: a class, or one test. Safe for use
 /// by threads, whose calls take turns. What waits gives up after three minutes, with an
 /// [IllegalStateException].
-public final class EmbeddedCluster
-    implements AutoCloseable,
-        BeforeAllCallback,
-        BeforeEachCallback,
-        AfterEachCallback,
-        AfterAllCallback {
+public class EmbeddedCluster extends TestScoped implements DeclaredExtension {
   private static final int SIZE = 3;
   private static final int QUORUM = 2;
   private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -44,13 +34,12 @@ public final class EmbeddedCluster
   private final List<ClusterSeat> seats = new ArrayList<>();
   private final Set<String> cutUrls = ConcurrentHashMap.newKeySet();
   private Optional<Path> folder = Optional.empty();
-  private Optional<String> owner = Optional.empty();
 
   private interface Step {
     void take() throws IOException, InterruptedException;
   }
 
-  private EmbeddedCluster(List<String> flags) {
+  EmbeddedCluster(List<String> flags) {
     this.flags = flags;
   }
 
@@ -58,7 +47,8 @@ public final class EmbeddedCluster
   ///
   /// @param flags for every member, as for [EmbeddedEtcdBuilder#flags]
   public static EmbeddedCluster of(String... flags) {
-    return new EmbeddedCluster(EmbeddedEtcdBuilder.requireFree(flags));
+    List<String> free = EmbeddedEtcdBuilder.requireFree(flags);
+    return hasJUnit() ? JUnitForms.cluster(free) : new EmbeddedCluster(free);
   }
 
   /// {@return a new, empty cluster whose members all answer}
@@ -249,38 +239,9 @@ public final class EmbeddedCluster
   }
 
   @Override
-  public void beforeAll(ExtensionContext context) {
-    begin(context);
-  }
-
-  @Override
-  public void beforeEach(ExtensionContext context) {
-    begin(context);
-  }
-
-  @Override
-  public void afterEach(ExtensionContext context) {
-    end(context);
-  }
-
-  @Override
-  public void afterAll(ExtensionContext context) {
-    end(context);
-  }
-
-  private synchronized void begin(ExtensionContext context) {
-    if (owner.isEmpty()) {
-      owner = Optional.of(context.getUniqueId());
-      if (seats.isEmpty()) {
-        take(this::found);
-      }
-    }
-  }
-
-  private synchronized void end(ExtensionContext context) {
-    if (owner.equals(Optional.of(context.getUniqueId()))) {
-      owner = Optional.empty();
-      close();
+  synchronized void startUnlessStarted() {
+    if (seats.isEmpty()) {
+      take(this::found);
     }
   }
 }

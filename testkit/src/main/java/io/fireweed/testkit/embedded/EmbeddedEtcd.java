@@ -10,11 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.BeforeEachCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// An etcd of one member in this JVM, for tests.
 ///
@@ -28,16 +23,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// Failures of all methods that start: [io.fireweed.server.config.BadSettingException] for flags
 /// that etcd refuses, [io.fireweed.format.fault.Fault] for a directory or snapshot that cannot be
 /// used (the message says why, and what to do), [UncheckedIOException] for files and ports.
-public final class EmbeddedEtcd
-    implements AutoCloseable,
-        BeforeAllCallback,
-        BeforeEachCallback,
-        AfterEachCallback,
-        AfterAllCallback {
+public class EmbeddedEtcd extends TestScoped implements DeclaredExtension {
   private final EmbeddedPlan plan;
   private Optional<Place> place = Optional.empty();
   private Optional<Run> run = Optional.empty();
-  private Optional<String> owner = Optional.empty();
 
   EmbeddedEtcd(EmbeddedPlan plan) {
     this.plan = plan;
@@ -202,39 +191,9 @@ public final class EmbeddedEtcd
   }
 
   @Override
-  public void beforeAll(ExtensionContext context) {
-    begin(context);
-  }
-
-  @Override
-  public void beforeEach(ExtensionContext context) {
-    begin(context);
-  }
-
-  @Override
-  public void afterEach(ExtensionContext context) {
-    end(context);
-  }
-
-  @Override
-  public void afterAll(ExtensionContext context) {
-    end(context);
-  }
-
-  /// The first context that JUnit tells of is the one that ends it.
-  private synchronized void begin(ExtensionContext context) {
-    if (owner.isEmpty()) {
-      owner = Optional.of(context.getUniqueId());
-      if (run.isEmpty()) {
-        restart();
-      }
-    }
-  }
-
-  private synchronized void end(ExtensionContext context) {
-    if (owner.equals(Optional.of(context.getUniqueId()))) {
-      owner = Optional.empty();
-      close();
+  synchronized void startUnlessStarted() {
+    if (run.isEmpty()) {
+      restart();
     }
   }
 }

@@ -98,7 +98,8 @@ public final class EmbeddedEtcdBuilder {
 
   /// {@return a member that is not started yet: what `@RegisterExtension` takes}
   public EmbeddedEtcd build() {
-    return new EmbeddedEtcd(new EmbeddedPlan(name, directory, seed, forcing, List.copyOf(flags)));
+    EmbeddedPlan plan = new EmbeddedPlan(name, directory, seed, forcing, List.copyOf(flags));
+    return TestScoped.hasJUnit() ? JUnitForms.member(plan) : new EmbeddedEtcd(plan);
   }
 
   /// {@return a member that answers} Fails as [EmbeddedEtcd#restart] does.
