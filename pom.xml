@@ -24,6 +24,7 @@
     <module>recovery</module>
     <module>cli</module>
     <module>testkit</module>
+    <module>embedded</module>
     <module>bench</module>
     <module>it</module>
   </modules>
@@ -348,6 +349,11 @@
           </configuration>
         </plugin>
         <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+        </plugin>
+        <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.3</version>
@@ -509,6 +515,13 @@
         <test.limit>3 h</test.limit>
         <test.fork.seconds>43200</test.fork.seconds>
       </properties>
+    </profile>
+    <profile>
+      <!-- Only on request: the BOM has no parent, so it knows no goal such as spotless:check. -->
+      <id>bom</id>
+      <modules>
+        <module>bom</module>
+      </modules>
     </profile>
   </profiles>
 </project>
