@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 /// Runs one call of a program, from its words to its exit code.
 public final class CommandLine {
   private static final String HELP = "help";
+  private static final String VERSION = "version";
 
   private final Command program;
   private final Dialect dialect;
@@ -61,6 +62,11 @@ public final class CommandLine {
       List<String> rest = new ArrayList<>(words.subList(1, words.size()));
       rest.add("--help");
       return dispatch(rest);
+    }
+    if (words.indexOf("--" + VERSION) == 0 && program.findChild(VERSION).isPresent()) {
+      List<String> asCommand = new ArrayList<>(words);
+      asCommand.set(0, VERSION);
+      return dispatch(asCommand);
     }
     FlagParser.Parsed parsed = FlagParser.parse(program, words);
     Command command = parsed.path().getLast();

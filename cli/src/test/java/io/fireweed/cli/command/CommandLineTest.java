@@ -2,6 +2,7 @@ package io.fireweed.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.cli.etcdutl.VersionCommand;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import java.io.ByteArrayOutputStream;
@@ -47,6 +48,15 @@ class CommandLineTest {
   void aWordThatIsNoCommandOfAGroupFailsAtAnyDepth() {
     assertThat(complaint("group", "savee"))
         .startsWith("Error: unknown command \"savee\" for \"prog group\"");
+  }
+
+  @Test
+  void versionAsAFlagIsTheCommandWhereThereIsOne() {
+    Command program = Command.group("prog", "A program.", List.of(VersionCommand.of("prog")));
+    assertThat(new CommandLine(program, Dialect.ETCD, terminal(Map.of())).run("--version"))
+        .isZero();
+    assertThat(text(out)).startsWith("prog version: ");
+    assertThat(run("--version")).isNotZero();
   }
 
   @Test
