@@ -13,23 +13,28 @@ final class GoDuration {
   private static final Pattern NO_UNIT = Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)");
   private static final Pattern PART =
       Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h)");
+
+  /// What needs no `BigDecimal`, whose first use costs a short call a twentieth of its time.
+  private static final Pattern PLAIN = Pattern.compile("(\\d{1,6})(ms|s|m|h)");
+
   private static final int LENGTH_MAX = 40;
-  private static final Map<String, BigDecimal> NANOS =
+  private static final Map<String, Long> NANOS =
       Map.of(
-          "ns", BigDecimal.ONE,
-          "us", BigDecimal.valueOf(1_000),
-          "µs", BigDecimal.valueOf(1_000),
-          "μs", BigDecimal.valueOf(1_000),
-          "ms", BigDecimal.valueOf(1_000_000),
-          "s", BigDecimal.valueOf(1_000_000_000L),
-          "m", BigDecimal.valueOf(60_000_000_000L),
-          "h", BigDecimal.valueOf(3_600_000_000_000L));
+          "ns", 1L,
+          "us", 1_000L,
+          "µs", 1_000L,
+          "μs", 1_000L,
+          "ms", 1_000_000L,
+          "s", 1_000_000_000L,
+          "m", 60_000_000_000L,
+          "h", 3_600_000_000_000L);
 
   private GoDuration() {}
 
   static String complaint(String value) {
     if (value.length() <= LENGTH_MAX && WHOLE.matcher(value).matches()) {
-      return nanos(value).abs().compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) <= 0
+      return PLAIN.matcher(value).matches()
+              || nanos(value).abs().compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) <= 0
           ? ""
           : "time: invalid duration " + GoQuote.quote(value);
     }
@@ -39,14 +44,18 @@ final class GoDuration {
   }
 
   static Duration value(String value) {
-    return Duration.ofNanos(nanos(value).longValue());
+    Matcher plain = PLAIN.matcher(value);
+    return Duration.ofNanos(
+        plain.matches()
+            ? Long.parseLong(plain.group(1)) * NANOS.getOrDefault(plain.group(2), 0L)
+            : nanos(value).longValue());
   }
 
   private static BigDecimal nanos(String value) {
     BigDecimal sum = BigDecimal.ZERO;
     Matcher part = PART.matcher(value);
     while (part.find()) {
-      BigDecimal unit = NANOS.getOrDefault(part.group(2), BigDecimal.ZERO);
+      BigDecimal unit = BigDecimal.valueOf(NANOS.getOrDefault(part.group(2), 0L));
       sum = sum.add(new BigDecimal(part.group(1)).multiply(unit));
     }
     return value.startsWith("-") ? sum.negate() : sum;

@@ -17,7 +17,6 @@ import java.util.Optional;
 /// Only the last segment has such an end: each is forced before the next one gets its name.
 public final class EndRenewal {
   private static final int PIECE_BYTES = 1 << 20;
-  private static final ByteBuffer ZEROS = ByteBuffer.allocate(PIECE_BYTES).asReadOnlyBuffer();
 
   private EndRenewal() {}
 
@@ -65,7 +64,7 @@ public final class EndRenewal {
   /// {@return the length without zeros at the end}
   private static int contentBytes(ByteBuffer piece) {
     int end = piece.limit();
-    if (piece.mismatch(ZEROS.duplicate().limit(end)) < 0) {
+    if (Zeros.leading(piece.array(), piece.arrayOffset(), end) == end) {
       return 0;
     }
     while (piece.get(end - 1) == 0) {

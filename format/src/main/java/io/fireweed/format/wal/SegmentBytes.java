@@ -98,8 +98,8 @@ final class SegmentBytes implements AutoCloseable {
     while (at < to) {
       int step = (int) Math.min(to - at, WINDOW);
       int start = ensure(at, step);
-      int found = Arrays.mismatch(window, start, start + step, Zeros.BYTES, 0, step);
-      if (found >= 0) {
+      int found = Zeros.leading(window, start, step);
+      if (found < step) {
         return at + found;
       }
       at += step;
@@ -146,10 +146,5 @@ final class SegmentBytes implements AutoCloseable {
       }
       done += step;
     }
-  }
-
-  /// Loaded on first use: most readers never look for zeros.
-  private static final class Zeros {
-    static final byte[] BYTES = new byte[WINDOW];
   }
 }

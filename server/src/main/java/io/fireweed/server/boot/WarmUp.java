@@ -41,9 +41,10 @@ final class WarmUp {
 
   private final Semaphore answered = new Semaphore(0);
 
-  /// Does nothing for further members of this process.
+  /// Does nothing for further members of this process, nor where the launcher says that an
+  /// ahead-of-time cache has loaded those classes.
   static void once() throws IOException, InterruptedException {
-    if (IS_DUE.getAndSet(false)) {
+    if (IS_DUE.getAndSet(false) && !Boolean.getBoolean("fireweed.cached")) {
       boolean _ = new WarmUp().run(LIMIT);
     }
   }
