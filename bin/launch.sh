@@ -3,7 +3,8 @@
 #   start TOOL SCRIPT MAIN MODE ARG...   run the main class; never returns. MODE: short, long or server
 #   publish FOLDER STAMP                 make what Maven left in cli/FOLDER the build that runs
 #
-# Layout. From a release: ROOT/lib holds the jars and ROOT/runtime may hold a JDK. From a checkout
+# Layout. From a release: ROOT/lib holds the jars and ROOT/runtime may hold a JDK; that of a package
+# has ahead-of-time caches in ROOT/cache, which packaging/train made. From a checkout
 # (ROOT/pom.xml): ROOT/.fireweed/dist/ID/lib holds the jars of one build, named by their checksum and
 # never changed; ROOT/.fireweed/dist/current names the build that runs, and is as old as the moment
 # its sources were read. A source file or folder newer than that is built first.
@@ -13,7 +14,7 @@
 #   FIREWEED_JAVA_OPTS   more options for the JVM, after ours: the last one wins
 #   FIREWEED_JVM_DIRS    folders that hold JDKs, in place of the system's; separated by colons
 #   FIREWEED_CACHE_DIR   where class-data archives are kept
-#   FIREWEED_ARCHIVE     "off": neither use nor make a class-data archive
+#   FIREWEED_ARCHIVE     "off": neither use nor make a class-data archive or a cache
 #   FIREWEED_BUILD       "off": run the build there is, even if the sources are newer
 
 oldest_jdk=25
@@ -89,14 +90,14 @@ find_jdk() {
     try_jdk "$FIREWEED_JAVA_HOME" FIREWEED_JAVA_HOME && return
     die "FIREWEED_JAVA_HOME does not name a JDK from $oldest_jdk on; looked at:$looked_at"
   fi
+  if [ -d "$root/runtime" ]; then
+    try_jdk "$root/runtime" "beside the program" && return
+  fi
   if [ -n "${JAVA_HOME:-}" ]; then
     try_jdk "$JAVA_HOME" JAVA_HOME && return
   else
     looked_at="$looked_at
   JAVA_HOME: not set"
-  fi
-  if [ -d "$root/runtime" ]; then
-    try_jdk "$root/runtime" "beside the program" && return
   fi
   if on_path=$(command -v java); then
     on_path=$(readlink -f -- "$on_path" 2>/dev/null || printf '%s' "$on_path")
@@ -185,7 +186,7 @@ hint: install Maven 3.8 or newer (Debian: apt install maven)"
     read_current
     choose_flags short
     name_archive
-    make_archive
+    [ "${FIREWEED_ARCHIVE:-}" = off ] || make_archive
     # Archives of builds that are gone serve nobody.
     find "$root/.fireweed/archives" -name '*.jsa*' -prune ! -name "${archive##*/}" -mmin +60 \
       -exec rm -rf {} + 2>/dev/null || :
@@ -361,12 +362,16 @@ learn_calls() {
   member=
 }
 
-# In a shell of its own: what the environment tells etcd's programs is meant for others, above all
-# where data is. The member ends with this shell, however that ends.
-learn_all() (
+# What the environment tells etcd's programs is not meant for a training, above all where data is.
+forget_etcd_settings() {
   for setting in $(env | sed -n 's/^\(ETCD[A-Z0-9_]*\)=.*/\1/p'); do
     unset "$setting"
   done
+}
+
+# In a shell of its own. The member ends with this shell, however that ends.
+learn_all() (
+  forget_etcd_settings
   member=
   trap '[ -z "$member" ] || kill "$member" 2>/dev/null || :' EXIT
   runs=0
@@ -407,6 +412,36 @@ make_archive() {
   return 0
 }
 
+# Sets key: what the jars and the runtime are according to the command $@, wherever they lie.
+installation_key() {
+  key=$(LC_ALL=C && cd "$root" && "$@" lib/*.jar runtime/release 2>/dev/null | cksum)
+  key=${key%% *}
+}
+
+# Sets archive to the package's cache for this tool; fails unless there is a whole one that was made
+# from these very jars. The JVM does not notice other jars, so the folder is named after them: by
+# sizes and times, which is quick, and by content, for a copy that lost its times. The file is named
+# after its own checksum.
+find_cache() {
+  installation_key stat -L -c '%n %s %Y'
+  [ -d "$root/cache/$key" ] || installation_key cksum
+  case $tool in
+    etcd | etcdctl) kind=$tool ;;
+    *) kind=offline ;;
+  esac
+  for archive in "$root/cache/$key/$kind"-*.aot; do
+    sum=$(cksum "$archive" 2>/dev/null) && [ "${archive##*-}" = "${sum%% *}.aot" ] && return
+  done
+  return 1
+}
+
+# Adds to flags what a cache is made and used with. It holds no machine code, which would be that of
+# the builder's processor. Its pointers are short, so the heap stays below 32 GiB unless told.
+add_cache_flags() {
+  flags="$flags -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching
+    -XX:+UseCompressedOops"
+}
+
 start() {
   tool=$1
   find_root "$2"
@@ -417,10 +452,26 @@ start() {
   find_lib
   choose_flags "$mode"
   share=
-  if [ "${FIREWEED_ARCHIVE:-}" != off ]; then
+  if [ "${FIREWEED_ARCHIVE:-}" = off ]; then
+    :
+  elif [ "$jdk" = "$root/runtime" ] && [ -d "$root/cache" ]; then
+    # The JVM refuses to start with a cache beside these options.
+    case "${FIREWEED_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+      *-Xshare:* | *-XX:Shared*) ;;
+      *)
+        if find_cache; then
+          add_cache_flags
+          share=-XX:AOTCache=$archive
+          flags="$flags -Dfireweed.cached=true"
+        fi
+        ;;
+    esac
+  else
     name_archive
     if [ -r "$archive" ]; then
-      share=yes
+      # Verified before use: a damaged one is passed over, it cannot harm the run.
+      share=-XX:SharedArchiveFile=$archive
+      flags="$flags -XX:+VerifySharedSpaces"
     else
       # Takes some seconds, so it is made apart from this run, and the next ones have it.
       (make_archive </dev/null >/dev/null 2>&1 &)
@@ -431,9 +482,7 @@ start() {
     *[Uu][Tt][Ff]*8*) ;;
     *) export LC_ALL=C.UTF-8 ;;
   esac
-  # The archive is verified before use: a damaged one is passed over, it cannot harm the run.
   # shellcheck disable=SC2086
-  exec "$jdk/bin/java" $flags $tuning \
-    ${share:+-XX:SharedArchiveFile="$archive" -XX:+VerifySharedSpaces} ${FIREWEED_JAVA_OPTS:-} \
+  exec "$jdk/bin/java" $flags $tuning ${share:+"$share"} ${FIREWEED_JAVA_OPTS:-} \
     -Dfireweed.programs="$root/bin" -cp "$class_path" "$main" "$@"
 }

@@ -2,6 +2,7 @@ package io.fireweed.bench;
 
 import io.fireweed.bench.member.ClusterBench;
 import io.fireweed.bench.member.MemberBench;
+import io.fireweed.bench.member.StartBench;
 import io.fireweed.bench.raft.RaftBench;
 import io.fireweed.testkit.SnapshotGenerator;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.List;
 /// | `raft` | `[forks]` | the consensus core in memory; see [RaftBench] |
 /// | `member` | `[rounds [seconds [row...]]]` | a member beside Go's; see [MemberBench] |
 /// | `cluster` | the same | three members beside three of Go's; see [ClusterBench] |
+/// | `start` | `[rounds [installation]]` | starts of a package beside Go's; see [StartBench] |
 /// | `replay` | `DIRECTORY OUTPUT` | one [ReplayPhase], which `offline` runs in JVMs of their own |
 public final class Bench {
   private Bench() {}
@@ -55,8 +57,15 @@ public final class Bench {
       }
       System.exit(0); // the threads of connections linger
     }
+    if (words.size() == 3 && words.getFirst().equals("start")) {
+      machine();
+      int rounds = Integer.parseInt(words.get(1));
+      new StartBench(root.resolve(words.get(2)), work.resolve("start"), rounds).run();
+      System.exit(0);
+    }
     IO.println(
         "usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or\n"
+            + "       ./dev bench start [rounds [installation]]  or\n"
             + "       ./dev bench member|cluster [rounds [seconds [row...]]]");
     System.exit(2);
   }

@@ -28,7 +28,7 @@ final class Contender implements Target, AutoCloseable {
   private final RealEtcd server;
   private Driver driver;
 
-  private Contender(RealEtcd server) {
+  Contender(RealEtcd server) {
     this.server = server;
     this.driver = new Driver(server.clientAddress());
   }

@@ -46,7 +46,8 @@ public final class Completion {
     };
   }
 
-  private static String script(String shell, Command program) {
+  /// {@return the script for `bash`, `zsh`, `fish` or `powershell`}
+  public static String script(String shell, Command program) {
     List<Row> rows = new ArrayList<>();
     collect(List.of(program), rows);
     String name = program.name();

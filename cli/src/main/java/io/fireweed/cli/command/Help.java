@@ -32,10 +32,9 @@ final class Help {
   /// Prints how to call it, its commands and its flags.
   static void printUsage(List<Command> path, PrintStream out) {
     Command command = path.getLast();
-    String synopsis = command.synopsis().isEmpty() ? "" : " " + command.synopsis();
     boolean leaf = command.children().isEmpty();
     out.println("Usage:");
-    out.println(INDENT + pathText(path) + synopsis + (leaf ? " [flags]" : ""));
+    out.println(INDENT + usageLine(path));
     printChildren(command, out);
     List<Flag> own = new ArrayList<>(command.flags());
     own.add(
@@ -60,6 +59,12 @@ final class Help {
     out.println();
   }
 
+  static String usageLine(List<Command> path) {
+    Command command = path.getLast();
+    String synopsis = command.synopsis().isEmpty() ? "" : " " + command.synopsis();
+    return pathText(path) + synopsis + (command.children().isEmpty() ? " [flags]" : "");
+  }
+
   private static void printChildren(Command command, PrintStream out) {
     List<Command> children = command.children();
     if (children.isEmpty()) {
@@ -79,12 +84,18 @@ final class Help {
     out.println();
     out.println(title);
     for (Flag flag : sorted) {
-      String told = flag.toldDefault().map(value -> " (default " + value + ")").orElse("");
-      out.println(pad(left(flag), width) + flag.usage().replace("`", "") + told);
+      out.println(pad(left(flag), width) + right(flag));
     }
   }
 
-  private static String left(Flag flag) {
+  /// {@return what a flag does, and its default}
+  static String right(Flag flag) {
+    return flag.usage().replace("`", "")
+        + flag.toldDefault().map(value -> " (default " + value + ")").orElse("");
+  }
+
+  /// {@return how a flag is typed}
+  static String left(Flag flag) {
     String letter = flag.shorthand().isEmpty() ? "    " : "-" + flag.shorthand() + ", ";
     String word = valueWord(flag);
     return INDENT + letter + "--" + flag.name() + (word.isEmpty() ? "" : " " + word);

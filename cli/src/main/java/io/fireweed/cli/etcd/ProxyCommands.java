@@ -39,18 +39,14 @@ final class ProxyCommands {
   private ProxyCommands() {}
 
   static int run(List<String> arguments, Terminal terminal) {
-    Command program =
-        Command.group(
-            "etcd",
-            "etcd server",
-            List.of(
-                command("gateway", "start the gateway", GATEWAY_FLAGS, ProxyCommands::gateway),
-                command(
-                    "grpc-proxy",
-                    "start the grpc proxy",
-                    GrpcProxyFlags.FLAGS,
-                    ProxyCommands::proxy)));
+    Command program = Command.group("etcd", "etcd server", commands());
     return new CommandLine(program, Dialect.ETCD, terminal).run(arguments.toArray(String[]::new));
+  }
+
+  static List<Command> commands() {
+    return List.of(
+        command("gateway", "start the gateway", GATEWAY_FLAGS, ProxyCommands::gateway),
+        command("grpc-proxy", "start the grpc proxy", GrpcProxyFlags.FLAGS, ProxyCommands::proxy));
   }
 
   private static Command command(String name, String summary, List<Flag> own, Starter starter) {

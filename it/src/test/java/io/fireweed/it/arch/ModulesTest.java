@@ -88,6 +88,7 @@ class ModulesTest {
             "com.google.protobuf..",
             Set.of(
                 "api..",
+                "cli.packaging..",
                 "client..",
                 "storage.apply..",
                 "recovery.salvage..",

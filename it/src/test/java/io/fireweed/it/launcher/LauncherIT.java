@@ -178,6 +178,21 @@ class LauncherIT {
   }
 
   @Test
+  void bundledRuntimeWinsOverJavaHome() throws IOException {
+    Path bin = Files.createDirectories(folder.resolve("release/runtime/bin"));
+    Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"25\"\n");
+    Path java = Files.writeString(bin.resolve("java"), "#!/bin/sh\necho bundled\n");
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+    Shell shell =
+        release
+            .shell()
+            .with("FIREWEED_ARCHIVE", "off")
+            .with("FIREWEED_JAVA_HOME", "")
+            .with("JAVA_HOME", System.getProperty("java.home"));
+    assertCleanRun(shell.run(release.launcher("etcdutl")), "bundled\n");
+  }
+
+  @Test
   void jdkInASystemFolderIsFound() throws IOException {
     Path jdks = Files.createDirectories(folder.resolve("jdks"));
     Files.createSymbolicLink(jdks.resolve("a jdk"), Path.of(System.getProperty("java.home")));
