@@ -1,0 +1,9 @@
+/// The tarball and the Debian packages, in a minimal Debian without Java.
+///
+/// `PackagesIT` types the commands of `docs/install.md` into a `DebianMachine`. It runs with
+/// `-Dslow=true`, as root, and builds the packages from a clone of what is committed, unless
+/// `-Dfireweed.packages=DIR` names some.
+@NullMarked
+package io.fireweed.it.packages;
+
+import org.jspecify.annotations.NullMarked;
