@@ -412,19 +412,17 @@ make_archive() {
   return 0
 }
 
-# Sets key: what the jars and the runtime are according to the command $@, wherever they lie.
+# Sets key: a checksum over names, sizes and times of the jars and the runtime, wherever they lie.
 installation_key() {
-  key=$(LC_ALL=C && cd "$root" && "$@" lib/*.jar runtime/release 2>/dev/null | cksum)
+  key=$(LC_ALL=C && cd "$root" && stat -L -c '%n %s %Y' lib/*.jar runtime/release 2>/dev/null | cksum)
   key=${key%% *}
 }
 
 # Sets archive to the package's cache for this tool; fails unless there is a whole one that was made
-# from these very jars. The JVM does not notice other jars, so the folder is named after them: by
-# sizes and times, which is quick, and by content, for a copy that lost its times. The file is named
-# after its own checksum.
+# from these very jars. The JVM does not always notice other jars, so the folder is named after
+# them. The file is named after its own checksum.
 find_cache() {
-  installation_key stat -L -c '%n %s %Y'
-  [ -d "$root/cache/$key" ] || installation_key cksum
+  installation_key
   case $tool in
     etcd | etcdctl) kind=$tool ;;
     *) kind=offline ;;

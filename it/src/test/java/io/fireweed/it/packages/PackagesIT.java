@@ -171,7 +171,7 @@ class PackagesIT {
   @Test
   void cacheIsUsedWhereverItIsWholeAndNowhereElse() throws IOException {
     follow(InstallPage.TARBALL);
-    machine.run("cp -r /opt/fireweed '/opt/a copy'");
+    machine.run("cp -a /opt/fireweed '/opt/a copy'");
     for (String program : List.of("etcd", "etcdctl", "etcdutl", "fireweed")) {
       assertThat(isCached(program, "")).as(program).isTrue();
     }
@@ -188,6 +188,8 @@ class PackagesIT {
       machine.run("cd '/opt/a copy'; set -- cache/*/offline-*; " + damage);
       assertThat(isCached("etcdutl", "")).as(damage).isFalse();
     }
+    machine.run("touch '/opt/a copy'/lib/fireweed-cli-*");
+    assertThat(isCached("etcd", "")).isFalse();
   }
 
   /// Either way the program must answer, and print nothing else.
