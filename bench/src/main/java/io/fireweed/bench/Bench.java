@@ -63,10 +63,12 @@ public final class Bench {
       new StartBench(root.resolve(words.get(2)), work.resolve("start"), rounds).run();
       System.exit(0);
     }
-    IO.println(
-        "usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or\n"
-            + "       ./dev bench start [rounds [installation]]  or\n"
-            + "       ./dev bench member|cluster [rounds [seconds [row...]]]");
+    IO.print(
+        """
+        usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
+               ./dev bench start [rounds [installation]]  or
+               ./dev bench member|cluster [rounds [seconds [row...]]]
+        """);
     System.exit(2);
   }
 
