@@ -179,7 +179,8 @@ class PackagesIT {
     assertThat(isCached("etcd", "-XX:UseAVX=0 -XX:UseSSE=2")).isTrue();
     assertThat(machine.run("FIREWEED_JAVA_OPTS='-Xlog:aot*=debug' /opt/fireweed/bin/etcd -version"))
         .doesNotContainPattern("Loaded \\d+ AOT code entries");
-    for (String options : List.of("-Xshare:off", "-XX:+UseZGC -XX:-UseG1GC", "-Xmx40g")) {
+    for (String options :
+        List.of("-Xshare:off", "-XX:+UseZGC -XX:-UseG1GC", "-Xmx40g -XX:-UseCompressedOops")) {
       assertThat(isCached("etcd", options)).as(options).isFalse();
     }
     for (String damage :
