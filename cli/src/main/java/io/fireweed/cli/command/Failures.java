@@ -78,7 +78,7 @@ public final class Failures {
           hint(denied, dialect);
       case Fault fault -> fault.hint();
       case CommandFailure _, IOException _, UncheckedIOException _ -> Optional.empty();
-      case OutOfMemoryError _ -> Optional.of("raise the limit with JAVA_OPTS=-Xmx1g");
+      case OutOfMemoryError _ -> Optional.of("raise the limit with FIREWEED_JAVA_OPTS=-Xmx1g");
       case InternalError _ -> Optional.of("work on a copy that no program changes");
       default -> Optional.of("run again with " + TRACE_VARIABLE + "=1 and report what is printed");
     };
