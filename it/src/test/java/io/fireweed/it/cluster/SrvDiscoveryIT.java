@@ -29,15 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Ours and Go's members find each other by SRV records, in namespaces where the test's name server
 /// is the machine's and loopback is the only network.
 class SrvDiscoveryIT {
-  private static final List<String> UNSHARE = List.of("env", "unshare", "-rmn", "sh", "-ec");
-  private static final String ISOLATE =
-      """
-    ip link set lo up
-    for file in hosts resolv.conf nsswitch.conf; do mount --bind "$0/$file" "/etc/$file"; done
-    exec "$@"
-    """;
-  private static final int DNS_PORT = 53;
-
   @TempDir Path work;
 
   /// 3.4.23 does not start without records for TLS.
@@ -45,10 +36,7 @@ class SrvDiscoveryIT {
   @CsvSource({"_etcd-server, GO_3_5", "_etcd-server-ssl, GO_3_4"})
   void membersOfAllKindsAgreeOnTheCluster(String service, Kind third) throws Exception {
     Assumptions.assumeTrue(Boolean.getBoolean("slow"), "runs with -Dslow=true");
-    Files.writeString(work.resolve("hosts"), "127.0.0.1 localhost m1.a.test m2.a.test m3.a.test\n");
-    Files.writeString(work.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
-    Files.writeString(work.resolve("nsswitch.conf"), "hosts: files\n");
-    Assumptions.assumeTrue(isolated(List.of("true")).exitCode() == 0, "no user namespaces");
+    OwnNames names = OwnNames.assume(work, "127.0.0.1 localhost m1.a.test m2.a.test m3.a.test\n");
     // As a public authority would: trusted by the machine, and for the domain, not for the hosts.
     Authority authority = Authority.create(work, "ca");
     Authority.Identity identity = authority.issue("member", "a.test");
@@ -76,18 +64,9 @@ class SrvDiscoveryIT {
             service,
             "--peer-cert-file=" + identity.certificateFile(),
             "--peer-key-file=" + identity.keyFile()));
-    ProgramRun run = isolated(java);
+    ProgramRun run = names.run(java);
     assertThat(run.exitCode()).as(run::err).isZero();
     assertThat(work.resolve("m1.log")).content().contains("got bootstrap from DNS", "m3.a.test");
-  }
-
-  private ProgramRun isolated(List<String> command) {
-    return ProgramRun.of(
-        Stream.of(UNSHARE, List.of(ISOLATE, work.toString()), command)
-            .flatMap(List::stream)
-            .toList(),
-        Map.of(),
-        Member.PATIENCE.multipliedBy(4));
   }
 
   /// Takes a folder, three programs, a service and two flags; ends well when all follow a leader.
@@ -106,7 +85,7 @@ class SrvDiscoveryIT {
               .toList();
       List<RealEtcd> members = new ArrayList<>();
       try (NameServer _ =
-          new NameServer(DNS_PORT, Map.of(words[4] + "-blue._tcp.a.test", records))) {
+          new NameServer(OwnNames.DNS_PORT, Map.of(words[4] + "-blue._tcp.a.test", records))) {
         for (ClusterPlan.Member at : plan.members()) {
           Path etcd = Path.of(words[members.size() + 1]);
           members.add(
