@@ -83,7 +83,7 @@ class ModulesTest {
 
   static List<Fence> fences() {
     return List.of(
-        new Fence("com.fasterxml.jackson..", Set.of("format.schema..", "server..")),
+        new Fence("com.fasterxml.jackson..", Set.of("format.schema..", "server..", "it.manual..")),
         new Fence(
             "com.google.protobuf..",
             Set.of(

@@ -221,7 +221,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// {@return whether a change was refused because an earlier try made it, whose answer got lost}
-  static boolean wasDone(String command, ProgramRun run) {
+  public static boolean wasDone(String command, ProgramRun run) {
     return (command.contains("member add") && run.err().contains("Peer URLs already exists"))
         || (command.contains("member remove") && run.err().contains("member not found"))
         || (command.contains("member promote") && run.err().contains("promote a learner member\n"));

@@ -28,7 +28,7 @@ public enum Kind {
   private final Subject subject;
 
   /// {@return the cases of every check, and with `-Dslow=true` the rest, controls among them}
-  static <T> List<T> sample(List<T> always, List<T> rest) {
+  public static <T> List<T> sample(List<T> always, List<T> rest) {
     return Boolean.getBoolean("slow")
         ? Stream.concat(always.stream(), rest.stream()).toList()
         : always;
@@ -43,7 +43,7 @@ public enum Kind {
   }
 
   /// {@return the program and its tools} Where it is not installed, the calling test is skipped.
-  EtcdPrograms programs() {
+  public EtcdPrograms programs() {
     return FOUND.computeIfAbsent(this, Kind::find);
   }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 
 /// A file system in memory that is soon full, and can grow.
-final class SmallDisk implements AutoCloseable {
+public final class SmallDisk implements AutoCloseable {
   private final Path at;
 
   private SmallDisk(Path at) {
@@ -17,7 +17,7 @@ final class SmallDisk implements AutoCloseable {
   }
 
   /// Mounts one on a new directory, or has the test skipped where that is not allowed.
-  static SmallDisk assume(Path at, String size) throws IOException {
+  public static SmallDisk assume(Path at, String size) throws IOException {
     Files.createDirectories(at);
     ProgramRun mount = mount(at, "size=" + size);
     Assumptions.assumeTrue(mount.exitCode() == 0, "a tmpfs cannot be mounted here");

@@ -19,6 +19,7 @@ public final class OurPrograms {
   private static final String ETCD = "io.fireweed.cli.etcd.Etcd";
   private static final String ETCDCTL = "io.fireweed.cli.etcdctl.EtcdCtl";
   private static final String ETCDUTL = "io.fireweed.cli.etcdutl.EtcdUtl";
+  private static final String FIREWEED = "io.fireweed.cli.fireweed.Fireweed";
 
   private OurPrograms() {}
 
@@ -26,7 +27,7 @@ public final class OurPrograms {
     return fromClassPath(HEAP_MEBIBYTES);
   }
 
-  /// {@return etcd, etcdctl and etcdutl in one folder, each with at most that much heap}
+  /// {@return etcd, etcdctl, etcdutl and fireweed in one folder, each with at most that much heap}
   ///
   /// @param options more of them for the JVM, without blanks
   public static EtcdPrograms fromClassPath(int heapMebibytes, String... options) {
@@ -38,6 +39,7 @@ public final class OurPrograms {
     try {
       Path folder = Files.createTempDirectory("programs");
       Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
+      script(folder, "fireweed", FIREWEED, heapMebibytes, options);
       return new EtcdPrograms(
           "3.7.1",
           script(folder, "etcd", ETCD, heapMebibytes, options),
@@ -83,6 +85,7 @@ public final class OurPrograms {
       Files.deleteIfExists(folder.resolve("etcd"));
       Files.deleteIfExists(folder.resolve("etcdctl"));
       Files.deleteIfExists(folder.resolve("etcdutl"));
+      Files.deleteIfExists(folder.resolve("fireweed"));
       Files.deleteIfExists(folder);
     } catch (IOException e) {
       // A file left among temporary ones does no harm.

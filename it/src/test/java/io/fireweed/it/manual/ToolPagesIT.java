@@ -1,0 +1,101 @@
+package io.fireweed.it.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.CrashedCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The pages of the tools, and the README.
+class ToolPagesIT {
+  private final Path folder;
+  private final Operator operator;
+
+  ToolPagesIT(@TempDir Path folder) {
+    this.folder = folder;
+    this.operator = new Operator(folder);
+  }
+
+  @AfterEach
+  void endMembers() {
+    operator.close();
+  }
+
+  @Test
+  void fireweedChecksReadsAndRestores() throws Exception {
+    Page page = Page.of("docs/fireweed.md");
+    Samples.memberAndBackup(folder);
+    Files.writeString(
+        folder.resolve("members.yaml"), operator.addresses().here(page.listing("yaml")));
+    assertThat(operator.follow(page, "Check a backup or a data directory"))
+        .contains("verdict    sound");
+    assertThat(operator.follow(page, "Read keys and their history")).contains("3 added");
+    assertThat(operator.follow(page, "Restore a cluster"))
+        .contains("moved up", "etcd --name m3", "m3-wal");
+    assertThat(operator.follow(page, "JSON output")).contains("\"sound\":true");
+  }
+
+  @Test
+  void etcdutlWorksOnFiles() throws Exception {
+    Page page = Page.of("docs/etcdutl.md");
+    Samples.memberAndBackup(folder);
+    assertThat(operator.follow(page, "snapshot status and hashkv")).contains(", 7, ");
+    operator.follow(page, "snapshot restore");
+    operator.follow(page, "defrag and migrate");
+    assertThat(operator.follow(page, "list-bucket and iterate-bucket")).contains("/registry/k6");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Salvage: recovery without a backup, restored-same-address-plus-leftover",
+    "Entries in doubt, restored-same-address-plus-leftover",
+    "When the dbs are lost, restored-cluster-dbs-lost"
+  })
+  void salvageWritesASnapshot(String heading, String cluster) throws Exception {
+    operator.type("export LEFT=" + CrashedCluster.unpack(cluster, folder).getFileName());
+    operator.type("for m in m1 m2 m3; do mv $LEFT/$m $m.etcd; done");
+    operator.type("test ! -e $LEFT/s.db || mv $LEFT/s.db older-snapshot.db");
+    assertThat(operator.follow(Page.of("docs/salvage.md"), heading))
+        .contains("fireweed restore saved.db");
+    assertThat(folder.resolve("saved.db")).isNotEmptyFile();
+  }
+
+  @Slow
+  @Test
+  void drillsAreProven() throws Exception {
+    Samples.memberAndBackup(folder);
+    assertThat(operator.follow(Page.of("README.md"), "Try it")).contains("PROVEN: ");
+    assertThat(operator.follow(Page.of("docs/fireweed.md"), "Rehearse a recovery"))
+        .contains("PROVEN: ");
+  }
+
+  @Slow
+  @Test
+  void etcdctlSavesDefragmentsAndAdds() throws Exception {
+    Page page = Page.of("docs/etcdctl.md");
+    operator.found(1);
+    operator.follow(page, "snapshot save");
+    operator.type("fireweed verify backup.db.gz");
+    operator.follow(page, "Offline commands of 3.4 and 3.5");
+    assertThat(operator.follow(page, "defrag")).contains(" alone: ");
+    try (ExecutorService terminal = Executors.newSingleThreadExecutor()) {
+      Future<String> adding = terminal.submit(() -> operator.follow(page, "member add"));
+      operator.type("etcdctl member list | grep unstarted");
+      operator.configure(
+          2,
+          "m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380",
+          "ETCD_INITIAL_CLUSTER_STATE=existing");
+      operator.type(2, "systemctl start --no-block etcd");
+      adding.get();
+    }
+    assertThat(operator.type("etcdctl member list")).containsPattern(", m2, .*, false");
+  }
+}

@@ -1,0 +1,46 @@
+package io.fireweed.it.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.cli.command.Command;
+import io.fireweed.cli.fireweed.Fireweed;
+import io.fireweed.fixtures.OwnJvm;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The new command that CONTRIBUTING shows compiles, and does what it says.
+@Slow
+class WorkedExampleTest {
+  private static final String HEAD =
+      """
+      package io.fireweed.cli.fireweed;
+      import io.fireweed.cli.command.*; import io.fireweed.cli.packed.*;
+      import io.fireweed.format.disk.*; import io.fireweed.recovery.history.*;
+      import io.fireweed.storage.mvcc.*; import java.io.*; import java.util.*;
+      """;
+
+  @Test
+  void theNewVerbCountsKeys(@TempDir Path folder) throws Exception {
+    Path source = folder.resolve("CountVerb.java");
+    Files.writeString(source, HEAD + Page.of("CONTRIBUTING.md").listing("java"));
+    ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
+    assertThat(javac.run(System.out, System.err, "-cp", OwnJvm.classPath(), source.toString()))
+        .isZero();
+    Method command =
+        MethodHandles.privateLookupIn(Fireweed.class, MethodHandles.lookup())
+            .defineClass(Files.readAllBytes(folder.resolve("CountVerb.class")))
+            .getDeclaredMethod("command");
+    command.setAccessible(true);
+
+    Samples.memberAndBackup(folder);
+    assertThat(
+            Samples.printed(
+                (Command) command.invoke(null), folder + "/backup.db@rev:4", "/registry/"))
+        .isEqualTo("3\n");
+  }
+}
