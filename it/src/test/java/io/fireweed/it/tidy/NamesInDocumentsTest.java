@@ -1,0 +1,115 @@
+package io.fireweed.it.tidy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.it.Checkout;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What the documents name exists: modules, packages, types, tests, flags, messages and headings.
+class NamesInDocumentsTest {
+  private static final String BELOW = "/java/io/fireweed/";
+  private static final List<String> SOURCES =
+      ProjectFiles.withExtension("java").stream().map(ProjectFiles::name).toList();
+  private static final List<String> MODULES = all("<module>(\\w+)</module>", text("pom.xml"));
+
+  @Test
+  void thePictureShowsExactlyTheModulesOfTheBuild() {
+    String picture = all("(?s)## The picture(.*?)\n## ", text("ARCHITECTURE.md")).getFirst();
+    String drawn = all("(?s)```text(.*?)```", picture).getFirst();
+    Set<String> named = new TreeSet<>(all("  (\\w+): ", drawn));
+    named.addAll(all("`(\\w+)`", picture));
+    assertThat(named)
+        .isSubsetOf(MODULES)
+        .containsAll(MODULES.stream().filter(NamesInDocumentsTest::exists).toList());
+    assertThat(all("(\\w+(?= ·)|(?<=· )\\w+)", drawn))
+        .isNotEmpty()
+        .allMatch(part -> exists("format." + part) || exists("recovery." + part));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ARCHITECTURE.md", "CONTRIBUTING.md", "docs/proof.md"})
+  void packagesAndTypesExist(String page) {
+    assertThat(
+            all(
+                "`(?:io\\.fireweed\\.)?([a-z]+(?:\\.\\w+)+)(?<!\\.xfs|\\.xml|\\.mark)`",
+                text(page)))
+        .isNotEmpty()
+        .allMatch(NamesInDocumentsTest::exists);
+    assertThat(all("`(?!Test`)([A-Z][a-z]\\w+)`", text(page)))
+        .isNotEmpty()
+        .allMatch(type -> has("", type));
+  }
+
+  @Test
+  void commandsOfDevAndTheirTestsExist() {
+    String pages = text("README.md") + text("CONTRIBUTING.md") + text("docs/proof.md");
+    assertThat(all("\\./dev ([a-z-]+)", pages))
+        .isNotEmpty()
+        .isSubsetOf(all("(?m)^  ([a-z-]+)\\)", text("dev")));
+    assertThat(all("(?:`|quick )([a-z]+ \\w+(?:Test|IT))\\b", pages))
+        .isNotEmpty()
+        .allMatch(test -> has(test.split(" ", 2)[0] + "/", test.split(" ", 2)[1]));
+  }
+
+  @Test
+  void flagsAndMessagesAreThoseOfThePrograms() {
+    String code =
+        SOURCES.stream()
+            .filter(name -> name.startsWith("cli/src/main") || name.startsWith("server/src/main"))
+            .map(NamesInDocumentsTest::text)
+            .collect(Collectors.joining());
+    for (String page :
+        List.of("emergency", "etcd", "etcdctl", "etcdutl", "fireweed", "salvage", "proxy")) {
+      assertThat(all("`--([a-z][a-z0-9-]*)", text("docs/" + page + ".md")))
+          .as(page)
+          .isNotEmpty()
+          .allMatch(flag -> code.contains("\"" + flag + "\""));
+    }
+    String table = all("(?s)\\| message \\|(.*?)\n\n", text("docs/emergency.md")).getFirst();
+    assertThat(all("(?m)^\\| `([^`]+)`", table)).isNotEmpty().allMatch(code::contains);
+  }
+
+  @Test
+  void everyAnchorLeadsToAHeading() {
+    for (Path page : ProjectFiles.withExtension("md")) {
+      for (String link : all("\\]\\(((?:[\\w./-]+\\.md)?#[^)]+)\\)", text(page.toString()))) {
+        String[] parts = link.split("#", 2);
+        Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
+        assertThat(all("(?m)^#+ (.*)", text(target.toString())))
+            .as("%s links to %s", ProjectFiles.name(page), link)
+            .map(
+                title ->
+                    title.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-'))
+            .contains(parts[1]);
+      }
+    }
+  }
+
+  private static boolean exists(String packageOrType) {
+    String path = BELOW + packageOrType.replace('.', '/');
+    return SOURCES.stream()
+        .anyMatch(name -> name.contains(path + "/") || name.endsWith(path + ".java"));
+  }
+
+  private static boolean has(String folder, String type) {
+    return SOURCES.stream()
+        .anyMatch(name -> name.startsWith(folder) && name.endsWith("/" + type + ".java"));
+  }
+
+  private static List<String> all(String regex, String text) {
+    return Pattern.compile(regex).matcher(text).results().map(found -> found.group(1)).toList();
+  }
+
+  private static String text(String name) {
+    return String.join("\n", ProjectFiles.lines(Checkout.root().resolve(name)));
+  }
+}
