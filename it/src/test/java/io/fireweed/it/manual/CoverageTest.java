@@ -42,6 +42,16 @@ class CoverageTest {
         .doesNotContain("\n\n    ", "\n\n```\n");
   }
 
+  /// The tests of the packages run that page, in a Debian root of their own.
+  @Test
+  void theReadmeInstallsAsTheInstallPageDoes() {
+    String page = Page.of("docs/install.md").text();
+    assertThat(Page.of("README.md").text().lines().filter(line -> line.startsWith("sudo ")))
+        .isNotEmpty()
+        .map(line -> line.replace("sudo ", "").replace(".fireweed/packages/", ""))
+        .allMatch(page::contains);
+  }
+
   @Test
   void everyVerbIsListed() {
     Command.Body.Group verbs = (Command.Body.Group) Fireweed.program().body();
