@@ -176,6 +176,11 @@ public final class Node {
     return core.log().committed();
   }
 
+  /// {@return whether a snapshot stands for the entry, one that is not stored yet too}
+  public boolean isBeforeLog(long index) {
+    return index < core.log().firstIndex();
+  }
+
   /// Sets the election timeout, until it is drawn again.
   ///
   /// @param ticks at least 1

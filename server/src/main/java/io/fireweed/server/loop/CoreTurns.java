@@ -63,6 +63,9 @@ public final class CoreTurns {
   private final int restTicks;
   private ConfState members;
 
+  /// As far as the state has come.
+  private ConfState stateMembers;
+
   /// Proposals of others that nobody took, for how long the first has waited, and their data.
   private final List<Propose> passedOn = new ArrayList<>();
 
@@ -98,6 +101,7 @@ public final class CoreTurns {
     this.peers = peers;
     this.application = application;
     this.members = log.confState();
+    this.stateMembers = members;
     this.logPatience = new Patience(ticks(LOG_PATIENCE, tick));
     this.statePatience = new Patience(ticks(STATE_PATIENCE, tick));
     this.restTicks = ticks(STATE_PATIENCE, tick);
@@ -387,6 +391,9 @@ public final class CoreTurns {
 
   /// The state holds this.
   public void done(StateTask task) {
+    if (task instanceof StateTask.Install(RaftSnapshot snapshot)) {
+      stateMembers = snapshot.confState();
+    }
     if (task instanceof StateTask.Apply(StorageApply work)) {
       for (Message response : work.responses()) {
         if (response instanceof StorageApplied applied) {
@@ -414,7 +421,14 @@ public final class CoreTurns {
   }
 
   /// A committed membership change takes effect, or does not. {@return the members from now on}
+  ///
+  /// A slow state may come to it when the core has a later snapshot, whose members must stay.
   public ConfState decide(Entry change, Application.Verdict verdict) {
+    if (node.isBeforeLog(change.index())) {
+      stateMembers =
+          verdict == Application.Verdict.TAKEN ? stateMembers.after(change) : stateMembers;
+      return stateMembers;
+    }
     isChanged = true;
     members =
         switch (verdict) {
@@ -422,6 +436,7 @@ public final class CoreTurns {
           case REFUSED -> node.refuseChange();
         };
     queueBehind(node.status().softState().lead());
+    stateMembers = members;
     return members;
   }
 }

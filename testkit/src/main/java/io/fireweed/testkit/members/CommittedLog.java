@@ -49,8 +49,7 @@ final class CommittedLog {
   void decided(long index, ConfState now) {
     ConfState other = voters.putIfAbsent(index, now);
     if (other != null && !other.members().equals(now.members())) {
-      throw new AssertionError(
-          "members after entry %d: %s and %s".formatted(index, other.voters(), now.voters()));
+      throw new AssertionError("members after entry %d: %s and %s".formatted(index, other, now));
     }
   }
 

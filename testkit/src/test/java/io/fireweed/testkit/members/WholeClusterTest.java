@@ -2,7 +2,14 @@ package io.fireweed.testkit.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.format.raftlog.ConfChange;
+import io.fireweed.format.raftlog.ConfChangeType;
+import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.server.member.LiveMember;
 import io.fireweed.testkit.members.VirtualDisk.Honesty;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +76,33 @@ class WholeClusterTest {
     cluster.runUntil(7 * SECOND);
 
     assertThat(leader(cluster)).isPresent().get().isNotEqualTo(leader);
+    cluster.end();
+  }
+
+  @Test
+  void aChangeThatASnapshotHasOvertakenLeavesItsMembersAlone() {
+    WholeCluster cluster = WholeCluster.of(GATE_SEED, 3, Honesty.HONEST);
+    cluster.begin();
+    cluster.calm();
+    cluster.runUntil(5 * SECOND);
+    LiveMember leader = leader(cluster).orElseThrow().life().orElseThrow().member();
+    WholeMember slow = cluster.find(leader.id() % 3 + 1).orElseThrow();
+    MemberRow guest = MemberRow.voter(new MemberId(9), List.of(WholeCluster.urlOf(9)), "m9");
+
+    slow.stall(0, 9 * SECOND);
+    leader.proposeChange(new ConfChange(0, ConfChangeType.ADD_NODE, 9, guest.value()));
+    cluster.runUntil(7 * SECOND);
+    leader.proposeChange(new ConfChange(0, ConfChangeType.REMOVE_NODE, 9, Bytes.EMPTY));
+    cluster.runUntil(8 * SECOND);
+    cluster.network().cut(leader.id(), slow.id());
+    cluster.runUntil(13 * SECOND);
+    cluster.network().heal();
+    cluster.runUntil(15 * SECOND);
+    var status = slow.life().orElseThrow().member().raft();
+    cluster.runUntil(16 * SECOND);
+
+    assertThat(cluster.counts()).containsKey(Agenda.SNAPSHOTS);
+    assertThat(status.getNow(null).configuration().contains(9)).isFalse();
     cluster.end();
   }
 
