@@ -324,7 +324,7 @@
             <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
             <forkedProcessTimeoutInSeconds>${test.fork.seconds}</forkedProcessTimeoutInSeconds>
-            <argLine>-Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders ${test.jvm.args}</argLine>
+            <argLine>-Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:InlineSmallCode=500 -XX:FreqInlineSize=100 ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <includes>
               <include>**/*Test.java</include>

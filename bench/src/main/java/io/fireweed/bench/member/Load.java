@@ -25,7 +25,7 @@ final class Load {
         UnaryLoop.connect(target.addresses(), method, clients, requests, latencies::add)) {
       Meter meter = Meter.start(target);
       loop.run(span);
-      return meter.measured(latencies, latencies.count());
+      return meter.measured(latencies, (double) latencies.count());
     } catch (IOException e) {
       throw new IOException(target.name() + ": " + method + ": " + e.getMessage(), e);
     }
