@@ -1,5 +1,6 @@
 package io.fireweed.server.boot;
 
+import io.fireweed.api.error.EtcdError;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberAttributes;
@@ -8,6 +9,7 @@ import io.fireweed.server.cluster.EntryForm;
 import io.fireweed.server.config.MemberConfig;
 import io.fireweed.server.config.MemberUrl;
 import io.fireweed.server.member.LiveMember;
+import io.fireweed.server.member.MemberLimits;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,7 +83,7 @@ final class Introduction {
   private void publish(MemberId self, MemberAttributes attributes)
       throws IOException, InterruptedException {
     while (true) {
-      await(() -> isListed(self) && member.cluster().hasLeader());
+      awaitLeader(self);
       try {
         // The entries that list the others may not all be applied yet, and an entry in a form that
         // one of them cannot read would end it.
@@ -94,19 +95,30 @@ final class Introduction {
                 .get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
         return;
       } catch (ExecutionException | TimeoutException notYet) {
-        LOG.atWarn()
-            .addKeyValue("local-member-id", self)
-            .addKeyValue("error", String.valueOf(notYet.getMessage()))
-            .log("failed to publish local member to cluster through raft");
+        warn(self, String.valueOf(notYet.getMessage()));
         pause(LONGEST_PAUSE);
       }
     }
   }
 
-  private void await(BooleanSupplier condition) throws IOException, InterruptedException {
+  private static void warn(MemberId self, String error) {
+    LOG.atWarn()
+        .addKeyValue("local-member-id", self)
+        .addKeyValue("error", error)
+        .log("failed to publish local member to cluster through raft");
+  }
+
+  /// Says meanwhile what etcd says, whose proposal times out again and again.
+  private void awaitLeader(MemberId self) throws IOException, InterruptedException {
     Duration next = FIRST_PAUSE;
-    while (!condition.getAsBoolean()) {
+    Duration silent = Duration.ZERO;
+    while (!isListed(self) || !member.cluster().hasLeader()) {
       pause(next);
+      silent = silent.plus(next);
+      if (silent.compareTo(MemberLimits.DEFAULT.requestTimeout()) >= 0) {
+        warn(self, EtcdError.TIMEOUT.text());
+        silent = Duration.ZERO;
+      }
       next = next.compareTo(LONGEST_PAUSE) < 0 ? next.multipliedBy(2) : LONGEST_PAUSE;
     }
   }

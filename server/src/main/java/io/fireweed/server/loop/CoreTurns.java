@@ -147,6 +147,12 @@ public final class CoreTurns {
     }
   }
 
+  private void passOn() {
+    while (!passedOn.isEmpty() && node.step(passedOn.getFirst()) == StepOutcome.DONE) {
+      passedOn.removeFirst();
+    }
+  }
+
   /// One tick of the clock that the core counts its timeouts in.
   ///
   /// A leader whose disk has stopped could send heartbeats for ever, and nobody would take over; so
@@ -156,6 +162,7 @@ public final class CoreTurns {
   public void tick(long awaitedCall) {
     node.tick();
     handOverIfSlow();
+    passOn();
     if (!passedOn.isEmpty() && ++passedOnTicks > 2 * node.electionTicks()) {
       passedOn.clear();
     }
@@ -257,7 +264,7 @@ public final class CoreTurns {
       Ready ready = node.ready();
       hand(ready);
       if (ready.softState().isPresent()) {
-        passedOn.removeIf(kept -> node.step(kept) != StepOutcome.DROPPED);
+        passOn();
       }
     }
   }

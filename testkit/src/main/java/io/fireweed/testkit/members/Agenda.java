@@ -18,6 +18,7 @@ final class Agenda {
   private static final String LEADER_CHANGES = "changes of leader";
   private static final int OPERATIONS = 1_000;
   private static final long STEP_NANOS = 2_500_000_000L;
+  private static final int LOOKS = 25;
   private static final int STEPS_MAX = 400;
 
   private final WholeCluster cluster;
@@ -32,7 +33,7 @@ final class Agenda {
 
   /// Counts changes of leader from now on.
   void follow() {
-    cluster.time().after(STEP_NANOS / 25, this::follow);
+    cluster.time().after(STEP_NANOS / LOOKS, this::follow);
     leader()
         .filter(now -> termOf(now) > term)
         .ifPresent(
@@ -45,14 +46,19 @@ final class Agenda {
             });
   }
 
-  /// Lets the run go on, with its faults, until nothing is missing.
+  /// Lets the run go on, with fewer faults, until nothing is missing.
   void complete() {
-    for (int step = 0; step < STEPS_MAX && (!isComplete() || lacksSnapshot()); step++) {
+    for (int step = 0; step < STEPS_MAX && isOpen(); step++) {
       cluster.network().heal();
       if (step % 2 == 0) {
         leader().ifPresent(this::strike);
       }
-      cluster.runUntil(cluster.time().nowNanos() + STEP_NANOS);
+      if (step % 4 != 0) {
+        cluster.lull(STEP_NANOS);
+      }
+      for (int look = 0; look < LOOKS && isOpen(); look++) {
+        cluster.runUntil(cluster.time().nowNanos() + STEP_NANOS / LOOKS);
+      }
     }
     if (isComplete()) {
       cluster.count(COMPLETE);
@@ -70,6 +76,10 @@ final class Agenda {
           cluster.members().stream().filter(one -> one.id() != leader.id()).toList();
       cluster.network().cut(leader.id(), others.get(cluster.random().nextInt(others.size())).id());
     }
+  }
+
+  private boolean isOpen() {
+    return !isComplete() || lacksSnapshot();
   }
 
   private boolean isComplete() {

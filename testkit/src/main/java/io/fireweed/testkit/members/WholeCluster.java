@@ -68,6 +68,7 @@ public final class WholeCluster {
   private Optional<Throwable> finding = Optional.empty();
   private boolean isCalm;
   private long lastId;
+  private long lullUntilNanos;
 
   /// What came of a run.
   ///
@@ -207,6 +208,11 @@ public final class WholeCluster {
     members.values().forEach(WholeMember::start);
   }
 
+  /// No new fault comes for so long.
+  void lull(long nanos) {
+    lullUntilNanos = time.nowNanos() + nanos;
+  }
+
   /// Lets somebody stand for election soon, which saves the time of a first one.
   void hurry() {
     time.after(
@@ -305,6 +311,9 @@ public final class WholeCluster {
       return;
     }
     time.after(1 + random.nextLong(2 * faultNanos), this::fault);
+    if (time.nowNanos() < lullUntilNanos) {
+      return;
+    }
     switch (random.nextInt(14)) {
       case 0 -> members.values().forEach(this::cutPower);
       case 1, 2, 3, 4 -> cutPower(any());

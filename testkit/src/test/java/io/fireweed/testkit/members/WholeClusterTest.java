@@ -2,12 +2,16 @@ package io.fireweed.testkit.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.fireweed.api.rpc.InternalRaftRequest;
+import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.format.raftlog.ConfChange;
 import io.fireweed.format.raftlog.ConfChangeType;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.server.member.LiveMember;
+import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.testkit.members.VirtualDisk.Honesty;
 import java.util.List;
 import java.util.Optional;
@@ -103,6 +107,27 @@ class WholeClusterTest {
 
     assertThat(cluster.counts()).containsKey(Agenda.SNAPSHOTS);
     assertThat(status.getNow(null).configuration().contains(9)).isFalse();
+    cluster.end();
+  }
+
+  @Test
+  void aProposalThatMeetsATransferIsAppliedOnce() {
+    WholeCluster cluster = WholeCluster.of(GATE_SEED, 3, Honesty.HONEST);
+    cluster.calm();
+    cluster.runUntil(5 * SECOND);
+    LiveMember leader = leader(cluster).orElseThrow().life().orElseThrow().member();
+    WholeMember next = cluster.find(leader.id() % 3 + 1).orElseThrow();
+    LiveMember third =
+        cluster.find(next.id() % 3 + 1).flatMap(WholeMember::life).orElseThrow().member();
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"));
+
+    next.freeze(SECOND / 2);
+    leader.moveLeader(next.id());
+    var answer = third.propose(InternalRaftRequest.newBuilder().setPut(put), Caller.NOBODY);
+    cluster.runUntil(9 * SECOND);
+
+    assertThat(answer).isCompleted();
+    assertThat(third.state().revision()).isEqualTo(2);
     cluster.end();
   }
 
