@@ -123,6 +123,9 @@ final class Operator implements AutoCloseable {
     } else if (command.contains("systemctl")) {
       service(machine, command);
     } else if (command.startsWith("etcd ") || command.startsWith("kube-apiserver ")) {
+      if (command.contains("state existing")) {
+        catchUpWithout(machine);
+      }
       machine.start("exec " + command, environment(machine, servers));
     } else {
       return call(machine, command.replaceFirst("^bin/", ""));
@@ -163,6 +166,15 @@ final class Operator implements AutoCloseable {
     }
   }
 
+  /// A member that joins ends if it asks one that has not heard of it yet.
+  private void catchUpWithout(Machine joining) {
+    for (Machine other : machines.values()) {
+      if (other != joining && other.isServing()) {
+        shell(other, addresses.here("etcdctl --endpoints http://$HOST:2379 get any"));
+      }
+    }
+  }
+
   private void awaitReady(Machine machine) {
     assumeInstalled("curl");
     String probe = addresses.here("curl -fs -m 10 http://$HOST:2379/health?exclude=NOSPACE");
@@ -184,9 +196,7 @@ final class Operator implements AutoCloseable {
     int expected = exit.find() ? Integer.parseInt(exit.group(1)) : 0;
     ProgramRun[] last = new ProgramRun[1];
     Eventually.within(
-        command.contains("etcdctl ") || command.startsWith("curl ")
-            ? Member.PATIENCE
-            : Duration.ZERO,
+        command.contains("etcdctl ") || command.startsWith("curl ") ? COMMAND_LIMIT : Duration.ZERO,
         () -> last[0] + lastWords(),
         () -> {
           last[0] = shell(machine, command);
