@@ -82,11 +82,11 @@ final class Mistakes {
   static void lostDirectory(Round round) throws IOException {
     Cluster cluster = round.site().cluster();
     List<Member> all = round.begin();
-    Member lost = all.get(round.number() % 4 == 3 ? 0 : 1);
+    // One of Go's is found out only by a leader that knew it, so not if it led itself.
+    Member lost = all.get(round.number() % 4 == 3 && all.getFirst().kind() == Kind.OURS ? 0 : 1);
     long id = round.client(lost).status().getHeader().getMemberId();
     wipe(List.of(lost));
     LogWords said = LogWords.fromNow(lost);
-    // Go's notices only as a founder; one that was added later ends at the first heartbeat.
     lost.start(cluster.present(), "existing");
     cluster.awaitEnd(lost);
     said.await(
