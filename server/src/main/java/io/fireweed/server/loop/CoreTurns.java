@@ -140,8 +140,8 @@ public final class CoreTurns {
         passedOnTicks = 0;
         passedOnBytes = 0;
       }
-      if (passedOnBytes < MAX_PROPOSAL_BYTES) {
-        passedOnBytes += EntrySizes.data(refused.entries());
+      if (passedOnBytes < MAX_PROPOSAL_BYTES && !refused.entries().isEmpty()) {
+        passedOnBytes += refused.entries().stream().mapToLong(EntrySizes::encoded).sum();
         passedOn.add(refused);
       }
     }
