@@ -12,6 +12,7 @@ import io.fireweed.server.config.Invocation.Remark;
 import io.fireweed.server.config.LogSettings;
 import io.fireweed.server.config.MemberConfig;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -130,7 +131,20 @@ public final class Etcd {
   }
 
   private static void running(List<String> arguments) {
-    LOG.atInfo().addKeyValue("args", arguments).log("Running: ");
+    LOG.atInfo().addKeyValue("args", withoutSecrets(arguments)).log("Running: ");
+  }
+
+  /// A user may be written with its password.
+  static List<String> withoutSecrets(List<String> arguments) {
+    String flag = "--?discovery-(user|password)";
+    List<String> shown = new ArrayList<>();
+    String before = "";
+    for (String word : arguments) {
+      shown.add(
+          before.matches(flag) ? "***" : word.replaceFirst("(?s)^(" + flag + "=).*", "$1***"));
+      before = word;
+    }
+    return shown;
   }
 
   private static void remark(List<Remark> remarks) {
