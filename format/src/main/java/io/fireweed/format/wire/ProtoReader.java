@@ -40,7 +40,7 @@ public final class ProtoReader {
   private final MemorySegment source;
 
   /// What `source` is a view of, if that is known. Until the JVM has compiled a reader fully, a
-  /// byte of an array costs a twentieth of one of a segment.
+  /// byte of an array costs fewer calls than one of a segment.
   private final byte @Nullable [] array;
 
   /// Where the message begins in `source`, and in `array`.
