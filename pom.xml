@@ -21,6 +21,7 @@
     <module>storage</module>
     <module>server</module>
     <module>client</module>
+    <module>archive</module>
     <module>recovery</module>
     <module>cli</module>
     <module>testkit</module>
@@ -54,6 +55,8 @@
     <logback.version>1.6.6</logback.version>
     <jetcd.version>0.8.7</jetcd.version>
     <snakeyaml.version>3.2</snakeyaml.version>
+    <zstd.version>1.5.7-28</zstd.version>
+    <jagged.version>1.0.0</jagged.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -97,6 +100,11 @@
       <dependency>
         <groupId>io.fireweed</groupId>
         <artifactId>fireweed-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-archive</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -215,6 +223,21 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-framework</artifactId>
+        <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-x25519</artifactId>
+        <version>${jagged.version}</version>
       </dependency>
       <dependency>
         <groupId>org.junit.jupiter</groupId>

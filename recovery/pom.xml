@@ -9,8 +9,12 @@
   <artifactId>fireweed-recovery</artifactId>
   <packaging>jar</packaging>
   <name>fireweed-recovery</name>
-  <description>Restore, salvage, verify, history, doctor, drill</description>
+  <description>Restore, salvage, history, doctor, drill</description>
   <dependencies>
+    <dependency>
+      <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-archive</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>
       <artifactId>fireweed-storage</artifactId>

@@ -1,5 +1,7 @@
 package io.fireweed.cli.etcdctl;
 
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.capture.LiveSnapshot;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -20,21 +22,15 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.client.SnapshotTransfer;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
-import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
-import io.fireweed.format.disk.SequentialFile;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.hash.StatusHash;
-import io.fireweed.recovery.Waiting;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 
 /// `snapshot save FILE`: streams one member's db into a file.
@@ -211,21 +207,13 @@ final class SnapshotSave {
     disk.delete(part);
     boolean saved = false;
     try {
-      SnapshotTransfer transfer;
-      StatusHash contents;
-      try (SequentialFile file = disk.createSequential(part, Long.MAX_VALUE);
-          ExecutorService other = Executors.newSingleThreadExecutor()) {
-        BlockStream blocks = new BlockStream(file, other);
-        transfer = client.snapshot(place.endpoint(), blocks, limit);
-        DiskFile written = blocks.finish();
-        Future<Boolean> durable = other.submit(() -> forced(written));
-        contents = SnapshotStatus.contents(disk, part);
-        boolean _ = Waiting.on(durable);
-      }
+      LiveSnapshot snapshot =
+          LiveSnapshot.save(client, place.endpoint(), limit, disk, part, Progress.NONE);
+      StatusHash contents = SnapshotStatus.judge(snapshot.examination());
       disk.replace(part, absolute);
       disk.forceDirectory(directory);
       saved = true;
-      return new Saved(transfer, contents);
+      return new Saved(snapshot.transfer(), contents);
     } finally {
       if (!saved) {
         disk.delete(part);
@@ -235,10 +223,5 @@ final class SnapshotSave {
 
   private static CommandFailure interrupted(String message) {
     return new CommandFailure(ExitCode.ETCD_INTERRUPTED, message);
-  }
-
-  private static boolean forced(DiskFile file) throws IOException {
-    file.force();
-    return true;
   }
 }

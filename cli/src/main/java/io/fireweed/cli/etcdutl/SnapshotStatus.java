@@ -1,5 +1,7 @@
 package io.fireweed.cli.etcdutl;
 
+import io.fireweed.archive.Waiting;
+import io.fireweed.archive.verify.Examination;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -17,8 +19,6 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.StatusHash;
-import io.fireweed.recovery.Waiting;
-import io.fireweed.recovery.verify.Examination;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -81,13 +81,6 @@ public final class SnapshotStatus implements Action {
     return ExitCode.DONE;
   }
 
-  /// {@return what is in a snapshot whose digest is known to be right, every page and row proven}
-  public static StatusHash contents(Disk disk, Path path) throws IOException {
-    try (SnapshotImage image = SnapshotImage.open(disk, path)) {
-      return judge(Examination.of(image));
-    }
-  }
-
   private static StatusHash prove(SnapshotImage image, PrintStream err) throws IOException {
     try (ExecutorService other = Executors.newSingleThreadExecutor()) {
       Future<SnapshotImage.Digest> digest = other.submit(image::digest);
@@ -105,7 +98,7 @@ public final class SnapshotStatus implements Action {
   }
 
   /// Damaged pages are told in the words of etcd's tool, which does not look at rows.
-  private static StatusHash judge(Examination content) {
+  public static StatusHash judge(Examination content) {
     if (!content.pages().isClean()) {
       String findings =
           content.damage().stream()

@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.verify.Examination;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
@@ -28,7 +29,6 @@ import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.inspect.Recognition;
-import io.fireweed.recovery.verify.Examination;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

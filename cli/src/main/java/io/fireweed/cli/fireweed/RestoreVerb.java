@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.Progress;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -14,7 +15,6 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.HumanText;
-import io.fireweed.recovery.Progress;
 import io.fireweed.recovery.directory.RevisionCeiling;
 import io.fireweed.recovery.restore.Bump;
 import io.fireweed.recovery.restore.MembersFile;

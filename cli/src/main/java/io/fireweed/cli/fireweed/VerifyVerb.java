@@ -1,5 +1,7 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.verify.Verification;
+import io.fireweed.archive.verify.VerifyReport;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -20,8 +22,6 @@ import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.recovery.history.History;
-import io.fireweed.recovery.verify.Verification;
-import io.fireweed.recovery.verify.VerifyReport;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.fireweed.cli.packed;
 
+import io.fireweed.archive.Progress;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
@@ -17,7 +18,6 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.text.RawWords;
-import io.fireweed.recovery.Progress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.fireweed.cli.print;
 
+import io.fireweed.archive.verify.Examination.Keyspace;
 import io.fireweed.recovery.restore.Bump;
-import io.fireweed.recovery.verify.Examination.Keyspace;
 import java.io.PrintStream;
 
 /// Warns before clients see revisions run backwards.

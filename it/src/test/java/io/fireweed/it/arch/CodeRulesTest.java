@@ -38,6 +38,7 @@ class CodeRulesTest {
             ROOT + "raft..",
             ROOT + "storage..",
             ROOT + "client..",
+            ROOT + "archive..",
             ROOT + "recovery..",
             ROOT + "testkit..")
         .should()

@@ -43,13 +43,16 @@ class ModulesTest {
         new Arrows("server", List.of("storage", "raft", "api", "format")),
         new Arrows("fixtures", List.of()),
         new Arrows("client", List.of("format", "api")),
-        new Arrows("recovery", List.of("storage", "format", "client", "api")),
-        new Arrows("cli", List.of("recovery", "server", "storage", "format", "client", "api")),
+        new Arrows("archive", List.of("format", "client", "api")),
+        new Arrows("recovery", List.of("archive", "storage", "format", "client", "api")),
+        new Arrows(
+            "cli", List.of("recovery", "archive", "server", "storage", "format", "client", "api")),
         // Shipped without the rest of its module.
-        new Arrows("testkit.embedded", List.of("server", "recovery", "format")),
+        new Arrows("testkit.embedded", List.of("server", "recovery", "archive", "format")),
         new Arrows(
             "testkit",
-            List.of("server", "recovery", "storage", "raft", "format", "api", "fixtures")));
+            List.of(
+                "server", "recovery", "archive", "storage", "raft", "format", "api", "fixtures")));
   }
 
   @ParameterizedTest
@@ -91,6 +94,7 @@ class ModulesTest {
                 "cli.packaging..",
                 "client..",
                 "storage.apply..",
+                "archive.capture..",
                 "recovery.salvage..",
                 "recovery.inspect..",
                 "recovery.drill..",
@@ -122,7 +126,9 @@ class ModulesTest {
         new Fence("com.auth0..", Set.of("server.auth..")),
         new Fence(
             "org.bouncycastle..", Set.of("server.auth..", "server.tls..", "it.conformance..")),
-        new Fence("org.snakeyaml..", Set.of("recovery.restore..", "server.config..")),
+        new Fence(
+            "org.snakeyaml..",
+            Set.of("archive.settings..", "recovery.restore..", "server.config..")),
         new Fence("org.slf4j..", Set.of("server..", "cli.etcd..", "embedded..")),
         new Fence("ch.qos.logback..", Set.of("cli.etcd.log.."))); // nobody else binds a log
   }

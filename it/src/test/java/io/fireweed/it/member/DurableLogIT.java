@@ -3,6 +3,7 @@ package io.fireweed.it.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
@@ -28,7 +29,6 @@ import io.fireweed.raft.Ready;
 import io.fireweed.raft.StepOutcome;
 import io.fireweed.raft.message.StorageMessage.StorageAppend;
 import io.fireweed.raft.trace.Trace;
-import io.fireweed.recovery.Progress;
 import io.fireweed.recovery.restore.MembersFile;
 import io.fireweed.recovery.restore.Proof;
 import io.fireweed.recovery.restore.Restore;

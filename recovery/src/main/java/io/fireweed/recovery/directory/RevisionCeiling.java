@@ -1,5 +1,6 @@
 package io.fireweed.recovery.directory;
 
+import io.fireweed.archive.verify.Examination;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
@@ -22,7 +23,6 @@ import io.fireweed.format.wal.WalSurvey;
 import io.fireweed.format.wire.Origin;
 import io.fireweed.recovery.salvage.HiddenBump;
 import io.fireweed.recovery.salvage.Inquest;
-import io.fireweed.recovery.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.fireweed.recovery.drill;
 
+import io.fireweed.archive.verify.Verification;
+import io.fireweed.archive.verify.VerifyReport;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
@@ -19,8 +21,6 @@ import io.fireweed.recovery.restore.Proof;
 import io.fireweed.recovery.restore.Restore;
 import io.fireweed.recovery.restore.RestoreOutcome;
 import io.fireweed.recovery.restore.RestorePlan;
-import io.fireweed.recovery.verify.Verification;
-import io.fireweed.recovery.verify.VerifyReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

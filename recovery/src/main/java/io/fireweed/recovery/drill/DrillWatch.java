@@ -1,6 +1,6 @@
 package io.fireweed.recovery.drill;
 
-import io.fireweed.recovery.Progress;
+import io.fireweed.archive.Progress;
 
 /// Hears what a drill is doing.
 public interface DrillWatch extends Progress {

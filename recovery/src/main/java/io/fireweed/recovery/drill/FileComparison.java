@@ -1,5 +1,8 @@
 package io.fireweed.recovery.drill;
 
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.verify.Verification;
+import io.fireweed.archive.verify.VerifyReport;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
@@ -20,11 +23,8 @@ import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.Progress;
 import io.fireweed.recovery.restore.Placement;
 import io.fireweed.recovery.restore.RestorePlan;
-import io.fireweed.recovery.verify.Verification;
-import io.fireweed.recovery.verify.VerifyReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

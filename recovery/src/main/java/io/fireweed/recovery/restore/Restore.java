@@ -1,5 +1,8 @@
 package io.fireweed.recovery.restore;
 
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.Waiting;
+import io.fireweed.archive.verify.Examination;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
@@ -7,9 +10,6 @@ import io.fireweed.format.disk.Draft;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.Progress;
-import io.fireweed.recovery.Waiting;
-import io.fireweed.recovery.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

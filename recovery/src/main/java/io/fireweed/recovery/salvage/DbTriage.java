@@ -1,5 +1,6 @@
 package io.fireweed.recovery.salvage;
 
+import io.fireweed.archive.verify.Examination;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.CheckReport;
 import io.fireweed.format.bbolt.Checker;
@@ -22,7 +23,6 @@ import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.check.SchemaReport;
 import io.fireweed.format.schema.hash.KeyHistory;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.verify.Examination;
 import io.fireweed.storage.membership.StoredMembership;
 import java.io.IOException;
 import java.nio.file.Path;

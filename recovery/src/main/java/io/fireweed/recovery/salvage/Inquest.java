@@ -1,5 +1,6 @@
 package io.fireweed.recovery.salvage;
 
+import io.fireweed.archive.Progress;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
@@ -8,7 +9,6 @@ import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.HardState;
 import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wal.WalFinding;
-import io.fireweed.recovery.Progress;
 import io.fireweed.recovery.salvage.BaseCandidate.Lineage;
 import io.fireweed.recovery.salvage.BaseCandidate.Source;
 import java.io.IOException;

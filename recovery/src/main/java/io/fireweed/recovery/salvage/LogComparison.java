@@ -1,5 +1,6 @@
 package io.fireweed.recovery.salvage;
 
+import io.fireweed.archive.Progress;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.raftlog.ConfChange;
 import io.fireweed.format.raftlog.Entry;
@@ -7,7 +8,6 @@ import io.fireweed.format.raftlog.EntryType;
 import io.fireweed.format.wal.EntryCursor;
 import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wire.Origin;
-import io.fireweed.recovery.Progress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.fireweed.recovery.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbOptions;
@@ -20,7 +21,6 @@ import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MetaKey;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.Progress;
 import io.fireweed.recovery.doctor.Diagnosis.Verdict;
 import io.fireweed.recovery.restore.MembersFile;
 import io.fireweed.recovery.restore.Proof;

@@ -1,5 +1,8 @@
 package io.fireweed.recovery.drill;
 
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.verify.Verification;
+import io.fireweed.archive.verify.VerifyReport;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.DbOptions;
@@ -7,14 +10,11 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.bbolt.WriteTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
-import io.fireweed.recovery.Progress;
 import io.fireweed.recovery.restore.MembersFile;
 import io.fireweed.recovery.restore.Placement;
 import io.fireweed.recovery.restore.Proof;
 import io.fireweed.recovery.restore.Restore;
 import io.fireweed.recovery.restore.RestorePlan;
-import io.fireweed.recovery.verify.Verification;
-import io.fireweed.recovery.verify.VerifyReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

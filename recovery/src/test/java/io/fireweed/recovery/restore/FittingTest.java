@@ -2,6 +2,7 @@ package io.fireweed.recovery.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -13,7 +14,6 @@ import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MetaKey;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

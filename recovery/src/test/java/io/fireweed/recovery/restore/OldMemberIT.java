@@ -2,6 +2,7 @@ package io.fireweed.recovery.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
@@ -9,7 +10,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.format.disk.LocalDisk;
-import io.fireweed.recovery.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

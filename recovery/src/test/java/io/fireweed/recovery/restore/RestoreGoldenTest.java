@@ -2,6 +2,7 @@ package io.fireweed.recovery.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Checker;
@@ -14,7 +15,6 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.fireweed.recovery.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
@@ -12,7 +13,6 @@ import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.recovery.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

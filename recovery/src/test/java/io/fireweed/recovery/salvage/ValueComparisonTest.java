@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.InternalRaftRequest;
+import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbOptions;
@@ -20,7 +21,6 @@ import io.fireweed.format.wal.SnapshotPoint;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalWriter;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.Progress;
 import io.fireweed.storage.apply.Applier;
 import io.fireweed.storage.apply.ApplyRules;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.fireweed.testkit.members;
 
+import io.fireweed.archive.Progress;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.UnavailableException;
@@ -7,7 +8,6 @@ import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.schema.EtcdRelease;
-import io.fireweed.recovery.Progress;
 import io.fireweed.recovery.restore.Bump;
 import io.fireweed.recovery.restore.Placement;
 import io.fireweed.recovery.restore.Proof;

@@ -1,8 +1,9 @@
-package io.fireweed.cli.etcdctl;
+package io.fireweed.archive.capture;
 
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.Waiting;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.SequentialFile;
-import io.fireweed.recovery.Waiting;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -19,12 +20,15 @@ import java.util.concurrent.Future;
 final class BlockStream extends OutputStream {
   private final SequentialFile file;
   private final ExecutorService writer;
+  private final Progress progress;
+  private long receivedBytes;
   private ByteBuffer filling = SequentialFile.allocateBlock();
   private ByteBuffer other = SequentialFile.allocateBlock();
   private Optional<Future<Boolean>> underWay = Optional.empty();
 
   /// @param writer of one thread; to be ended before the file is closed
-  BlockStream(SequentialFile file, ExecutorService writer) {
+  BlockStream(SequentialFile file, ExecutorService writer, Progress progress) {
+    this.progress = progress;
     this.file = file;
     this.writer = writer;
   }
@@ -36,6 +40,8 @@ final class BlockStream extends OutputStream {
 
   @Override
   public void write(byte[] bytes, int from, int count) throws IOException {
+    receivedBytes += count;
+    progress.update("saving a snapshot", receivedBytes, 0, Progress.Unit.BYTES);
     int at = from;
     while (at < from + count) {
       int length = Math.min(filling.remaining(), from + count - at);

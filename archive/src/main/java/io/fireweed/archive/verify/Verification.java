@@ -1,5 +1,6 @@
-package io.fireweed.recovery.verify;
+package io.fireweed.archive.verify;
 
+import io.fireweed.archive.Waiting;
 import io.fireweed.format.bbolt.CheckReport;
 import io.fireweed.format.bbolt.Checker;
 import io.fireweed.format.bbolt.ReadTx;
@@ -12,7 +13,6 @@ import io.fireweed.format.schema.check.SchemaReport;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.schema.hash.StatusVisitor;
-import io.fireweed.recovery.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

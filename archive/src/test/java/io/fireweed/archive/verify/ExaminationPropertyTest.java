@@ -1,4 +1,4 @@
-package io.fireweed.recovery.verify;
+package io.fireweed.archive.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

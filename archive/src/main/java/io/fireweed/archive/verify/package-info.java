@@ -4,6 +4,6 @@
 /// digest, structure of the pages, meaning of the rows, and the hashes by which it can be compared
 /// with a live member. Nothing damaged is ever called good.
 @NullMarked
-package io.fireweed.recovery.verify;
+package io.fireweed.archive.verify;
 
 import org.jspecify.annotations.NullMarked;

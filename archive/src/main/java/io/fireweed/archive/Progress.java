@@ -1,4 +1,4 @@
-package io.fireweed.recovery;
+package io.fireweed.archive;
 
 /// Hears how far a long step has come. Calls are cheap and may come from several threads.
 @FunctionalInterface

@@ -1,4 +1,4 @@
-package io.fireweed.recovery;
+package io.fireweed.archive.verify;
 
 import io.fireweed.format.bbolt.BucketHeader;
 import io.fireweed.format.bbolt.DbVisitor;

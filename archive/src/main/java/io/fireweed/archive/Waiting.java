@@ -1,4 +1,4 @@
-package io.fireweed.recovery;
+package io.fireweed.archive;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,4 +1,4 @@
-package io.fireweed.recovery.verify;
+package io.fireweed.archive.verify;
 
 import io.fireweed.format.bbolt.CheckReport;
 import io.fireweed.format.schema.SnapshotImage.Digest;

@@ -1,0 +1,5 @@
+/// Backing up a living cluster.
+@NullMarked
+package io.fireweed.archive.capture;
+
+import org.jspecify.annotations.NullMarked;
