@@ -1,0 +1,232 @@
+package io.fireweed.archive.object;
+
+import io.fireweed.format.wire.Bytes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Where one machine's backup stands. Immutable: each step of a run makes the next one.
+public final class Head {
+  /// File name and kind.
+  public static final String NAME = "head";
+
+  private static final Duration LAG_MEMORY = Duration.ofDays(1);
+
+  private final Label label;
+
+  private Head(Label label) {
+    this.label = label;
+  }
+
+  /// {@return the head that a label is; refuses one that lacks what readers need}
+  public static Head of(Label label) {
+    Head head = new Head(label);
+    List<Object> _ =
+        List.of(
+            head.history(),
+            head.clusterId(),
+            head.position(),
+            head.newest(),
+            head.base(),
+            head.seenRevision(),
+            head.reached());
+    return head;
+  }
+
+  /// {@return the head of a new history, which is whole after [#after] its first base}
+  public static Head begin(String history, long clusterId) {
+    Label label = Label.of(NAME).with("history", history).with("cluster-id", clusterId);
+    for (String field :
+        List.of(
+            "seen",
+            "index",
+            "compact",
+            "reached",
+            "witnessed",
+            "base-tried",
+            "every",
+            "run",
+            "lag",
+            "lag-time")) {
+      label = label.with(field, 0);
+    }
+    return new Head(label);
+  }
+
+  /// {@return this head after a base or segment was stored}
+  public Head after(ObjectName name, Label stored) {
+    Label next =
+        Position.of(stored)
+            .into(label)
+            .with("newest", name.text())
+            .with("seen", Math.max(seenRevision(), name.to()))
+            .withAll("fingerprint", List.of());
+    return new Head(
+        name.kind() == ObjectKind.SEGMENT
+            ? next.with("surroundings", stored.bytes("content"))
+            : next.with("base", name.text())
+                .with("base-member", stored.number("member"))
+                .with("accounts", stored.text("accounts"))
+                .with("base-tried", 0)
+                .withAll("base-wanted", List.of())
+                .withAll("surroundings", List.of()));
+  }
+
+  /// {@return this head with what the cluster has reported, saved or not}
+  public Head seeing(long revision, long appliedIndex, long compactRevision, String accounts) {
+    return new Head(
+        label
+            .with("seen", Math.max(seenRevision(), revision))
+            .with("index", appliedIndex)
+            .with("compact", compactRevision)
+            .with("accounts-seen", accounts));
+  }
+
+  /// {@return this head when all is saved that the cluster had at `read`}
+  ///
+  /// Until now a loss of the cluster would have lost what came after the run before: the lag.
+  public Head reaching(Instant read, Instant now, Duration every) {
+    long lagMillis = label.number("reached") == 0 ? 0 : Duration.between(reached(), now).toMillis();
+    boolean counts =
+        lagMillis >= label.number("lag")
+            || Duration.between(label.time("lag-time"), now).abs().compareTo(LAG_MEMORY) > 0;
+    Label next =
+        label
+            .with("reached", read)
+            .with("every", every.toMillis())
+            .with("run", Math.max(0, Duration.between(read, now).toMillis()));
+    return new Head(counts ? next.with("lag", Math.max(0, lagMillis)).with("lag-time", now) : next);
+  }
+
+  public Head witnessedAt(Instant time) {
+    return new Head(label.with("witnessed", time));
+  }
+
+  public Head withBaseTriedAt(Instant time) {
+    return new Head(label.with("base-tried", time));
+  }
+
+  /// {@return this head with a reason for a new base, which stays until one is stored}
+  public Head wantingBase(String reason) {
+    return new Head(label.with("base-wanted", reason));
+  }
+
+  public Head withFingerprint(Fingerprint print) {
+    return new Head(
+        label
+            .with("fingerprint", print.digest())
+            .with("fingerprint-compact", print.compactRevision()));
+  }
+
+  /// @param failure why the run failed; empty if it did not
+  public Label label(Instant now, String failure) {
+    return label
+        .with("time", now)
+        .withAll("failure", failure.isEmpty() ? List.of() : List.of(failure));
+  }
+
+  public String history() {
+    return HistoryRecord.idOf(label, "history");
+  }
+
+  public long clusterId() {
+    return label.number("cluster-id");
+  }
+
+  public Position position() {
+    return Position.of(label);
+  }
+
+  public long revision() {
+    return label.number("to");
+  }
+
+  public ObjectName newest() {
+    return label.name("newest");
+  }
+
+  public ObjectName base() {
+    return label.name("base");
+  }
+
+  public long baseMember() {
+    return label.number("base-member");
+  }
+
+  /// {@return what stands for the users and roles in the base}
+  public String accounts() {
+    return label.text("accounts");
+  }
+
+  /// {@return the same for those that the cluster had at the last run}
+  public String accountsSeen() {
+    return label.text("accounts-seen");
+  }
+
+  public long seenRevision() {
+    return label.number("seen");
+  }
+
+  public long appliedIndex() {
+    return label.number("index");
+  }
+
+  public long compactRevision() {
+    return label.number("compact");
+  }
+
+  /// {@return whether the newest segment has surroundings with that digest}
+  public boolean hasSurroundings(Bytes digest) {
+    return label.all("surroundings").contains(digest.toHex());
+  }
+
+  /// A keyed digest of HashKV at the head's revision. Two are comparable at one compact revision.
+  public record Fingerprint(long compactRevision, Bytes digest) {
+    public boolean contradicts(Fingerprint other) {
+      return compactRevision == other.compactRevision && !digest.equals(other.digest);
+    }
+  }
+
+  public Optional<Fingerprint> findFingerprint() {
+    return label
+        .find("fingerprint")
+        .map(_ -> new Fingerprint(label.number("fingerprint-compact"), label.bytes("fingerprint")));
+  }
+
+  /// {@return the moment up to which every write is saved}
+  public Instant reached() {
+    return label.time("reached");
+  }
+
+  public Instant witnessed() {
+    return label.time("witnessed");
+  }
+
+  public Instant baseTried() {
+    return label.time("base-tried");
+  }
+
+  public Optional<String> findBaseWanted() {
+    return label.find("base-wanted");
+  }
+
+  public Optional<String> findFailure() {
+    return label.find("failure");
+  }
+
+  /// {@return how often the settings say that a run begins}
+  public Duration every() {
+    return Duration.ofMillis(label.number("every"));
+  }
+
+  /// {@return how long the last run took from reading the revision to having saved it}
+  public Duration run() {
+    return Duration.ofMillis(label.number("run"));
+  }
+
+  /// {@return the largest lag of up to a day}
+  public Duration lag() {
+    return Duration.ofMillis(label.number("lag"));
+  }
+}

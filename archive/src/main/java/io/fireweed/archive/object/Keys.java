@@ -1,0 +1,167 @@
+package io.fireweed.archive.object;
+
+import com.exceptionfactory.jagged.RecipientStanzaReader;
+import com.exceptionfactory.jagged.RecipientStanzaWriter;
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
+import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
+import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/// What a repository is encrypted, sealed and opened with.
+public final class Keys {
+  /// For a repository without encryption.
+  public static final Keys NONE = new Keys(List.of(), List.of(), Bytes.EMPTY);
+
+  private static final int LINK_KEY_BYTES = 32;
+  private static final String LINK_KEY_PREFIX = "FIREWEED-LINK-KEY-";
+  private static final Pattern LINK_KEY = Pattern.compile("(?i)" + LINK_KEY_PREFIX + "(\\w*)");
+  private static final Pattern IDENTITY = Pattern.compile("(?i)AGE-SECRET-KEY-1\\w*");
+
+  private final List<RecipientStanzaWriter> recipients;
+  private final List<RecipientStanzaReader> identities;
+  private final Bytes linkKey;
+
+  /// An age identity and its public key, as `age-keygen` prints them.
+  public record Pair(String identity, String recipient) {
+    @Override
+    public String toString() {
+      return recipient;
+    }
+  }
+
+  private Keys(
+      List<RecipientStanzaWriter> recipients,
+      List<RecipientStanzaReader> identities,
+      Bytes linkKey) {
+    this.recipients = List.copyOf(recipients);
+    this.identities = List.copyOf(identities);
+    this.linkKey = linkKey;
+  }
+
+  public static Pair newPair() {
+    try {
+      KeyPair pair = new X25519KeyPairGenerator().generateKeyPair();
+      return new Pair(pair.getPrivate().toString(), pair.getPublic().toString());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has X25519", e);
+    }
+  }
+
+  /// {@return a random link key, as [#withSecrets] reads it}
+  public static String newLinkKey() {
+    byte[] key = new byte[LINK_KEY_BYTES];
+    new SecureRandom().nextBytes(key);
+    return LINK_KEY_PREFIX + Bytes.of(key).toHex();
+  }
+
+  /// {@return these keys, encrypting to one more public key}
+  ///
+  /// @param where names it in a message, which never shows it: it may be a secret by mistake
+  public Keys withRecipient(String recipient, String where) {
+    List<RecipientStanzaWriter> more = new ArrayList<>(recipients);
+    try {
+      more.add(
+          X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(
+              recipient.toLowerCase(Locale.ROOT)));
+    } catch (GeneralSecurityException | RuntimeException e) {
+      throw new RefusedException(
+          where
+              + ": expected a public key of age (age1...), found something else or a typing error",
+          "print it with: age-keygen -y KEYFILE");
+    }
+    return new Keys(more, identities, linkKey);
+  }
+
+  /// {@return these keys, with the age identities and the link key that stand anywhere in a text}
+  public Keys withSecrets(String text, String where) {
+    List<RecipientStanzaReader> more = new ArrayList<>(identities);
+    String hint = "copy it again from the recovery kit that fireweed init printed";
+    for (Matcher found = IDENTITY.matcher(text); found.find(); ) {
+      try {
+        more.add(
+            X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(
+                found.group().toUpperCase(Locale.ROOT)));
+      } catch (GeneralSecurityException | RuntimeException e) {
+        throw new RefusedException(
+            where + ": expected a whole AGE-SECRET-KEY, found one that is cut or mistyped", hint);
+      }
+    }
+    Matcher link = LINK_KEY.matcher(text);
+    if (!link.find()) {
+      if (more.size() == identities.size()) {
+        throw new RefusedException(
+            where + ": expected AGE-SECRET-KEY-1... or " + LINK_KEY_PREFIX + "..., found neither",
+            hint);
+      }
+      return new Keys(recipients, more, linkKey);
+    }
+    if (!link.group(1).matches("\\p{XDigit}{64}")) {
+      throw new RefusedException(
+          where + ": expected 64 hexadecimal digits after " + LINK_KEY_PREFIX + ", found others",
+          hint);
+    }
+    return new Keys(recipients, more, Bytes.fromHex(link.group(1)));
+  }
+
+  public boolean hasRecipient() {
+    return !recipients.isEmpty();
+  }
+
+  public boolean hasIdentity() {
+    return !identities.isEmpty();
+  }
+
+  public boolean hasLinkKey() {
+    return !linkKey.isEmpty();
+  }
+
+  /// {@return a fresh HMAC-SHA-256 with the link key, or with zeros if there is none}
+  public Mac mac() {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(
+          new SecretKeySpec(
+              hasLinkKey() ? linkKey.toArray() : new byte[LINK_KEY_BYTES], mac.getAlgorithm()));
+      return mac;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has HMAC-SHA-256", e);
+    }
+  }
+
+  /// {@return the keyed digest of some bytes, which is of no use for another purpose}
+  public Bytes digest(String purpose, Bytes content) {
+    return Bytes.of(mac().doFinal(Bytes.ofUtf8(purpose).plus(content).toArray()));
+  }
+
+  /// {@return what tells one link key from another, and nothing of it}
+  String id() {
+    return digest("key", Bytes.EMPTY).slice(0, 4).toHex();
+  }
+
+  Keys withLinkKey(Bytes key) {
+    return new Keys(recipients, identities, key);
+  }
+
+  Bytes linkKey() {
+    return linkKey;
+  }
+
+  List<RecipientStanzaWriter> recipients() {
+    return recipients;
+  }
+
+  List<RecipientStanzaReader> identities() {
+    return identities;
+  }
+}

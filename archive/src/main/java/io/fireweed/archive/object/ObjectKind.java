@@ -1,0 +1,24 @@
+package io.fireweed.archive.object;
+
+import java.util.Locale;
+
+/// What lies in the folder of a history.
+public enum ObjectKind {
+  BASE,
+  SEGMENT,
+  WITNESS,
+  HISTORY,
+  HOLE,
+  RESTORE,
+  EXPIRY;
+
+  /// {@return what names and labels call it}
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// {@return whether it is a label in plain text, which a machine without an identity can read}
+  public boolean isRecord() {
+    return this != BASE && this != SEGMENT && this != WITNESS;
+  }
+}

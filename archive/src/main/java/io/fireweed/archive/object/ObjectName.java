@@ -1,0 +1,140 @@
+package io.fireweed.archive.object;
+
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.wire.Bytes;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// `<kind>-<from>-<to>-<serial>-<time>-<tag>-<digest><ending>`: all that a list tells of an object.
+///
+/// @param timeMillis 0 if the name has no time
+public record ObjectName(
+    String text, ObjectKind kind, long from, long to, long serial, long timeMillis) {
+  /// Finds names in any text.
+  public static final Pattern PATTERN =
+      Pattern.compile(
+          "(base|segment|witness|history|hole|restore|expiry)-(\\d{12,19})-(\\d{12,19})-(\\d{1,18})"
+              + "-(0|\\d{8}t\\d{6}\\.\\d{3}z)-[a-z0-9.]{1,32}-[0-9a-f]{32}\\.(?:zst\\.age|zst|txt)");
+
+  /// Older first, by revision and then in the order of writing.
+  public static final Comparator<ObjectName> ORDER =
+      Comparator.comparingLong(ObjectName::to)
+          .thenComparingLong(ObjectName::serial)
+          .thenComparing(ObjectName::text);
+
+  private static final int DIGEST_DIGITS = 32;
+  private static final int LINK_DIGITS = 8;
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd't'HHmmss.SSS'z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /// A revision of one chain, which is where objects meet.
+  public record Joint(long revision, String link) {}
+
+  /// {@return what a file name says; nothing if it is none of ours}
+  public static Optional<ObjectName> parse(String text) {
+    Matcher parts = PATTERN.matcher(text);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+              new ObjectName(
+                  text,
+                  ObjectKind.valueOf(parts.group(1).toUpperCase(Locale.ROOT)),
+                  Long.parseLong(parts.group(2)),
+                  Long.parseLong(parts.group(3)),
+                  Long.parseLong(parts.group(4)),
+                  parts.group(5).equals("0")
+                      ? 0
+                      : Instant.from(TIME.parse(parts.group(5))).toEpochMilli()))
+          .filter(name -> name.from <= name.to);
+    } catch (NumberFormatException | DateTimeException e) {
+      return Optional.empty();
+    }
+  }
+
+  /// @param digest SHA-256 of the stored bytes
+  static ObjectName of(Label label, Bytes digest, String ending) {
+    String text = stem(label) + digest.toHex().substring(0, DIGEST_DIGITS) + ending;
+    return parse(text).orElseThrow(() -> new IllegalArgumentException("no name: " + text));
+  }
+
+  private static String stem(Label label) {
+    String tag =
+        Stream.of("link-before", "link", "verdict")
+            .flatMap(field -> label.find(field).stream())
+            .map(text -> text.substring(0, Math.min(text.length(), LINK_DIGITS)))
+            .collect(Collectors.joining("."));
+    return String.format(
+        Locale.ROOT,
+        "%s-%012d-%012d-%d-%s-%s-",
+        label.kind(),
+        label.number("from"),
+        label.number("to"),
+        label.number("serial"),
+        label.number("time") == 0 ? "0" : TIME.format(label.time("time")),
+        tag.isEmpty() ? "0" : tag);
+  }
+
+  /// Refuses a label that says something else than this name.
+  void requireFits(Label label, String where) {
+    if (!text.startsWith(stem(label))) {
+      throw new CorruptException(
+          where
+              + ": expected the object that its name says, found "
+              + Bytes.ofUtf8(stem(label))
+              + "...");
+    }
+  }
+
+  /// Refuses stored bytes with another SHA-256 than this name has.
+  void requireDigest(Bytes found, String where) {
+    String digits = found.toHex().substring(0, DIGEST_DIGITS);
+    if (!text.startsWith(digits, text.lastIndexOf('-') + 1)) {
+      throw new CorruptException(where + ": sha256 expected as in its name, found " + digits);
+    }
+  }
+
+  /// {@return where a segment goes on from}
+  public Joint start() {
+    return new Joint(from, tags().getFirst());
+  }
+
+  /// {@return where a segment ends, or a base or witness stands}
+  public Joint end() {
+    return new Joint(to, kind == ObjectKind.SEGMENT ? tags().getLast() : tags().getFirst());
+  }
+
+  /// {@return whether this is a witness that was taken with that result}
+  public boolean has(Witness.Verdict verdict) {
+    return kind == ObjectKind.WITNESS && tags().getLast().equals(verdict.word());
+  }
+
+  private List<String> tags() {
+    int end = text.lastIndexOf('-');
+    return List.of(text.substring(text.lastIndexOf('-', end - 1) + 1, end).split("\\.", -1));
+  }
+
+  public Instant time() {
+    return Instant.ofEpochMilli(timeMillis);
+  }
+
+  public boolean isEncrypted() {
+    return text.endsWith(".age");
+  }
+
+  @Override
+  public String toString() {
+    return text;
+  }
+}

@@ -1,0 +1,37 @@
+package io.fireweed.archive.object;
+
+import io.fireweed.format.wire.Bytes;
+import java.util.Optional;
+
+/// Where a chain of revisions ends, and what its last revision is known again by.
+///
+/// @param tip digest of the rows of that revision; empty if not all of them are known
+/// @param tipPuts digest of those that a compaction there leaves; empty if there are none
+public record Position(long revision, Bytes link, Bytes tip, Bytes tipPuts) {
+  public static Position of(Label label) {
+    return new Position(
+        label.number("to"), label.bytes("link"), label.bytes("tip"), label.bytes("tip-puts"));
+  }
+
+  public Label into(Label label) {
+    return label.with("to", revision).with("link", link).with("tip", tip).with("tip-puts", tipPuts);
+  }
+
+  public Position withLink(Bytes other) {
+    return new Position(revision, other, tip, tipPuts);
+  }
+
+  /// {@return whether two readings of one revision show the same rows; nothing if they cannot tell}
+  public Optional<Boolean> hasRowsOf(Position other) {
+    if (!tip.isEmpty() && !other.tip.isEmpty()) {
+      return Optional.of(tip.equals(other.tip));
+    }
+    return isBlank() || other.isBlank()
+        ? Optional.empty()
+        : Optional.of(tipPuts.equals(other.tipPuts));
+  }
+
+  private boolean isBlank() {
+    return tip.isEmpty() && tipPuts.isEmpty();
+  }
+}

@@ -1,0 +1,66 @@
+package io.fireweed.archive.settings;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.retention.Keep;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// What `fireweed.yaml` says, checked.
+///
+/// @param repository a location, as [io.fireweed.archive.store.Stores] takes it
+/// @param environment for the store: that of the process, and what the file adds
+/// @param machineId absent for that of systemd
+/// @param workDir absent for the usual place
+public record Settings(
+    String repository,
+    Map<String, String> environment,
+    Keys keys,
+    List<Cluster> clusters,
+    Optional<String> machineId,
+    Optional<Path> workDir,
+    Schedule schedule,
+    Optional<Keep> keep) {
+  public Settings {
+    environment = Map.copyOf(environment);
+    clusters = List.copyOf(clusters);
+  }
+
+  /// A cluster to back up.
+  public record Cluster(String name, ClientOptions client) {}
+
+  /// How often there is a run, a base and a witness.
+  public record Schedule(Duration every, Duration full, Duration witness) {
+    public static final Schedule USUAL =
+        new Schedule(Duration.ofSeconds(30), Duration.ofHours(6), Duration.ofMinutes(4));
+  }
+
+  /// {@return the name of a cluster or machine as its folder has it}
+  ///
+  /// @throws RefusedException if no store could hold it
+  public static String folderName(String name, String what) {
+    String lower = name.strip().toLowerCase(Locale.ROOT);
+    if (!lower.matches("[a-z0-9][a-z0-9._-]{0,62}")
+        || lower.endsWith(".")
+        || Set.of("plans", "turns", "head", "repository").contains(lower)) {
+      throw new RefusedException(
+          what
+              + " expected up to 63 letters, digits, '.', '_' or '-', and none of plans, turns, head, repository; found '"
+              + Bytes.ofUtf8(name)
+              + "'");
+    }
+    return lower;
+  }
+
+  @Override
+  public String toString() {
+    return "settings, which hold secrets";
+  }
+}

@@ -1,0 +1,5 @@
+/// `fireweed.yaml`, as [Settings].
+@NullMarked
+package io.fireweed.archive.settings;
+
+import org.jspecify.annotations.NullMarked;

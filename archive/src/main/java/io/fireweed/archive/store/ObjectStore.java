@@ -1,0 +1,47 @@
+package io.fireweed.archive.store;
+
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+
+/// A place that keeps objects by name. Safe for use by several threads.
+///
+/// Names are relative to the place, with `/` between folders. Every call ends in bounded time. One
+/// that may succeed later throws [io.fireweed.format.fault.UnavailableException] after a few tries,
+/// one that the store forbids [io.fireweed.format.fault.RefusedException]. A failure is never told
+/// as "not there".
+public interface ObjectStore extends AutoCloseable {
+  /// One object of a list.
+  record Entry(String name, long sizeBytes) {}
+
+  /// {@return the place as it can be typed again, without secrets}
+  String location();
+
+  /// {@return all objects below a folder at any depth, sorted by name; none if it is not there}
+  ///
+  /// @param folder empty for the whole place, else ending with `/`
+  List<Entry> list(String folder) throws IOException;
+
+  boolean exists(String name) throws IOException;
+
+  /// {@return the content} The stream fails rather than end before the object does, and closing it
+  /// early does not fetch the rest.
+  ///
+  /// @throws io.fireweed.format.fault.NotFoundException if there is no such object
+  InputStream open(String name) throws IOException;
+
+  /// Stores a file of any size, replacing what has that name. It appears whole or not at all, and
+  /// is durable when this returns.
+  void put(String name, Path file) throws IOException;
+
+  /// The same for a few bytes, or none.
+  void put(String name, Bytes content) throws IOException;
+
+  /// Removes an object; nothing happens if it is not there.
+  void delete(String name) throws IOException;
+
+  @Override
+  void close() throws IOException;
+}
