@@ -4,6 +4,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wire.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,8 @@ public record Settings(
     Optional<String> machineId,
     Optional<Path> workDir,
     Schedule schedule,
-    Optional<Keep> keep) {
+    Optional<Keep> keep,
+    Optional<Member> member) {
   public Settings {
     environment = Map.copyOf(environment);
     clusters = List.copyOf(clusters);
@@ -35,6 +37,20 @@ public record Settings(
 
   /// A cluster to back up.
   public record Cluster(String name, ClientOptions client) {}
+
+  /// The member of this machine.
+  ///
+  /// @param start a shell command that returns once it has started the member
+  /// @param release of the etcd that `start` starts
+  /// @param founder the name of the member that the others join after a restore
+  public record Member(
+      String name,
+      Path dataDir,
+      Optional<Path> walDir,
+      Optional<String> start,
+      Optional<String> stop,
+      Optional<EtcdRelease> release,
+      Optional<String> founder) {}
 
   /// How often there is a run, a base and a witness.
   public record Schedule(Duration every, Duration full, Duration witness) {

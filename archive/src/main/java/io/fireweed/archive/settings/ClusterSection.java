@@ -1,0 +1,97 @@
+package io.fireweed.archive.settings;
+
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.Endpoint;
+import io.fireweed.client.TlsFiles;
+import io.fireweed.client.UserLogin;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// One cluster of the file: where it listens, and how to be let in.
+final class ClusterSection {
+  private ClusterSection() {}
+
+  static Section of(Setting cluster) {
+    return Section.of(
+        cluster, "name", "endpoints|endpoint", "tls", "user|username", "password", "password-file");
+  }
+
+  static Section tlsOf(Setting tls) {
+    return Section.of(
+        tls,
+        "cacert|ca|ca-file|cacert-file|trusted-ca-file",
+        "cert|cert-file|client-cert|certificate",
+        "key|key-file|client-key");
+  }
+
+  static Settings.Cluster read(Setting setting) throws IOException {
+    Section cluster = of(setting);
+    Setting name = cluster.require("name");
+    ClientOptions client =
+        ClientOptions.of(endpoints(cluster))
+            .withTls(cluster.find("tls").map(ClusterSection::tls).orElseGet(TlsFiles::system));
+    return new Settings.Cluster(
+        Settings.folderName(name.text(), name.where() + ":"),
+        login(cluster).map(client::withLogin).orElse(client));
+  }
+
+  private static List<Endpoint> endpoints(Section cluster) {
+    boolean hasTls = cluster.find("tls").isPresent();
+    List<Endpoint> endpoints = new ArrayList<>();
+    for (Setting item : cluster.require("endpoints").items()) {
+      for (String word : item.words()) {
+        if (word.contains("@") && !word.startsWith("unix")) {
+          throw item.mistake("a URL, with the login in 'user' and 'password'", "an @ in it");
+        }
+        try {
+          endpoints.add(Endpoint.parse(hasTls && !word.contains("://") ? "https://" + word : word));
+        } catch (IllegalArgumentException e) {
+          throw item.mistake(
+              "a URL such as https://10.0.0.1:2379",
+              item.text().contains("@") ? "another text" : "'" + Bytes.ofUtf8(word) + "'");
+        }
+      }
+    }
+    if (hasTls && endpoints.stream().noneMatch(endpoint -> endpoint.transport().isEncrypted())) {
+      throw cluster
+          .require("endpoints")
+          .mistake("https://, since 'tls' is set", "only endpoints in the clear");
+    }
+    return endpoints;
+  }
+
+  private static TlsFiles tls(Setting setting) {
+    Section tls = tlsOf(setting);
+    TlsFiles trust =
+        tls.find("cacert")
+            .map(Setting::readableFile)
+            .map(TlsFiles::trusting)
+            .orElseGet(TlsFiles::system);
+    return tls.find("cert").isEmpty() && tls.find("key").isEmpty()
+        ? trust
+        : trust.withIdentity(tls.require("cert").readableFile(), tls.require("key").readableFile());
+  }
+
+  private static Optional<UserLogin> login(Section cluster) throws IOException {
+    cluster.refuseBoth("password", "password-file");
+    Optional<Setting> file = cluster.find("password-file");
+    Optional<String> password =
+        file.isPresent()
+            ? Optional.of(file.get().fileText())
+            : cluster.find("password").map(Setting::text);
+    if (password.isEmpty() && cluster.find("user").isEmpty()) {
+      return Optional.empty();
+    }
+    Setting user = cluster.require("user");
+    String[] parts = user.text().split(":", 2);
+    if (password.isPresent() == (parts.length == 2)) {
+      throw user.mistake(
+          "one password: in 'password', in 'password-file' or as name:password",
+          password.isPresent() ? "two" : "none");
+    }
+    return Optional.of(new UserLogin(parts[0], password.orElseGet(() -> parts[1])));
+  }
+}

@@ -1,0 +1,191 @@
+package io.fireweed.archive.settings;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.retention.Keep;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.format.schema.EtcdRelease;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Reads `fireweed.yaml`. A setting that cannot be honoured is refused with its line.
+public final class SettingsFile {
+  private static final String FILE_SCHEME = "file:";
+
+  private SettingsFile() {}
+
+  /// {@return what the file says}
+  ///
+  /// @param environment of the process, for variables in values and for the store
+  /// @throws io.fireweed.format.fault.RefusedException for a mistake in it; no secret is shown
+  public static Settings read(Path file, Map<String, String> environment) throws IOException {
+    return read(top(file, environment));
+  }
+
+  static Section top(Path file, Map<String, String> environment) throws IOException {
+    return Section.of(
+        new Setting(file, environment, "", SettingsText.parse(file)),
+        "repository",
+        "cluster",
+        "clusters",
+        "member",
+        "machine-id",
+        "backup",
+        "keep",
+        "encryption",
+        "rclone-conf|rclone-config",
+        "environment|env");
+  }
+
+  static Settings read(Section top) throws IOException {
+    Optional<Section> backup =
+        top.find("backup").map(part -> Section.of(part, "every", "full", "witness", "work-dir"));
+    Optional<Setting> encryption = top.find("encryption");
+    return new Settings(
+        location(top.require("repository")),
+        environment(top),
+        encryption.isPresent() ? keys(encryptionOf(encryption.get())) : Keys.NONE,
+        clusters(top),
+        top.find("machine-id").map(id -> Settings.folderName(id.text(), id.where() + ":")),
+        backup.flatMap(part -> part.find("work-dir")).map(Setting::path),
+        backup.map(SettingsFile::schedule).orElse(Settings.Schedule.USUAL),
+        top.find("keep").map(SettingsFile::keep),
+        top.find("member").map(SettingsFile::member));
+  }
+
+  static Section encryptionOf(Setting encryption) {
+    return Section.of(
+        encryption, "recipients|recipient", "link-key", "link-key-file", "identity-file");
+  }
+
+  static List<Setting> clustersOf(Section top) {
+    top.refuseBoth("cluster", "clusters");
+    return top.find("clusters").orElseGet(() -> top.require("cluster")).items();
+  }
+
+  private static String location(Setting setting) {
+    String text = setting.text().strip();
+    if (text.matches("(?i)file:[^/].*")) {
+      return FILE_SCHEME + setting.resolve(text.substring(FILE_SCHEME.length()));
+    }
+    if (Stores.isLocation(text)) {
+      return text;
+    }
+    if (text.isEmpty() || text.matches("(?s)[^/]*:.*")) {
+      throw setting.mistake(
+          "a directory, file:/path, s3://bucket/prefix, azblob://container/prefix or rclone:remote:path",
+          "another kind of place");
+    }
+    return FILE_SCHEME + setting.resolve(text);
+  }
+
+  private static Map<String, String> environment(Section top) {
+    Map<String, String> all = new HashMap<>(top.whole().environment());
+    top.find("environment")
+        .ifPresent(
+            part ->
+                Section.ofVariables(part)
+                    .values()
+                    .forEach((name, value) -> all.put(name, value.text())));
+    top.find("rclone-conf")
+        .ifPresent(conf -> all.put("RCLONE_CONFIG", conf.readableFile().toString()));
+    return all;
+  }
+
+  private static Keys keys(Section encryption) throws IOException {
+    encryption.refuseBoth("link-key", "link-key-file");
+    Keys keys = Keys.NONE;
+    for (String name : List.of("identity-file", "link-key-file", "link-key")) {
+      if (encryption.find(name).isPresent()) {
+        Setting setting = encryption.require(name);
+        String text = name.endsWith("-file") ? setting.fileText() : setting.text();
+        Keys alone = Keys.NONE.withSecrets(text, setting.where());
+        if (name.equals("identity-file") && !alone.hasIdentity()) {
+          throw setting.mistake("an age identity", "only a link key");
+        }
+        if (!name.equals("identity-file") && !alone.hasLinkKey()) {
+          throw setting.mistake("a link key", "only an age identity");
+        }
+        keys = keys.withSecrets(text, setting.where());
+      }
+    }
+    if (encryption.values().keySet().equals(Set.of("identity-file")) && keys.hasLinkKey()) {
+      // Enough to read. A backup refuses a link key without recipients, and never writes in the
+      // clear.
+      return keys;
+    }
+    for (Setting item : encryption.require("recipients").items()) {
+      for (String recipient : item.words()) {
+        keys = keys.withRecipient(recipient, item.where());
+      }
+    }
+    if (!keys.hasLinkKey()) {
+      throw encryption
+          .whole()
+          .mistake(
+              "link-key or link-key-file beside the recipients, as fireweed init --encrypt prints them",
+              "neither");
+    }
+    return keys;
+  }
+
+  private static List<Settings.Cluster> clusters(Section top) throws IOException {
+    Map<String, Settings.Cluster> clusters = new LinkedHashMap<>();
+    for (Setting item : clustersOf(top)) {
+      Settings.Cluster cluster = ClusterSection.read(item);
+      if (clusters.put(cluster.name(), cluster) != null) {
+        throw item.mistake("each name once", "'" + cluster.name() + "' twice");
+      }
+    }
+    return List.copyOf(clusters.values());
+  }
+
+  private static Settings.Schedule schedule(Section backup) {
+    Settings.Schedule usual = Settings.Schedule.USUAL;
+    return new Settings.Schedule(
+        backup.find("every").map(Setting::duration).orElse(usual.every()),
+        backup.find("full").map(Setting::duration).orElse(usual.full()),
+        backup.find("witness").map(Setting::duration).orElse(usual.witness()));
+  }
+
+  private static Keep keep(Setting setting) {
+    String[] rules = {"last", "hourly", "daily", "weekly", "monthly", "yearly"};
+    Section keep = Section.of(setting, rules);
+    int[] counts =
+        Arrays.stream(rules)
+            .mapToInt(rule -> keep.find(rule).map(Setting::count).orElse(0))
+            .toArray();
+    if (Arrays.stream(counts).allMatch(count -> count == 0)) {
+      throw setting.mistake("a count above 0 (without 'keep', everything stays)", "none");
+    }
+    return new Keep(counts[0], counts[1], counts[2], counts[3], counts[4], counts[5]);
+  }
+
+  private static Settings.Member member(Setting setting) {
+    Section member =
+        Section.of(setting, "name", "data-dir", "wal-dir", "start", "stop", "release", "founder");
+    return new Settings.Member(
+        member.require("name").text(),
+        member.require("data-dir").path(),
+        member.find("wal-dir").map(Setting::path),
+        member.find("start").map(Setting::literal),
+        member.find("stop").map(Setting::literal),
+        member.find("release").map(SettingsFile::release),
+        member.find("founder").map(Setting::text));
+  }
+
+  private static EtcdRelease release(Setting setting) {
+    return EtcdRelease.find(setting.text().replaceFirst("^v", ""))
+        .orElseThrow(
+            () ->
+                setting.mistake(
+                    "one of "
+                        + Arrays.stream(EtcdRelease.values()).map(EtcdRelease::label).toList()));
+  }
+}

@@ -1,0 +1,60 @@
+package io.fireweed.archive.settings;
+
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.HumanText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Node;
+
+/// Reads the small files that people write: the configuration, and the secrets that it names.
+final class SettingsText {
+  static final int MAX_BYTES = 1 << 20;
+
+  private SettingsText() {}
+
+  static String read(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new RefusedException(file + ": expected a file, found a directory");
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      if (bytes.length > MAX_BYTES) {
+        throw new RefusedException(file + ": expected at most " + MAX_BYTES + " bytes, found more");
+      }
+      return HumanText.decode(bytes, file.toString()).replace("\r\n", "\n").replace('\r', '\n');
+    }
+  }
+
+  /// The parser's own messages quote the text, so neither they nor their exceptions go further.
+  static Node parse(Path file) throws IOException {
+    String text = read(file);
+    try {
+      return new Compose(LoadSettings.builder().setBufferSize(text.length() + 1).build())
+          .composeString(text)
+          .orElseThrow(
+              () ->
+                  new RefusedException(
+                      file + ": expected repository and cluster, found no setting"));
+    } catch (MarkedYamlEngineException e) {
+      int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
+      int column = e.getProblemMark().map(mark -> mark.getColumn() + 1).orElse(1);
+      int begin = e.getContextMark().map(mark -> mark.getLine() + 1).orElse(line);
+      throw new RefusedException(
+          "%s: line %d: expected one YAML document, found a mistake at column %d%s"
+              .formatted(
+                  file, line, column, begin == line ? "" : ", in what begins on line " + begin),
+          "indent with spaces, close each bracket and quote, and put values with any of {}[]*&!%@# between single quotes");
+    } catch (YamlEngineException | IllegalArgumentException e) {
+      throw new RefusedException(
+          file + ": expected YAML, found control characters, a wrong escape or too many aliases");
+    } catch (StackOverflowError e) {
+      throw new RefusedException(file + ": expected a few levels of YAML, found thousands");
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.settings.SettingsFile;
+import io.fireweed.cli.command.CommandFailure;
+import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Flag;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/// The flag `--config`, and the file that it names.
+final class Configuration {
+  static final String FLAG = "config";
+
+  private Configuration() {}
+
+  static Flag flag() {
+    return Flag.string(FLAG, "/etc/fireweed/fireweed.yaml", "the configuration `file`")
+        .orShort("c");
+  }
+
+  /// {@return what the file says; a mistake in it counts as wrong usage}
+  static Settings read(Invocation call) throws IOException {
+    Path file = call.pathFlag(FLAG);
+    try {
+      return SettingsFile.read(file, call.terminal().environment());
+    } catch (NoSuchFileException e) {
+      throw new NotFoundException(
+          file + ": expected the configuration, found no such file", "name another with -c FILE");
+    } catch (RefusedException e) {
+      throw usage(e);
+    }
+  }
+
+  static CommandFailure usage(RefusedException mistake) {
+    return new CommandFailure(
+        ExitCode.USAGE,
+        mistake.getMessage() + mistake.hint().map(hint -> "\nhint: " + hint).orElse(""));
+  }
+}
