@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -73,6 +74,16 @@ record Setting(Path file, Map<String, String> environment, String name, Node nod
   /// {@return the text with its variables filled in}
   String text() {
     return VARIABLE.matcher(literal()).replaceAll(found -> Matcher.quoteReplacement(expand(found)));
+  }
+
+  /// {@return the names of the variables in it}
+  List<String> variables() {
+    return VARIABLE
+        .matcher(literal())
+        .results()
+        .map(found -> found.group(1))
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   private String expand(MatchResult found) {
@@ -154,6 +165,7 @@ record Setting(Path file, Map<String, String> environment, String name, Node nod
     }
     try {
       return file.toAbsolutePath()
+          .normalize()
           .resolveSibling(
               RawWords.path(
                   path.startsWith("~/")

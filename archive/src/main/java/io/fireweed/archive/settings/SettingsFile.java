@@ -44,8 +44,7 @@ public final class SettingsFile {
   }
 
   static Settings read(Section top) throws IOException {
-    Optional<Section> backup =
-        top.find("backup").map(part -> Section.of(part, "every", "full", "witness", "work-dir"));
+    Optional<Section> backup = top.find("backup").map(SettingsFile::backupOf);
     Optional<Setting> encryption = top.find("encryption");
     return new Settings(
         location(top.require("repository")),
@@ -57,6 +56,14 @@ public final class SettingsFile {
         backup.map(SettingsFile::schedule).orElse(Settings.Schedule.USUAL),
         top.find("keep").map(SettingsFile::keep),
         top.find("member").map(SettingsFile::member));
+  }
+
+  static Section backupOf(Setting backup) {
+    return Section.of(backup, "every", "full", "witness", "work-dir");
+  }
+
+  static Section memberOf(Setting member) {
+    return Section.of(member, "name", "data-dir", "wal-dir", "start", "stop", "release", "founder");
   }
 
   static Section encryptionOf(Setting encryption) {
@@ -168,8 +175,7 @@ public final class SettingsFile {
   }
 
   private static Settings.Member member(Setting setting) {
-    Section member =
-        Section.of(setting, "name", "data-dir", "wal-dir", "start", "stop", "release", "founder");
+    Section member = memberOf(setting);
     return new Settings.Member(
         member.require("name").text(),
         member.require("data-dir").path(),

@@ -1,4 +1,7 @@
-/// `fireweed.yaml`, as [Settings].
+/// `fireweed.yaml`: [SettingsFile] reads it as [Settings], [PortableSettings] rewrites it for other
+/// machines, and [WritingKeys] are its keys as text.
+///
+/// [SettingsText] parses; a [Section] checks names and a [Setting] one value, each with its line.
 @NullMarked
 package io.fireweed.archive.settings;
 

@@ -9,12 +9,18 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 
 /// The flag `--config`, and the file that it names.
 final class Configuration {
   static final String FLAG = "config";
+
+  /// One way to read the file.
+  interface Reading<T> {
+    T of(Path file, Map<String, String> environment) throws IOException;
+  }
 
   private Configuration() {}
 
@@ -25,12 +31,17 @@ final class Configuration {
 
   /// {@return what the file says; a mistake in it counts as wrong usage}
   static Settings read(Invocation call) throws IOException {
+    return read(call, SettingsFile::read);
+  }
+
+  static <T> T read(Invocation call, Reading<T> reading) throws IOException {
     Path file = call.pathFlag(FLAG);
-    try {
-      return SettingsFile.read(file, call.terminal().environment());
-    } catch (NoSuchFileException e) {
+    if (Files.notExists(file)) {
       throw new NotFoundException(
           file + ": expected the configuration, found no such file", "name another with -c FILE");
+    }
+    try {
+      return reading.of(file, call.terminal().environment());
     } catch (RefusedException e) {
       throw usage(e);
     }

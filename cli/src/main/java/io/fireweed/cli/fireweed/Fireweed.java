@@ -44,6 +44,8 @@ public final class Fireweed {
         List.of(WriteOut.flag()),
         new Command.Body.Group(
             List.of(
+                InitVerb.command(),
+                KitVerb.command(),
                 DrillVerb.command(),
                 LsVerb.command(),
                 GetVerb.command(),

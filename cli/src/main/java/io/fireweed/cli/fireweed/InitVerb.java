@@ -1,0 +1,200 @@
+package io.fireweed.cli.fireweed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.settings.WritingKeys;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.cli.command.ArgumentCount;
+import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.CommandFailure;
+import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Flag;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.kit.RecoveryKit;
+import io.fireweed.cli.print.Json;
+import io.fireweed.format.disk.AtomicFile;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.RefusedException;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/// `fireweed init`.
+///
+/// The recovery kit is out before the repository is marked with its keys, so no failure leaves a
+/// repository whose keys nobody has.
+final class InitVerb {
+  private static final String DETAILS =
+      """
+      Tries to write, read, list and delete in REPO, makes it a repository, and prints the recovery
+      kit: what to keep elsewhere so that a restore needs nothing from the dead cluster. REPO is a
+      directory, s3://bucket/prefix, azblob://container/prefix or rclone:remote:path. Without REPO,
+      or with -c, the configuration gives place, credentials and keys.
+
+      With --encrypt the kit holds the only copy of a new secret key, and is an identity file for
+      age. A repository that exists stays as it is; if it has other keys, the exit code is 4.
+
+        fireweed init s3://backups/etcd --encrypt --output recovery-kit.txt
+      """;
+  private static final String OUTPUT = "output";
+  private static final String RECIPIENT = "recipient";
+
+  private InitVerb() {}
+
+  static Command command() {
+    return new Command(
+        "init",
+        "[REPO]",
+        "Makes a repository for backups and prints its recovery kit",
+        DETAILS,
+        List.of(
+            Configuration.flag(),
+            Flag.onOff(
+                "encrypt", "encrypt the backups, to a new key unless --recipient names yours"),
+            Flag.strings(RECIPIENT, "", "encrypt to this public `key` of age; may be repeated"),
+            Flag.string(
+                    OUTPUT,
+                    "",
+                    "write the recovery kit to this new `file` (default standard output)")
+                .orShort("o")),
+        new Command.Body.Leaf(new ArgumentCount.Between(0, 1), InitVerb::run));
+  }
+
+  private static ExitCode run(Invocation call) throws IOException {
+    WriteOut format = WriteOut.of(call);
+    Optional<Settings> settings =
+        call.arguments().isEmpty() || call.isGiven(Configuration.FLAG)
+            ? Optional.of(Configuration.read(call))
+            : Optional.empty();
+    String location =
+        call.arguments().isEmpty()
+            ? settings.orElseThrow().repository()
+            : call.arguments().getFirst();
+    Optional<WritingKeys> configured =
+        settings.filter(given -> given.keys().hasLinkKey()).isPresent()
+            ? Configuration.read(call, WritingKeys::find)
+            : Optional.empty();
+    try (ObjectStore store =
+        Stores.open(
+            location, settings.map(Settings::environment).orElse(call.terminal().environment()))) {
+      RecoveryKit kit = kit(call, store.location(), configured);
+      Repository repository = new Repository(store, keys(kit));
+      if (configured.isEmpty() && kit.keys().isPresent()) {
+        requireUnused(store);
+      }
+      boolean isNew = !repository.isInitialized();
+      StoreProbe.run(store, call.terminal().err());
+      handOver(call, format, kit, isNew);
+      repository.initialize(Instant.now());
+      call.terminal()
+          .err()
+          .println(
+              (isNew ? "made the repository " : "kept the repository ")
+                  + store.location()
+                  + (kit.keys().isPresent() ? ", encrypted" : ", not encrypted")
+                  + "; keep "
+                  + (call.isGiven(OUTPUT) ? call.text(OUTPUT) : "the recovery kit")
+                  + " away from this machine");
+    }
+    return ExitCode.DONE;
+  }
+
+  private static RecoveryKit kit(
+      Invocation call, String location, Optional<WritingKeys> configured) {
+    if (call.isGiven(RECIPIENT)) {
+      if (configured.isPresent() || call.list(RECIPIENT).isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "expected public keys either after --recipient or in the configuration, found "
+                + (configured.isPresent() ? "both" : "none"));
+      }
+      return new RecoveryKit(
+          location,
+          Optional.of(new WritingKeys(call.list(RECIPIENT), Keys.newLinkKey())),
+          Optional.empty());
+    }
+    if (configured.isPresent() || !call.isOn("encrypt")) {
+      return new RecoveryKit(location, configured, Optional.empty());
+    }
+    Keys.Pair pair = Keys.newPair();
+    return new RecoveryKit(
+        location,
+        Optional.of(new WritingKeys(List.of(pair.recipient()), Keys.newLinkKey())),
+        Optional.of(pair.identity()));
+  }
+
+  private static Keys keys(RecoveryKit kit) {
+    try {
+      return kit.keys().map(keys -> keys.parse("--" + RECIPIENT)).orElse(Keys.NONE);
+    } catch (RefusedException e) {
+      throw Configuration.usage(e);
+    }
+  }
+
+  /// Nobody shall be handed a kit whose keys open nothing.
+  private static void requireUnused(ObjectStore store) throws IOException {
+    if (store.exists(Repository.MARK)
+        || store.list("").stream()
+            .anyMatch(entry -> entry.name().matches("[^/]+/[^/]+/" + Head.NAME))) {
+      throw new RefusedException(
+          store.location()
+              + ": expected a new place for new keys, found a repository; it stays as it is",
+          "go on with the recovery kit of its first init, or name another place");
+    }
+  }
+
+  private static void handOver(Invocation call, WriteOut format, RecoveryKit kit, boolean isNew)
+      throws IOException {
+    boolean toFile = call.isGiven(OUTPUT);
+    String text =
+        kit.text(toFile ? String.valueOf(call.pathFlag(OUTPUT).getFileName()) : "recovery-kit.txt");
+    if (toFile) {
+      write(call.pathFlag(OUTPUT), text.getBytes(UTF_8));
+    }
+    PrintStream out = call.terminal().out();
+    if (format == WriteOut.JSON) {
+      out.println(
+          new Json()
+              .beginObject()
+              .name("repository")
+              .value(kit.location())
+              .name("created")
+              .value(isNew)
+              .name("encrypted")
+              .value(kit.keys().isPresent())
+              .name(toFile ? OUTPUT : "kit")
+              .value(toFile ? call.text(OUTPUT) : text)
+              .end());
+    } else if (!toFile) {
+      out.print(text);
+    }
+    if (out.checkError()) {
+      throw new IOException(
+          "expected to print the recovery kit, found that standard output takes nothing; no repository was made");
+    }
+  }
+
+  private static void write(Path file, byte[] kit) throws IOException {
+    if (!Files.exists(file)) {
+      try (AtomicFile atomic = AtomicFile.create(new LocalDisk(), file)) {
+        atomic.file().write(ByteBuffer.wrap(kit), 0);
+        atomic.publish();
+      }
+    } else if (Files.size(file) != kit.length || !Arrays.equals(Files.readAllBytes(file), kit)) {
+      throw new RefusedException(
+          file + ": expected a new file, found one that may hold other keys",
+          "name another with --output");
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.fireweed.cli.kit;
+
+import io.fireweed.archive.settings.WritingKeys;
+import io.fireweed.cli.print.ShellWord;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// What a restore needs besides the repository, as an age identity file with comments.
+///
+/// @param keys absent without encryption
+/// @param identity absent if the operator has their own
+public record RecoveryKit(String location, Optional<WritingKeys> keys, Optional<String> identity) {
+  /// @param fileName what its commands call the kit
+  public String text(String fileName) {
+    String file = ShellWord.of(fileName);
+    String reading = keys.isPresent() ? " --identity " + file : "";
+    String text =
+        """
+        Fireweed recovery kit. Keep it away from the cluster and from the repository.
+
+        Repository: %s
+
+        To restore, with the names and peer URLs of the new members and their release of etcd:
+          fireweed points %s
+          fireweed restore %s%s --members m1=http://10.0.0.1:2380 --format 3.5 --output-dir restored
+
+        Keep these with it; no backup holds them:
+          - %s
+          - fireweed.yaml, and the package or tarball of Fireweed
+          - etcd's settings, its TLS certificates and keys, and the password of its user root
+          - for Kubernetes: the file of --encryption-provider-config or its KMS key, the CAs
+            and the service account key (/etc/kubernetes/pki); for k3s and RKE2 the server token
+
+        """
+            .formatted(
+                location,
+                ShellWord.of(location),
+                ShellWord.of(location + "@latest"),
+                reading,
+                access());
+    return comments(text)
+        + keys.map(writing -> encryption(writing, file))
+            .orElseGet(
+                () ->
+                    comments(
+                        "Not encrypted: whoever can read the repository can read every key and value."));
+  }
+
+  private String access() {
+    return switch (location.split(":", 2)[0]) {
+      case "rclone" -> "rclone.conf with this remote, and its password if it has one";
+      case "s3" -> "the store's endpoint and region, and credentials that can read the bucket";
+      case "azblob" -> "the name of the storage account, and its key or a SAS token";
+      default -> "which disk holds the repository, and how to mount it";
+    };
+  }
+
+  private String encryption(WritingKeys writing, String file) {
+    return comments(
+            "Each machine that backs up needs the next lines, which cannot read a backup:\n"
+                + "  sed -n 's/^#> //p' "
+                + file
+                + " >>/etc/fireweed/fireweed.yaml")
+        + """
+        #> encryption:
+        #>   recipients: [%s]
+        #>   link-key: %s
+        #
+        """
+            .formatted(String.join(", ", writing.recipients()), writing.linkKey())
+        + identity
+            .map(
+                secret ->
+                    comments("The only copy of the secret key. Without it nobody can restore.")
+                        + secret
+                        + "\n")
+            .orElseGet(
+                () ->
+                    comments(
+                        "The secret key is NOT in this file. Before a restore, add that of a recipient:\n  cat KEYFILE >>"
+                            + file));
+  }
+
+  private static String comments(String text) {
+    return text.lines()
+        .map(line -> ("# " + line).stripTrailing() + "\n")
+        .collect(Collectors.joining());
+  }
+
+  @Override
+  public String toString() {
+    return "recovery kit of " + location;
+  }
+}

@@ -1,0 +1,33 @@
+# Backups of etcd. Remove the # before repository and cluster, fill them in, and run:
+#
+#     fireweed init --output recovery-kit.txt
+#     systemctl enable --now fireweed-backup.timer
+#
+# Paths start at this folder. ${NAME} is a variable, for the timer from /etc/default/fireweed.
+# The manual: /usr/share/doc/fireweed/docs/backup.md
+
+# Or s3://bucket/prefix, azblob://container/prefix, rclone:remote:path.
+#repository: file:/mnt/backup/etcd
+
+# The name is a folder of the repository: the same on each machine, another for each cluster.
+#cluster:
+#  name: prod
+#  endpoints: [http://127.0.0.1:2379]
+#  # tls: {cacert: ca.crt, cert: client.crt, key: client.key}
+#  # user: root
+#  # password-file: password.txt
+
+# How often there is a run (change fireweed-backup.timer with it), a full snapshot, and a
+# comparison with another member.
+#backup: {every: 30s, full: 6h, witness: 4m}
+
+# Which full snapshots stay, each with the revisions up to the next. Without it, all do.
+#keep: {last: 10, hourly: 24, daily: 7}
+
+# The way into the store.
+#rclone-conf: rclone.conf
+#environment:
+#  AWS_ACCESS_KEY_ID: ...
+#  AWS_SECRET_ACCESS_KEY: ...
+
+# To encrypt, give --encrypt to the first fireweed init, and add the lines that its kit names.
