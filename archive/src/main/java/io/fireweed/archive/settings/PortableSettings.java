@@ -22,6 +22,7 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /// A configuration for other machines: one folder with `fireweed.yaml` and the files that it names.
 ///
@@ -95,7 +96,11 @@ public final class PortableSettings {
           "each machine needs credentials for the store; those under 'environment:' would be packed");
     }
     DumpSettings style =
-        DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).setSplitLines(false).build();
+        DumpSettings.builder()
+            .setSchema(new CoreSchema())
+            .setDefaultFlowStyle(FlowStyle.BLOCK)
+            .setSplitLines(false)
+            .build();
     add("fireweed.yaml", new Dump(style).dumpToString(yaml));
   }
 

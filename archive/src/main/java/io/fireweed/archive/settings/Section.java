@@ -47,6 +47,9 @@ record Section(Setting whole, Map<String, Setting> values) {
           if (!key.literal().matches("[A-Za-z_][\\w-]*")) {
             throw key.mistake("NAME: value", "other characters in the name");
           }
+          if (whole.at("", pair.getValueNode()).isAbsent()) {
+            throw key.mistake("NAME: value", "a name without a value");
+          }
           return key.literal();
         });
   }
@@ -77,7 +80,8 @@ record Section(Setting whole, Map<String, Setting> values) {
         throw whole.at(full, pair.getKeyNode()).mistake("it once", "it twice");
       }
     }
-    values.values().removeIf(Setting::isAbsent);
+    // An empty `encryption:` stays to be refused: whoever wrote it wants nothing in the clear.
+    values.values().removeIf(value -> value.isAbsent() && !value.name().equals("encryption"));
     return new Section(whole, values);
   }
 

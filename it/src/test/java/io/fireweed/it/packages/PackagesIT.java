@@ -89,6 +89,37 @@ class PackagesIT {
   }
 
   @Test
+  void theServiceBacksUpFromPackageKitAndTarball() throws IOException {
+    machine.run(DEBIANS);
+    follow(InstallPage.TOOLS);
+    assertThat(machine.run("stat -c %a /etc/fireweed/fireweed.yaml")).isEqualTo("600");
+    assertThat(machine.run("systemd-analyze verify --man=no fireweed-backup.{service,timer} 2>&1"))
+        .isEmpty();
+    machine.run("! systemctl is-enabled fireweed-backup.timer");
+    machine.run(
+        """
+        sed -i -E 's/^#(repository|cluster|  name|  endpoints)/\\1/' /etc/fireweed/fireweed.yaml
+        echo 'machine-id: m' >>/etc/fireweed/fireweed.yaml
+        fireweed init --encrypt --output /srv/recovery-kit.txt
+        sed -n 's/^#> //p' /srv/recovery-kit.txt >>/etc/fireweed/fireweed.yaml
+        systemctl enable fireweed-backup.timer
+        fireweed kit --output /srv/kit.tar.gz
+        """);
+    requireBackupBy("/lib/systemd/system");
+
+    machine.run("apt-get purge -y fireweed");
+    assertThat(machine.run("find /etc -name 'fireweed*'")).isEmpty();
+    machine.run(
+        "cd /srv; tar -xzf kit.tar.gz; ./install; cp -a /usr/local/lib/fireweed '/opt/a copy'");
+    assertThat(isCached("fireweed", "")).isTrue();
+    requireBackupBy("/etc/systemd/system");
+
+    machine.run("rm -r /usr/local/{bin,lib}/fireweed");
+    follow(InstallPage.TARBALL);
+    requireBackupBy("/opt/fireweed/share/systemd");
+  }
+
+  @Test
   void dataOutlivesLossUpgradeAndPurge() throws IOException {
     follow(InstallPage.SERVER);
     assertThat(machine.run("stat -c '%U %a' /var/lib/etcd")).isEqualTo("etcd 700");
@@ -191,6 +222,14 @@ class PackagesIT {
     }
     machine.run("touch '/opt/a copy'/lib/fireweed-cli-*");
     assertThat(isCached("etcd", "")).isFalse();
+  }
+
+  private void requireBackupBy(String units) throws IOException {
+    Unit service = new Unit(machine.file(units + "/fireweed-backup.service"));
+    machine.run("etcdctl put units " + units + "; " + service.script(""));
+    String read =
+        " fireweed get file:/mnt/backup/etcd@latest units --identity /srv/recovery-kit.txt";
+    assertThat(machine.run(service.value("Environment") + read)).contains(units);
   }
 
   /// Either way the program must answer, and print nothing else.

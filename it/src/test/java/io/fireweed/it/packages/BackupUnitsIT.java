@@ -1,0 +1,201 @@
+package io.fireweed.it.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.fireweed.archive.settings.PortableSettings;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.settings.SettingsFile;
+import io.fireweed.cli.kit.InstallKit;
+import io.fireweed.cli.kit.Installation;
+import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.it.Checkout;
+import io.fireweed.it.cluster.Kind;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The units of the backup, and the kit that installs them.
+class BackupUnitsIT {
+  private static final Unit SERVICE = Unit.shipped("fireweed-backup.service");
+  private static final Unit TIMER = Unit.shipped("fireweed-backup.timer");
+  private static final String INSTALL = "./install --root machine";
+  private static final String PROGRAMS = "machine/usr/local/lib/fireweed";
+
+  @TempDir Path folder;
+
+  @Test
+  void systemdAcceptsARunEveryThirtySeconds() throws IOException {
+    assertThat(TIMER.file())
+        .content()
+        .contains("\nOnActiveSec=1s\n", "\nOnUnitActiveSec=30s\n", "\nAccuracySec=1s\n");
+    assertThat(SERVICE.file())
+        .content()
+        .contains("\nType=oneshot\n", "\nNice=10\n", "\nTimeoutStartSec=5h\n");
+    assumeTrue(attempt("command -v systemd-analyze").exitCode() == 0, "no systemd");
+    assertThat(
+            run(
+                "systemd-analyze verify --man=no '%s' '%s' 2>&1"
+                    .formatted(SERVICE.file(), TIMER.file())))
+        .doesNotContain("fireweed");
+  }
+
+  @Test
+  void theShippedConfigurationWorksOnceItsMarksAreRemoved() throws IOException {
+    run(
+        "touch rclone.conf; sed -E 's/^#([a-z]|  [^ ])/\\1/' \"$SOURCE/packaging/systemd/fireweed.yaml\" >f");
+    assertThat(SettingsFile.read(folder.resolve("f"), Map.of()).schedule())
+        .isEqualTo(Settings.Schedule.USUAL);
+  }
+
+  @Test
+  void aKitKeepsTheKeyOfTheCachesAndTheOperatorsConfiguration() throws IOException {
+    kitOfASmallPackage().write(folder.resolve("kit.tar.gz"));
+    run("install -D -t machine/etc/fireweed usr/lib/fireweed/share/systemd/fireweed.yaml");
+    run("umask 077; tar -xzf kit.tar.gz; " + INSTALL);
+    String key = "; . $root/bin/launch.sh; installation_key; echo $key; cat $root/cache/*";
+    assertThat(run("root=" + PROGRAMS + key)).isEqualTo(run("root=usr/lib/fireweed" + key));
+    assertThat(
+            run("stat -Lc %a kit.tar.gz machine/etc/fireweed/*.{yaml,conf} machine/usr/local/bin/{fireweed,rclone} "
+                    + PROGRAMS
+                    + "/lib")
+                .lines())
+        .containsExactly("600", "600", "600", "755", "755", "755");
+    assertThat(folder.resolve(PROGRAMS + "/share/doc/fireweed/copyright")).exists();
+    assertThat(run("ls machine/etc/systemd/system").lines())
+        .containsExactly("fireweed-backup.service", "fireweed-backup.timer");
+    assertThat(run("cat machine/etc/systemd/system/*.timer")).contains("OnUnitActiveSec=120s");
+
+    run(
+        "echo '# mine' | tee -a machine/etc/fireweed/fireweed.yaml machine/etc/systemd/system/*.timer");
+    String state = "find machine -type f -exec cksum {} + | sort";
+    String before = run(state);
+    assertThat(run(INSTALL)).contains("kept");
+    run(
+        "cp fireweed-kit/programs/bin/fireweed good; echo exit 1 >fireweed-kit/programs/bin/fireweed");
+    assertThat(attempt(INSTALL + " --replace-config").err()).contains("nothing was installed");
+    assertThat(run(state)).isEqualTo(before);
+    run("cp good fireweed-kit/programs/bin/fireweed; " + INSTALL + " --replace-config");
+    assertThat(run("grep -rl mine machine/etc").lines())
+        .hasSize(2)
+        .allMatch(name -> name.endsWith("~"));
+  }
+
+  @Test
+  void aKitThatFailsLeavesNothing() throws IOException {
+    InstallKit kit = kitOfASmallPackage();
+    run("rm -r usr/lib/fireweed/runtime");
+    assertThatThrownBy(() -> kit.write(folder.resolve("kit.tar.gz")))
+        .hasMessageContaining("runtime");
+    assertThat(run("ls")).doesNotContain("kit");
+  }
+
+  @Test
+  void theServiceBacksUpByItsOwnCommandLine() throws IOException {
+    run("mkdir -p machine/usr/local/bin machine/etc/fireweed");
+    Files.createSymbolicLink(
+        folder.resolve("machine/usr/local/bin/fireweed"),
+        Kind.OURS.programs().etcd().resolveSibling("fireweed"));
+    try (RealEtcd etcd = RealEtcd.start(EtcdPrograms.assume("3.4"), folder.resolve("etcd"))) {
+      configure(etcd, "machine/etc/fireweed/fireweed.yaml");
+      requireBackupBy(SERVICE, etcd);
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  void aKitFromACheckoutBacksUpWithItsOwnRuntime() throws IOException {
+    run("mkdir -p checkout/lib; cp -R \"$SOURCE\"/{bin,packaging,docs,LICENSE} checkout");
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+    manifest
+        .getMainAttributes()
+        .putValue(
+            "Class-Path",
+            Stream.of(OwnJvm.classPath().split(File.pathSeparator))
+                .map(entry -> Path.of(entry).toUri().toString())
+                .collect(Collectors.joining(" ")));
+    new JarOutputStream(
+            Files.newOutputStream(folder.resolve("checkout/lib/fireweed-cli-0.jar")), manifest)
+        .close();
+    try (RealEtcd etcd = RealEtcd.start(EtcdPrograms.assume("3.4"), folder.resolve("etcd"))) {
+      configure(etcd, "fireweed.yaml");
+      run(
+          "FIREWEED_ARCHIVE=off FIREWEED_JAVA_HOME='%s' checkout/bin/fireweed kit -c fireweed.yaml"
+              .formatted(System.getProperty("java.home")));
+      run("rm -r checkout; tar -xzf kit.tar.gz; " + INSTALL + "; rm -r fireweed-kit");
+      assertThat(
+              run(
+                  "FIREWEED_JAVA_HOME= FIREWEED_JAVA_OPTS=-XshowSettings:properties machine/usr/local/bin/fireweed version 2>&1 | grep java.home"))
+          .contains(PROGRAMS + "/runtime");
+      requireBackupBy(
+          new Unit(folder.resolve("machine/etc/systemd/system/fireweed-backup.service")), etcd);
+    }
+  }
+
+  private void configure(RealEtcd etcd, String file) throws IOException {
+    Files.writeString(
+        folder.resolve(file),
+        "repository: %s/repo\nmachine-id: m\ncluster: {name: c, endpoints: %s}"
+            .formatted(folder, etcd.clientUrl()));
+  }
+
+  private void requireBackupBy(Unit service, RealEtcd etcd) throws IOException {
+    etcd.etcdctl("put", "greeting", "hello").requireSuccess();
+    run(service.script(folder + "/machine"));
+    assertThat(folder.resolve("machine/var/lib/fireweed")).isNotEmptyDirectory();
+    assertThat(run("machine/usr/local/bin/fireweed get file:$PWD/repo@latest greeting"))
+        .contains("hello");
+  }
+
+  private InstallKit kitOfASmallPackage() throws IOException {
+    run(
+        """
+        echo '{repository: "rclone:r:p", cluster: {name: c, endpoints: h}, backup: {every: 2m}}' >f
+        echo '[r]' >conf
+        cp /bin/true rclone
+        mkdir -p usr/lib/fireweed/{bin,lib,runtime,cache,share} usr/share/doc/fireweed
+        touch usr/share/doc/fireweed/copyright
+        cd usr/lib/fireweed
+        cp -R "$SOURCE/packaging/systemd" share
+        cp "$SOURCE/bin/launch.sh" bin
+        cp /bin/true bin/fireweed
+        echo content | tee lib/$(printf %0120d 0).jar runtime/release cache/offline.aot
+        touch -d 2020-01-01 lib/* runtime/*
+        """);
+    Path root = folder.resolve("usr/lib/fireweed");
+    return new InstallKit(
+        new Installation(root, root.resolve("lib")),
+        PortableSettings.of(
+            folder.resolve("f"),
+            Map.of("PATH", folder.toString()),
+            Optional.of(folder.resolve("conf"))));
+  }
+
+  private String run(String script) {
+    return attempt(script).requireSuccess().out();
+  }
+
+  private ProgramRun attempt(String script) {
+    return ProgramRun.of(
+        List.of("bash", "-ec", "cd \"$0\"; " + script, folder.toString()),
+        Map.of("SOURCE", Checkout.root().toString()),
+        Duration.ofMinutes(15));
+  }
+}
