@@ -49,7 +49,7 @@ final class SettingsText {
           "%s: line %d: expected one YAML document, found a mistake at column %d%s"
               .formatted(
                   file, line, column, begin == line ? "" : ", in what begins on line " + begin),
-          "indent with spaces, close each bracket and quote, and put values with any of {}[]*&!%@# between single quotes");
+          "use plain spaces (no tabs, no no-break spaces), close each bracket and quote, and put values with any of {}[]*&!%@# between single quotes");
     } catch (YamlEngineException | IllegalArgumentException e) {
       throw new RefusedException(
           file + ": expected YAML, found control characters, a wrong escape or too many aliases");
