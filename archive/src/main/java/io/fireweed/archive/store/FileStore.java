@@ -1,25 +1,64 @@
 package io.fireweed.archive.store;
 
-import io.fireweed.format.disk.AtomicFile;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.util.Objects.requireNonNull;
+
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
-/// Objects as files below a directory.
+/// Objects as files below a directory, which several processes may share.
 final class FileStore implements ObjectStore {
+  /// How often a writer starts again because its empty folder was removed under it.
+  private static final int RACES_MAX = 100;
+
+  private static final int BUFFER_BYTES = 1 << 17;
+
   private final Disk disk = new LocalDisk();
+  private final Set<Path> swept = ConcurrentHashMap.newKeySet();
   private final Path root;
 
-  FileStore(Path root) {
-    this.root = root.toAbsolutePath();
+  private FileStore(Path root) {
+    this.root = root;
+  }
+
+  static ObjectStore at(String path) {
+    if (path.isEmpty() || path.indexOf(0) >= 0) {
+      throw new RefusedException(
+          "expected the path of a directory, found none", "write file:/PATH");
+    }
+    Path root = Path.of(path).toAbsolutePath();
+    if (Files.exists(root) && !Files.isDirectory(root)) {
+      throw new RefusedException(root + ": expected a directory, found a file");
+    }
+    return new FileStore(root);
   }
 
   @Override
@@ -29,53 +68,230 @@ final class FileStore implements ObjectStore {
 
   @Override
   public List<Entry> list(String folder) throws IOException {
+    Path path = root.resolve(Names.requireFolder(folder));
     List<Entry> entries = new ArrayList<>();
-    if (disk.exists(root.resolve(folder))) {
-      for (Path path : disk.list(root.resolve(folder))) {
-        String name = folder + path.getFileName();
-        if (Files.isDirectory(path)) {
-          entries.addAll(list(name + "/"));
-        } else {
-          entries.add(new Entry(name, path.toFile().length()));
+    try {
+      if (find(path).filter(BasicFileAttributes::isDirectory).isPresent()) {
+        walk(path, folder, new HashSet<>(), entries);
+      }
+    } catch (IOException e) {
+      throw explained(path, e);
+    }
+    entries.sort(Comparator.comparing(Entry::name));
+    return entries;
+  }
+
+  /// @param above the directories that lead here; a link back to one of them is not followed
+  private static void walk(Path directory, String folder, Set<Path> above, List<Entry> entries)
+      throws IOException {
+    try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
+      Path real = directory.toRealPath();
+      if (!above.add(real)) {
+        return;
+      }
+      for (Path child : children) {
+        String name = String.valueOf(child.getFileName());
+        if (name.startsWith(Names.PART) || name.equals("lost+found")) {
+          continue;
+        }
+        Optional<BasicFileAttributes> found = find(child);
+        if (found.isPresent() && found.get().isDirectory()) {
+          walk(child, folder + name + "/", above, entries);
+        } else if (found.isPresent() && found.get().isRegularFile()) {
+          entries.add(new Entry(folder + name, found.get().size()));
         }
       }
+      above.remove(real);
+    } catch (NoSuchFileException vanished) {
+      // It went with its last object.
+    } catch (DirectoryIteratorException e) {
+      throw new IOException(directory + ": " + e.getMessage(), e);
     }
-    return entries;
+  }
+
+  private static Optional<BasicFileAttributes> find(Path path) throws IOException {
+    try {
+      return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
+    } catch (NoSuchFileException absent) {
+      for (Path at = path; at != null && !Files.exists(at); at = at.getParent()) {
+        if (Files.isSymbolicLink(at)) {
+          throw new UnavailableException(
+              at + ": expected what this link names, found no " + Files.readSymbolicLink(at),
+              "mount its disk, or remove the link");
+        }
+      }
+      return Optional.empty();
+    }
   }
 
   @Override
   public boolean exists(String name) throws IOException {
-    return disk.exists(root.resolve(name));
+    try {
+      return find(path(name)).filter(BasicFileAttributes::isRegularFile).isPresent();
+    } catch (IOException e) {
+      throw explained(path(name), e);
+    }
   }
 
   @Override
   public InputStream open(String name) throws IOException {
-    if (!exists(name)) {
-      throw new NotFoundException(location() + "/" + name + ": expected an object, found none");
+    try {
+      if (exists(name)) {
+        return Files.newInputStream(path(name));
+      }
+    } catch (NoSuchFileException vanished) {
+      // The same as if it had gone a moment earlier.
+    } catch (IOException e) {
+      throw explained(path(name), e);
     }
-    return Files.newInputStream(root.resolve(name));
+    throw new NotFoundException("file:" + path(name) + ": expected an object, found none");
   }
 
   @Override
   public void put(String name, Path file) throws IOException {
-    put(name, Bytes.of(Files.readAllBytes(file)));
+    try (FileChannel source = FileChannel.open(file)) {
+      write(name, () -> Channels.newInputStream(source.position(0)), this::replace);
+    }
   }
 
   @Override
   public void put(String name, Bytes content) throws IOException {
-    Path folder = root.resolve(name).resolveSibling("");
-    disk.createDirectories(folder);
-    Path part = Files.createTempFile(folder, ".", AtomicFile.PART);
-    Files.write(part, content.toArray(), StandardOpenOption.SYNC, StandardOpenOption.WRITE);
-    disk.replace(part, root.resolve(name));
-    disk.forceDirectory(folder);
+    write(name, () -> new ByteArrayInputStream(content.toArray()), this::replace);
+  }
+
+  @Override
+  public boolean putIfAbsent(String name, Bytes content) throws IOException {
+    return write(name, () -> new ByteArrayInputStream(content.toArray()), this::link);
+  }
+
+  /// Gives a finished file its name, and says whether that name now has its content.
+  private interface Naming {
+    boolean give(Path part, Path target) throws IOException;
+  }
+
+  private boolean replace(Path part, Path target) throws IOException {
+    disk.replace(part, target);
+    return true;
+  }
+
+  private boolean link(Path part, Path target) throws IOException {
+    try {
+      Files.createLink(target, part);
+      return true;
+    } catch (FileAlreadyExistsException taken) {
+      return Files.mismatch(part, target) < 0;
+    } catch (NoSuchFileException raced) {
+      throw raced;
+    } catch (FileSystemException noLinksHere) {
+      return disk.exists(target) ? Files.mismatch(part, target) < 0 : replace(part, target);
+    }
+  }
+
+  private boolean write(String name, Step<InputStream> content, Naming naming) throws IOException {
+    Path target = path(name);
+    Path folder = requireNonNull(target.getParent());
+    sweepOnce(folder);
+    for (int race = 0; ; race++) {
+      try {
+        makeFolder(folder);
+        try (PartFile part = PartFile.create(folder)) {
+          handOver(part.path(), folder);
+          OutputStream out =
+              new BufferedOutputStream(Channels.newOutputStream(part.channel()), BUFFER_BYTES);
+          content.run().transferTo(out);
+          out.flush();
+          part.channel().force(true);
+          boolean ours = naming.give(part.path(), target);
+          disk.forceDirectory(folder);
+          return ours;
+        }
+      } catch (IOException e) {
+        if (!(e instanceof NoSuchFileException) || race == RACES_MAX) {
+          throw explained(target, e);
+        }
+      }
+    }
+  }
+
+  private void makeFolder(Path folder) throws IOException {
+    if (find(folder).isPresent()) {
+      return;
+    }
+    Path parent = requireNonNull(folder.getParent());
+    makeFolder(parent);
+    try {
+      Files.createDirectory(
+          folder,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      handOver(folder, parent);
+    } catch (FileAlreadyExistsException raced) {
+      // Its maker may not have forced it yet.
+    }
+    disk.forceDirectory(parent);
+  }
+
+  /// What root makes in another user's store becomes that user's, who could not read it otherwise.
+  private void handOver(Path made, Path folder) throws IOException {
+    Object owner = Files.getAttribute(folder, "unix:uid");
+    if (folder.startsWith(root)
+        && !owner.equals(0)
+        && Files.getAttribute(made, "unix:uid", NOFOLLOW_LINKS).equals(0)) {
+      Files.setAttribute(made, "unix:uid", owner, NOFOLLOW_LINKS);
+      Files.setAttribute(made, "unix:gid", Files.getAttribute(folder, "unix:gid"), NOFOLLOW_LINKS);
+    }
   }
 
   @Override
   public void delete(String name) throws IOException {
-    disk.delete(root.resolve(name));
+    Path target = path(name);
+    try {
+      if (exists(name)) {
+        disk.delete(target);
+      }
+    } catch (IOException e) {
+      throw explained(target, e);
+    }
+    Path folder = requireNonNull(target.getParent());
+    sweepOnce(folder);
+    // The kernel refuses to remove a directory into which somebody has begun to write.
+    while (!folder.equals(root)
+        && Files.isDirectory(folder, NOFOLLOW_LINKS)
+        && folder.toFile().delete()) {
+      folder = requireNonNull(folder.getParent());
+    }
   }
 
   @Override
   public void close() {}
+
+  private void sweepOnce(Path folder) {
+    if (swept.add(folder)) {
+      PartFile.sweep(folder);
+    }
+  }
+
+  private Path path(String name) {
+    return root.resolve(Names.requireObject(name));
+  }
+
+  /// Throws the fault that a failure stands for. {@return the failure, if it stands for none}
+  static IOException explained(Path path, IOException failure) {
+    String reason = String.valueOf(failure.getMessage());
+    if (failure instanceof AccessDeniedException denied) {
+      throw new RefusedException(
+          denied.getFile() + ": permission denied",
+          "run it as the user that owns the repository, or as root");
+    }
+    if (reason.contains("Read-only file system")) {
+      throw new RefusedException(
+          path + ": expected to write, found a read-only file system",
+          "mount it for writing; under systemd, name it in ReadWritePaths=");
+    }
+    if (reason.contains("No space left") || reason.contains("uota exceeded")) {
+      throw new UnavailableException(
+          path + ": no space left: the disk is full, or the quota used up",
+          "make room there, for instance with fireweed expire");
+    }
+    return failure;
+  }
 }

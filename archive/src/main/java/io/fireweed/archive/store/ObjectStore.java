@@ -39,6 +39,12 @@ public interface ObjectStore extends AutoCloseable {
   /// The same for a few bytes, or none.
   void put(String name, Bytes content) throws IOException;
 
+  /// Stores a few bytes unless the name is taken. Of several writers one wins; where the store has
+  /// no conditional write, it looks first and then writes, so that several may.
+  ///
+  /// @return whether the object now has this content, be it from an earlier try
+  boolean putIfAbsent(String name, Bytes content) throws IOException;
+
   /// Removes an object; nothing happens if it is not there.
   void delete(String name) throws IOException;
 

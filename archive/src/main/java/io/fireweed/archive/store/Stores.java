@@ -1,7 +1,8 @@
 package io.fireweed.archive.store;
 
+import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 
 /// Opens the store that a location names.
@@ -17,8 +18,49 @@ public final class Stores {
   ///
   /// @param location with a scheme, or the path of a directory
   /// @param environment where credentials come from
+  /// @throws RefusedException if the location or the credentials cannot be used as they are
   public static ObjectStore open(String location, Map<String, String> environment)
       throws IOException {
-    return new FileStore(Path.of(location.replaceFirst("^file:(//)?", "")));
+    String scheme = scheme(location);
+    String rest = scheme.isEmpty() ? location : location.substring(scheme.length() + 1);
+    return switch (scheme) {
+      case "" -> FileStore.at(rest);
+      case "file" -> FileStore.at(pathOfUrl(rest));
+      case "rclone" -> RcloneRemote.open(rest, environment);
+      default ->
+          throw new RefusedException(
+              "expected a location that begins with file:, s3:, azblob: or rclone:, found "
+                  + scheme
+                  + ":",
+              "rclone reaches other stores: rclone:REMOTE:PATH");
+    };
+  }
+
+  /// {@return the location of a folder within a place, with the same parameters}
+  public static String below(String location, String folder) {
+    String name = folder.replaceAll("^/+|/+$", "");
+    if (name.isEmpty()) {
+      return location;
+    }
+    int query = scheme(location).matches("s3|azblob") ? location.indexOf('?') : -1;
+    String place = query < 0 ? location : location.substring(0, query);
+    // After the colon of a remote, a slash would mean the server's root instead of the home.
+    boolean ended = place.endsWith("/") || place.matches("(?i)rclone:[^:]*:");
+    return place + (ended ? "" : "/") + name + location.substring(place.length());
+  }
+
+  private static String scheme(String location) {
+    return isLocation(location) || location.matches("(?is)[a-z][a-z0-9+]*://.*")
+        ? location.substring(0, location.indexOf(':')).toLowerCase(Locale.ROOT)
+        : "";
+  }
+
+  private static String pathOfUrl(String rest) {
+    String path = rest.replaceFirst("^//(localhost)?/+", "/");
+    if (path.startsWith("//") || path.matches("(?s).*\\?[\\w-]+=.*")) {
+      throw new RefusedException(
+          "expected a path after file:, found a host or parameters", "write file:/PATH");
+    }
+    return path;
   }
 }

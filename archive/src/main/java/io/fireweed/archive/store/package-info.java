@@ -1,4 +1,7 @@
 /// Named bytes, somewhere: [Stores] opens an [ObjectStore] for what a user typed.
+///
+/// [FileStore] is a directory. Every other kind is a [Remote], which knows single requests;
+/// [RemoteStore] makes a store of it, with [Attempts] and [ResumingInput].
 @NullMarked
 package io.fireweed.archive.store;
 

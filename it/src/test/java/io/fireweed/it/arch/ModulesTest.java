@@ -86,7 +86,9 @@ class ModulesTest {
 
   static List<Fence> fences() {
     return List.of(
-        new Fence("com.fasterxml.jackson..", Set.of("format.schema..", "server..", "it.manual..")),
+        new Fence(
+            "com.fasterxml.jackson..",
+            Set.of("format.schema..", "archive.store..", "server..", "it.manual..")),
         new Fence(
             "com.google.protobuf..",
             Set.of(

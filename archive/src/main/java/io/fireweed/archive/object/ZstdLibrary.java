@@ -1,0 +1,50 @@
+package io.fireweed.archive.object;
+
+import com.github.luben.zstd.util.Native;
+import io.fireweed.format.fault.UnavailableException;
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Loads the native part of zstd, also where `/tmp` is full, read-only or mounted `noexec`.
+///
+/// The library is unpacked into a file that is removed as soon as it is loaded.
+public final class ZstdLibrary {
+  private ZstdLibrary() {}
+
+  /// To be called before any class of zstd is used; costs nothing from the second time on.
+  ///
+  /// @throws UnavailableException if no folder will do
+  public static synchronized void load() {
+    if (Native.isLoaded()) {
+      return;
+    }
+    List<String> folders =
+        Stream.of(
+                System.getenv("TMPDIR"),
+                System.getProperty("java.io.tmpdir"),
+                System.getenv("STATE_DIRECTORY"),
+                System.getenv("XDG_RUNTIME_DIR"),
+                "/var/tmp",
+                "/dev/shm",
+                System.getProperty("user.home"))
+            .filter(folder -> folder != null && folder.startsWith("/"))
+            .distinct()
+            .toList();
+    List<String> reasons = new ArrayList<>();
+    for (String folder : folders) {
+      try {
+        Native.load(new File(folder));
+        return;
+      } catch (LinkageError e) {
+        reasons.add(
+            folder + " (" + String.valueOf(e.getMessage()).lines().findFirst().orElse("") + ")");
+      }
+    }
+    throw new UnavailableException(
+        "expected a folder from which zstd's library loads, found none among "
+            + String.join(", ", reasons),
+        "set TMPDIR to a writable folder that is not mounted noexec");
+  }
+}

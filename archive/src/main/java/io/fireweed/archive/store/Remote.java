@@ -1,0 +1,57 @@
+package io.fireweed.archive.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The requests of one kind of store. Each method makes its own through [Attempts], except [#read].
+interface Remote extends AutoCloseable {
+  /// An object from some offset on.
+  ///
+  /// @param content may end early
+  /// @param sizeBytes of the whole object
+  /// @param version differs once the object was replaced
+  record Download(InputStream content, long sizeBytes, String version) {
+    /// {@return the size of the whole object, by the headers of an answer that begins at `offset`}
+    static long size(long offset, long contentLength, @Nullable String contentRange)
+        throws IOException {
+      if (contentRange != null && contentRange.startsWith("bytes " + offset + "-")) {
+        return Long.parseLong(contentRange.substring(contentRange.indexOf('/') + 1));
+      }
+      if (contentRange != null || offset > 0 || contentLength < 0) {
+        throw new IOException(
+            "expected a known number of bytes from " + offset + " on, found others");
+      }
+      return contentLength;
+    }
+  }
+
+  /// How a conditional write ended.
+  enum Creation {
+    CREATED,
+    TAKEN,
+    UNSUPPORTED
+  }
+
+  /// {@return all below a folder, in any order, with whatever else the store lists}
+  List<ObjectStore.Entry> list(String folder) throws IOException;
+
+  boolean exists(String name) throws IOException;
+
+  /// One try. {@return nothing if the store says that there is no such object}
+  Optional<Download> read(String name, long offset) throws IOException;
+
+  void put(String name, Path file) throws IOException;
+
+  void put(String name, byte[] content) throws IOException;
+
+  Creation create(String name, byte[] content) throws IOException;
+
+  void delete(String name) throws IOException;
+
+  @Override
+  void close() throws IOException;
+}

@@ -1,0 +1,17 @@
+package io.fireweed.archive.store;
+
+import io.fireweed.fixtures.StoreServer;
+import java.io.IOException;
+
+class RcloneSftpIT extends ObjectStoreContract {
+  @Override
+  String start() throws IOException {
+    server = StoreServer.sftp(scratch);
+    return server.location("place");
+  }
+
+  @Override
+  boolean isAtomic() {
+    return false;
+  }
+}
