@@ -2,6 +2,7 @@ package io.fireweed.archive;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
@@ -25,6 +26,16 @@ public final class Waiting {
         case Error trouble -> throw trouble;
         case null, default -> throw new IllegalStateException(e);
       }
+    }
+  }
+
+  /// Lets some time pass before another try.
+  public static void pause(Duration time) throws InterruptedIOException {
+    try {
+      Thread.sleep(time);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting");
     }
   }
 }

@@ -36,10 +36,15 @@ final class DuplexCall<Q, A> implements AutoCloseable {
   }
 
   static <Q, A> DuplexCall<Q, A> open(Channel channel, MethodDescriptor<Q, A> method) {
+    return open(channel, method, AHEAD_MAX);
+  }
+
+  /// @param ahead how many answers may wait, where they are large
+  static <Q, A> DuplexCall<Q, A> open(Channel channel, MethodDescriptor<Q, A> method, int ahead) {
     ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT);
     DuplexCall<Q, A> duplex = new DuplexCall<>(call);
     call.start(duplex.new Listener(), new Metadata());
-    call.request(AHEAD_MAX);
+    call.request(ahead);
     return duplex;
   }
 

@@ -25,8 +25,10 @@ import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.api.rpc.TxnResponse;
+import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.format.wire.Bytes;
+import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractBlockingStub;
 import java.io.IOException;
@@ -109,6 +111,24 @@ public final class EtcdClient implements AutoCloseable {
   /// {@return the whole answer of one member, given within the limit of a call}
   public <Q, A> A ask(Endpoint endpoint, Rpc<Q, A> rpc, Q request) {
     return calls.patientlyAt(endpoint, rpc, request);
+  }
+
+  /// {@return the answer of one member, which is asked once}
+  public <Q, A> A askOnce(Endpoint endpoint, Rpc<Q, A> rpc, Q request, Duration limit) {
+    return calls.at(
+        endpoint,
+        rpc.name(),
+        channel ->
+            rpc.on(
+                channel,
+                CallOptions.DEFAULT.withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS),
+                request));
+  }
+
+  /// {@return one watch at one member}
+  public MemberWatch watchAt(Endpoint endpoint, WatchCreateRequest request) {
+    return calls.at(
+        endpoint, "watch", _ -> new MemberWatch(calls.withLeader(endpoint), endpoint, request));
   }
 
   /// Hands every piece of an answer to `sink`, as they come, all from one member: the first one

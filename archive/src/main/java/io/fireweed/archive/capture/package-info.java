@@ -1,4 +1,11 @@
 /// Backing up a living cluster.
+///
+/// [Backup] is one run; it gives a [BackupReport]. It tries an [Attempt] at one [LiveMember] of the
+/// [LiveCluster] after another. An attempt takes a [Reading], asks [Continuity] whether that is
+/// still the saved history ([Lineage] if not), and hands revisions from [WatchRows], or from a
+/// [LiveSnapshot] that it took in its [Turn], to the [HistoryWriter]. A [Hearing] compares with
+/// other members. [Workspace] is what stays on this machine between runs; losing it loses no
+/// backup.
 @NullMarked
 package io.fireweed.archive.capture;
 

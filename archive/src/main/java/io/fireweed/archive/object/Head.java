@@ -41,7 +41,6 @@ public final class Head {
         List.of(
             "seen",
             "index",
-            "compact",
             "reached",
             "witnessed",
             "base-tried",
@@ -64,22 +63,20 @@ public final class Head {
             .withAll("fingerprint", List.of());
     return new Head(
         name.kind() == ObjectKind.SEGMENT
-            ? next.with("surroundings", stored.bytes("content"))
+            ? next
             : next.with("base", name.text())
                 .with("base-member", stored.number("member"))
                 .with("accounts", stored.text("accounts"))
                 .with("base-tried", 0)
-                .withAll("base-wanted", List.of())
-                .withAll("surroundings", List.of()));
+                .withAll("base-wanted", List.of()));
   }
 
   /// {@return this head with what the cluster has reported, saved or not}
-  public Head seeing(long revision, long appliedIndex, long compactRevision, String accounts) {
+  public Head seeing(long revision, long appliedIndex, String accounts) {
     return new Head(
         label
             .with("seen", Math.max(seenRevision(), revision))
             .with("index", appliedIndex)
-            .with("compact", compactRevision)
             .with("accounts-seen", accounts));
   }
 
@@ -97,6 +94,10 @@ public final class Head {
             .with("every", every.toMillis())
             .with("run", Math.max(0, Duration.between(read, now).toMillis()));
     return new Head(counts ? next.with("lag", Math.max(0, lagMillis)).with("lag-time", now) : next);
+  }
+
+  public Head withSurroundings(Bytes digest) {
+    return new Head(label.with("surroundings", digest));
   }
 
   public Head witnessedAt(Instant time) {
@@ -172,17 +173,18 @@ public final class Head {
     return label.number("index");
   }
 
-  public long compactRevision() {
-    return label.number("compact");
-  }
-
-  /// {@return whether the newest segment has surroundings with that digest}
+  /// {@return whether surroundings with that digest are saved}
   public boolean hasSurroundings(Bytes digest) {
     return label.all("surroundings").contains(digest.toHex());
   }
 
   /// A keyed digest of HashKV at the head's revision. Two are comparable at one compact revision.
   public record Fingerprint(long compactRevision, Bytes digest) {
+    public static Fingerprint of(Keys keys, long compactRevision, int hash) {
+      return new Fingerprint(
+          compactRevision, keys.digest("hash", Bytes.ofLong(Integer.toUnsignedLong(hash))));
+    }
+
     public boolean contradicts(Fingerprint other) {
       return compactRevision == other.compactRevision && !digest.equals(other.digest);
     }

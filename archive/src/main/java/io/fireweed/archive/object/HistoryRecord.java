@@ -11,6 +11,7 @@ import java.util.Optional;
 /// How a history began.
 ///
 /// @param parent the history that this machine saved before
+/// @param agrees histories whose last saved revision the cluster had, with the same rows
 /// @param contradicts histories that the cluster was not, each with its last revision
 /// @param replaces those among them that a restore has left behind
 /// @param continues the history that the cluster was restored from
@@ -22,6 +23,7 @@ public record HistoryRecord(
     Instant time,
     String cause,
     Optional<String> parent,
+    List<String> agrees,
     Map<String, Long> contradicts,
     Map<String, Long> replaces,
     Optional<String> continues,
@@ -29,6 +31,7 @@ public record HistoryRecord(
   private static final String ID = "[0-9a-f]{16}";
 
   public HistoryRecord {
+    agrees = List.copyOf(agrees);
     contradicts = Map.copyOf(contradicts);
     replaces = Map.copyOf(replaces);
   }
@@ -45,6 +48,7 @@ public record HistoryRecord(
         label.time("time"),
         label.text("cause"),
         label.find("parent").map(_ -> idOf(label, "parent")),
+        label.all("agrees"),
         ends(label, "contradicts"),
         ends(label, "replaces"),
         label.find("continues"),
@@ -57,6 +61,7 @@ public record HistoryRecord(
         .with("cluster-id", clusterId)
         .with("cause", cause)
         .withAll("parent", parent.stream().toList())
+        .withAll("agrees", agrees)
         .withAll("contradicts", lines(contradicts))
         .withAll("replaces", lines(replaces))
         .withAll("continues", continues.stream().toList())

@@ -112,11 +112,10 @@ public final class Crc32c {
   private static int multiply(int a, int b) {
     int product = 0;
     int factor = b;
-    for (int bit = ONE; bit != 0; bit >>>= 1) {
-      if ((a & bit) != 0) {
-        product ^= factor;
-      }
-      factor = (factor & 1) != 0 ? factor >>> 1 ^ POLYNOMIAL : factor >>> 1;
+    // Without branches, which no processor could foresee.
+    for (int bits = a; bits != 0; bits <<= 1) {
+      product ^= factor & (bits >> 31);
+      factor = (factor >>> 1) ^ (POLYNOMIAL & -(factor & 1));
     }
     return product;
   }

@@ -1,0 +1,76 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.api.rpc.AuthRoleGetRequest;
+import io.fireweed.api.rpc.AuthRoleListRequest;
+import io.fireweed.api.rpc.AuthStatusRequest;
+import io.fireweed.api.rpc.AuthStatusResponse;
+import io.fireweed.api.rpc.AuthUserGetRequest;
+import io.fireweed.api.rpc.AuthUserListRequest;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.EtcdClient;
+import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.ProtoWriter;
+import java.util.List;
+
+/// A short text that changes when users or roles do.
+///
+/// From 3.5 on that is the revision of AuthStatus. It goes through the log, where it would end a
+/// member of 3.4: so unless every member is known to be newer, the lists are compared, which do not
+/// show a changed password.
+final class Accounts {
+  private static final String BY_REVISION = "revision:";
+
+  private Accounts() {}
+
+  static String of(LiveCluster cluster, LiveMember member, Surroundings around, Keys keys) {
+    if (around.members().stream()
+        .allMatch(one -> hasAuthStatus(around.versions().getOrDefault(one.id().value(), "")))) {
+      AuthStatusResponse status =
+          member.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance());
+      return BY_REVISION + status.getAuthRevision() + (status.getEnabled() ? ":on" : ":off");
+    }
+    ProtoWriter all =
+        new ProtoWriter().varint(1, refusesStrangers(cluster.options(), member) ? 1 : 0);
+    for (String user :
+        member.ask(Rpc.USER_LIST, AuthUserListRequest.getDefaultInstance()).getUsersList()) {
+      all.utf8(2, user);
+      member
+          .ask(Rpc.USER_GET, AuthUserGetRequest.newBuilder().setName(user).build())
+          .getRolesList()
+          .forEach(role -> all.utf8(3, role));
+    }
+    for (String role :
+        member.ask(Rpc.ROLE_LIST, AuthRoleListRequest.getDefaultInstance()).getRolesList()) {
+      all.utf8(4, role);
+      // Releases differ in what they say that root may do.
+      if (!role.equals("root")) {
+        member
+            .ask(Rpc.ROLE_GET, AuthRoleGetRequest.newBuilder().setRole(role).build())
+            .getPermList()
+            .forEach(right -> all.bytes(5, Bytes.of(right.toByteArray())));
+      }
+    }
+    return "lists:" + keys.digest("accounts", all.toBytes()).slice(0, 16).toHex();
+  }
+
+  private static boolean hasAuthStatus(String version) {
+    return !version.isEmpty() && !version.matches("3\\.[0-4]\\..*");
+  }
+
+  private static boolean refusesStrangers(ClientOptions options, LiveMember member) {
+    if (options.login().isEmpty()) {
+      return false;
+    }
+    try (EtcdClient stranger =
+        EtcdClient.open(ClientOptions.of(List.of(member.endpoint())).withTls(options.tls()))) {
+      long _ = new LiveMember(stranger, member.endpoint(), member.first()).revision();
+      return false;
+    } catch (RefusedException refused) {
+      return true;
+    }
+  }
+}

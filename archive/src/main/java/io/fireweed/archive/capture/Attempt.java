@@ -1,0 +1,347 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.Room;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/// One try to save all that a cluster has now, from one of its members.
+final class Attempt {
+  /// A member reads all that a watch is behind, for each thousand revisions that it sends, and
+  /// holds up writes meanwhile. Beyond this a snapshot is the cheaper way to the same rows.
+  private static final long MAX_WATCHED_REVISIONS = 100_000;
+
+  /// A base that is only due, and failed, is not asked of the cluster again in every run.
+  private static final Duration BASE_RETRY = Duration.ofMinutes(10);
+
+  private static final String SURROUNDINGS = "surroundings";
+
+  private final Run run;
+  private final HistoryWriter writer;
+  private final LiveCluster cluster;
+  private final Reading now;
+  private final Continuity continuity;
+  private final Surroundings surroundings;
+  private final String accounts;
+
+  /// Why a new history begins, if one does.
+  private Optional<String> beginning;
+
+  Attempt(Run run, LiveCluster cluster, LiveMember member) throws IOException {
+    this.run = run;
+    this.writer = run.writer();
+    this.cluster = cluster;
+    this.now = Reading.take(member, run.clock());
+    this.continuity = new Continuity(run.keys(), now);
+    this.beginning =
+        writer
+            .findHead()
+            .map(continuity::findContradiction)
+            .orElse(Optional.of("it was this machine's first backup"));
+    Optional<Bytes> known =
+        beginning.isEmpty() ? run.workspace().find(SURROUNDINGS) : Optional.empty();
+    this.surroundings =
+        Survey.take(cluster, now, known.map(bytes -> Surroundings.decode(bytes, SURROUNDINGS)));
+    this.accounts = Accounts.of(cluster, member, surroundings, run.keys());
+  }
+
+  void carryOut() throws IOException {
+    if (beginning.isEmpty() && continuity.hashesDifferently(writer.head())) {
+      readsDifferently();
+    }
+    if (beginning.isEmpty() && isWitnessDue() && !writer.isUnbroken()) {
+      writer.change(head -> head.wantingBase("segments since the last base are gone"));
+    }
+    Optional<String> gap = beginning.isEmpty() ? watch() : Optional.empty();
+    if (beginning.isPresent() || gap.isPresent()) {
+      snapshot(gap);
+    } else {
+      if (writer.head().findBaseWanted().isEmpty()) {
+        reached();
+      }
+      if (findBaseReason().isEmpty() && isWitnessDue()) {
+        writer.publish("");
+        witness();
+      }
+      if (findBaseReason().isPresent()) {
+        snapshot(Optional.empty());
+      }
+    }
+    if (writer
+        .head()
+        .findFingerprint()
+        .filter(print -> print.compactRevision() == now.compactRevision())
+        .isEmpty()) {
+      continuity
+          .findFingerprint(writer.head().revision())
+          .ifPresent(print -> writer.change(head -> head.withFingerprint(print)));
+    }
+    run.workspace().keep(SURROUNDINGS, surroundings.encode());
+  }
+
+  /// Saves what a watch gives. {@return why a snapshot has to give the rest, if so}
+  private Optional<String> watch() throws IOException {
+    long saved = writer.head().revision();
+    try {
+      if (now.compactRevision() > saved) {
+        throw Overtaken.by(now.compactRevision(), saved);
+      }
+      if (now.revision() - saved > MAX_WATCHED_REVISIONS
+          && Room.fits(run.workspace().scratch(), roomForSnapshot())) {
+        throw new Overtaken("the backup was " + (now.revision() - saved) + " revisions behind");
+      }
+      try (WatchRows rows = new WatchRows(now, saved)) {
+        if (!continuity.hasRowsOf(writer.head(), rows).orElse(true)) {
+          readsDifferently();
+          return Optional.empty();
+        }
+        see();
+        if (now.revision() > saved || !writer.head().hasSurroundings(surroundings.digest())) {
+          writer.saveSegments(
+              rows,
+              new HistoryWriter.Goal(
+                  now, now.revision(), now.answered(), surroundings, now::compactRevisionNow));
+        }
+        return Optional.empty();
+      }
+    } catch (Overtaken overtaken) {
+      see();
+      return Optional.of(overtaken.told());
+    }
+  }
+
+  /// One damaged member is no new history: the others are asked first.
+  private void readsDifferently() {
+    String cause = "revision " + writer.head().revision() + " read differently";
+    run.doubt(cluster, now.member(), cause + " at " + now.member());
+    beginning = Optional.of(cause);
+  }
+
+  private void see() {
+    writer.change(
+        head -> head.seeing(now.revision(), now.status().getRaftAppliedIndex(), accounts));
+  }
+
+  private void reached() {
+    writer.change(
+        head -> head.reaching(now.asked(), run.clock().instant(), run.job().schedule().every()));
+  }
+
+  private Optional<String> findBaseReason() {
+    Head head = writer.head();
+    Duration full = run.job().schedule().full();
+    // Up to a quarter early, by chance, so that machines which began together drift apart.
+    Duration due =
+        full.minus(full.dividedBy(1024).multipliedBy(head.base().text().hashCode() & 0xff));
+    boolean isOld =
+        hasPassed(due, head.base().time())
+            && hasPassed(Collections.min(List.of(full, BASE_RETRY)), head.baseTried());
+    return head.findBaseWanted()
+        .or(
+            () ->
+                Optional.of("users or roles changed")
+                    .filter(_ -> !head.accounts().equals(accounts)))
+        .or(() -> Optional.of("it was asked for").filter(_ -> run.wantsBase()))
+        .or(() -> Optional.of("the last one is old").filter(_ -> isOld));
+  }
+
+  /// Due a run early, so that the time between two is not more than the setting.
+  private boolean isWitnessDue() {
+    Settings.Schedule schedule = run.job().schedule();
+    return hasPassed(
+        schedule
+            .witness()
+            .minus(Collections.min(List.of(schedule.every(), schedule.witness().dividedBy(4)))),
+        writer.head().witnessed());
+  }
+
+  /// A clock that jumps back must not put anything off.
+  private boolean hasPassed(Duration time, Instant since) {
+    return Duration.between(since, now.asked()).abs().compareTo(time) >= 0;
+  }
+
+  private void witness() throws IOException {
+    Head head = writer.head();
+    try (RowLedger ledger = new RowLedger()) {
+      boolean isKept = run.workspace().loadLedger(ledger, head.position().link());
+      Optional<Hearing> hearing =
+          Hearing.hold(
+              cluster,
+              head.baseMember(),
+              head.revision(),
+              isKept ? ledger::agreesWith : _ -> Optional.empty());
+      if (hearing.filter(held -> held.verdict() == Witness.Verdict.DIFFERS).isPresent()) {
+        writer.change(last -> last.wantingBase("a witness differed"));
+      }
+      keep(hearing);
+      if (isKept) {
+        ledger.compact(hearing.map(held -> held.witness().compactRevision()).orElse(0L));
+        run.workspace().keepLedger(ledger, head.position().link());
+      }
+    }
+  }
+
+  private void keep(Optional<Hearing> hearing) throws IOException {
+    if (hearing.isPresent()) {
+      writer.saveWitness(hearing.get());
+      writer.change(head -> head.witnessedAt(now.asked()));
+      hearing
+          .get()
+          .dissenters()
+          .forEach(
+              member ->
+                  run.problem(
+                      "the HashKV of "
+                          + member
+                          + " at revision "
+                          + writer.head().revision()
+                          + " differs from what is saved"));
+    } else {
+      writer.change(head -> head.witnessedAt(Instant.EPOCH));
+    }
+  }
+
+  /// The snapshot, and the object that is made of it.
+  private long roomForSnapshot() {
+    return 2 * now.status().getDbSize();
+  }
+
+  /// @param gap why the watch did not reach "now"
+  private void snapshot(Optional<String> gap) throws IOException {
+    Optional<String> reason = beginning.or(this::findBaseReason);
+    if (beginning.isEmpty()) {
+      writer.publish("");
+    }
+    Room.require(
+        run.workspace().scratch(),
+        roomForSnapshot(),
+        "a snapshot and its packed copy",
+        "free some, or name another disk as backup.work-dir");
+    Path file = run.workspace().scratch().resolve("snapshot.db");
+    run.workspace().disk().delete(file);
+    LiveSnapshot live;
+    try (Turn turn = run.turn(now.status().getDbSize())) {
+      turn.await();
+      live = GuardedSnapshot.take(now.member(), run.workspace().disk(), file, run.progress());
+    }
+    try (TakenSnapshot taken =
+        new TakenSnapshot(live, run.workspace().disk(), run.clock().instant().plusMillis(1))) {
+      if (taken.revision() < now.revision()) {
+        throw new MemberFailure(
+            "snapshot of "
+                + now.member()
+                + ": expected revision "
+                + now.revision()
+                + " or later, found "
+                + taken.revision());
+      }
+      Optional<Hearing> hearing =
+          Hearing.hold(cluster, now.member().id(), taken.revision(), taken.ledger()::agreesWith);
+      if (hearing.filter(held -> held.verdict() == Witness.Verdict.DIFFERS).isPresent()) {
+        run.doubt(
+            cluster,
+            now.member(),
+            "the HashKV of "
+                + now.member()
+                + " at revision "
+                + taken.revision()
+                + " differs from that of the others");
+      }
+      Optional<String> hole = beginning.isEmpty() ? bridge(taken) : Optional.empty();
+      reason = beginning.or(() -> hole).isPresent() ? beginning.or(() -> hole) : reason;
+      if (reason.isPresent()) {
+        base(taken, hearing, hole.isEmpty() && beginning.isEmpty());
+        run.tookBase(
+            live.examination().requireSound().status(),
+            (beginning.isPresent() ? "a new history begins, because " : "a new base, because ")
+                + reason.get());
+      } else {
+        run.note("revisions were read from a snapshot, because " + gap.orElseThrow());
+      }
+    }
+    if (!writer.head().reached().equals(now.asked().truncatedTo(ChronoUnit.MILLIS))) {
+      reached();
+    }
+    if (reason.isEmpty() && isWitnessDue()) {
+      witness();
+    }
+  }
+
+  /// Saves the revisions up to a snapshot's from that snapshot. {@return the cause of a hole}
+  private Optional<String> bridge(TakenSnapshot taken) throws IOException {
+    long saved = writer.head().revision();
+    try {
+      if (taken.compactRevision() > saved) {
+        throw Overtaken.by(taken.compactRevision(), saved);
+      }
+      if (!taken.tip(run.keys(), saved).hasRowsOf(writer.head().position()).orElse(true)) {
+        readsDifferently();
+        return Optional.empty();
+      }
+      if (saved < now.revision()) {
+        writer.saveSegments(
+            taken.rows(),
+            new HistoryWriter.Goal(
+                now, now.revision(), now.answered(), surroundings, taken::compactRevision));
+      }
+      if (writer.head().revision() < taken.revision()) {
+        writer.saveSegments(
+            taken.rows(),
+            new HistoryWriter.Goal(
+                now,
+                taken.revision(),
+                Instant.EPOCH,
+                taken.surroundings(),
+                taken::compactRevision));
+      }
+      return Optional.empty();
+    } catch (Overtaken overtaken) {
+      writer.saveHole(
+          Math.max(writer.head().revision(), taken.compactRevision()), overtaken.told());
+      return Optional.of(overtaken.told());
+    }
+  }
+
+  /// @param isLinked whether segments lead up to it
+  private void base(TakenSnapshot taken, Optional<Hearing> hearing, boolean isLinked)
+      throws IOException {
+    Optional<HistoryRecord> begun = Optional.empty();
+    if (beginning.isPresent()) {
+      Catalog others = Catalog.read(run.job().repository(), run.job().cluster().name() + "/");
+      begun =
+          Optional.of(
+              new Lineage(
+                      others, new Continuity(run.keys(), Reading.take(now.member(), run.clock())))
+                  .record(writer.findHead(), beginning.get(), taken.revision(), now.answered()));
+      run.began(begun.get());
+    }
+    Position position = isLinked ? writer.head().position() : taken.start(run.keys());
+    writer.change(head -> head.withBaseTriedAt(now.asked()));
+    writer.saveBase(
+        taken
+            .label(position)
+            .with("member", now.member().id())
+            .with("version", now.status().getVersion())
+            .with("accounts", accounts),
+        taken.file(),
+        begun);
+    see();
+    writer.change(head -> head.withSurroundings(surroundings.digest()));
+    run.workspace().keepLedger(taken.ledger(), position.link());
+    keep(hearing);
+  }
+}

@@ -1,0 +1,179 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.Waiting;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.retention.Expiry;
+import io.fireweed.archive.retention.Keep;
+import io.fireweed.format.fault.ConflictException;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.fault.UnsupportedException;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+
+/// One run of a backup: saves what happened since the last, and ends by writing the head.
+public final class Backup {
+  /// Enough for every member of five, and for an election.
+  private static final int MAX_ATTEMPTS = 6;
+
+  /// After so long only members that were not tried yet get an attempt.
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final int MAX_FAILURE_LENGTH = 300;
+
+  private final Run run;
+
+  private Backup(Run run) {
+    this.run = run;
+  }
+
+  /// {@return what was done, once the cluster's present revision is saved}
+  ///
+  /// @throws Fault saying how far it came, if not that far
+  public static BackupReport run(BackupJob job, InstantSource clock, Progress progress)
+      throws IOException {
+    try (Workspace workspace = new Workspace(job.workspace())) {
+      return new Backup(new Run(job, workspace, clock, progress)).carryOut();
+    }
+  }
+
+  private BackupReport carryOut() throws IOException {
+    requireRepository();
+    run.writer().resume(run::note);
+    try {
+      attempts();
+    } catch (Fault failure) {
+      throw reworded(failure, recorded(failure));
+    } catch (IOException failure) {
+      throw new IOException(recorded(failure), failure);
+    }
+    run.writer().publish(String.join("; ", run.report().problems()));
+    if (run.report().base().isPresent() && run.job().keep().isPresent()) {
+      expire(run.job().keep().get());
+    }
+    return run.report();
+  }
+
+  private void requireRepository() throws IOException {
+    Repository repository = run.job().repository();
+    if (repository.isInitialized()) {
+      return;
+    }
+    String place = repository.store().location();
+    if (run.workspace().find(Head.NAME).isPresent()
+        && !repository.store().exists(run.job().machinePath() + Head.NAME)) {
+      throw new NotFoundException(
+          place + ": expected the repository that this machine has saved to, found nothing",
+          "is its disk mounted? To begin anew there: fireweed init REPO");
+    }
+    if (repository.initialize(run.clock().instant())) {
+      run.note("a new repository was made at " + place);
+    }
+  }
+
+  private void attempts() throws IOException {
+    long began = System.nanoTime();
+    Map<Long, Integer> tries = new HashMap<>();
+    for (int attempt = 1; ; attempt++) {
+      boolean hasUntried = false;
+      try (LiveCluster cluster = LiveCluster.reach(run.job().cluster().client())) {
+        LiveMember member =
+            Collections.min(
+                cluster.voters(), Comparator.comparing(one -> tries.getOrDefault(one.id(), 0)));
+        tries.merge(member.id(), 1, Integer::sum);
+        hasUntried = cluster.voters().stream().anyMatch(one -> !tries.containsKey(one.id()));
+        new Attempt(run, cluster, member).carryOut();
+        return;
+      } catch (MemberFailure failure) {
+        boolean isHopeless =
+            failure.fault() instanceof CorruptException
+                || System.nanoTime() - began > PATIENCE.toNanos();
+        if (attempt == MAX_ATTEMPTS || (isHopeless && !hasUntried)) {
+          throw failure.fault();
+        }
+        if (!hasUntried) {
+          Waiting.pause(PAUSE);
+        }
+      }
+    }
+  }
+
+  /// Writes the failure into the head, where the store allows. {@return it, and how far all came}
+  private String recorded(Exception failure) {
+    String message =
+        String.valueOf(failure instanceof FileSystemException ? failure : failure.getMessage());
+    // What is wrong with a damaged db may name its keys, and a head is not encrypted.
+    String stored =
+        failure instanceof CorruptException
+            ? "something was damaged; see that machine's log"
+            : message;
+    try {
+      run.writer().publish(stored.substring(0, Math.min(stored.length(), MAX_FAILURE_LENGTH)));
+    } catch (Fault | IOException also) {
+      failure.addSuppressed(also);
+    }
+    return message
+        + "; "
+        + run.writer()
+            .findHead()
+            .map(
+                head ->
+                    "saved up to revision "
+                        + head.revision()
+                        + (head.seenRevision() > head.revision()
+                            ? " of " + head.seenRevision()
+                            : ""))
+            .orElse("nothing is saved yet");
+  }
+
+  private static Fault reworded(Fault fault, String message) {
+    String hint =
+        fault
+            .hint()
+            .orElse(
+                "the next run goes on from there; see what is saved with: fireweed points REPO");
+    return switch (fault) {
+      case CorruptException _, UnsupportedException _ -> new CorruptException(message, hint);
+      case RefusedException _ -> new RefusedException(message, hint);
+      case ConflictException _, NotFoundException _, UnavailableException _ ->
+          new UnavailableException(message, hint);
+    };
+  }
+
+  private void expire(Keep keep) throws IOException {
+    try {
+      Catalog own = Catalog.read(run.job().repository(), run.job().machinePath());
+      Expiry expiry = new Expiry(own, run.clock().instant());
+      for (Folder folder : own.folders()) {
+        Expiry.Change change = expiry.plan(folder, keep);
+        expiry.apply(change);
+        if (!change.marked().isEmpty() || !change.deleted().isEmpty()) {
+          run.note(
+              "keep: %d objects marked to go in a day, %d deleted"
+                  .formatted(change.marked().size(), change.deleted().size()));
+        }
+      }
+    } catch (Fault | IOException failure) {
+      throw new IOException(
+          "saved up to revision "
+              + run.writer().head().revision()
+              + ", but keep failed: "
+              + failure.getMessage(),
+          failure);
+    }
+  }
+}

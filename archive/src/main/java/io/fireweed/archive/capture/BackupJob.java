@@ -1,0 +1,43 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.retention.Keep;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.wire.Bytes;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// What one machine backs up, and where to.
+///
+/// @param machine the name of its folder
+/// @param workDir shared by all jobs of the machine
+public record BackupJob(
+    Repository repository,
+    Settings.Cluster cluster,
+    String machine,
+    Path workDir,
+    Settings.Schedule schedule,
+    Optional<Keep> keep,
+    Scope scope) {
+  /// What a run stores.
+  public enum Scope {
+    WHAT_IS_DUE,
+    WITH_BASE
+  }
+
+  String machinePath() {
+    return cluster.name() + "/" + machine + "/";
+  }
+
+  Path workspace() {
+    return workDir.resolve(
+        cluster.name()
+            + "-"
+            + machine
+            + "-"
+            + Sha256Trailer.of(Bytes.ofUtf8(repository.store().location()).segment())
+                .slice(0, 6)
+                .toHex());
+  }
+}

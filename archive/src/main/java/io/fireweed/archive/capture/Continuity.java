@@ -1,0 +1,68 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.rows.Chain;
+import io.fireweed.format.schema.ClusterId;
+import java.io.IOException;
+import java.util.Optional;
+
+/// Whether a living cluster contradicts a head, which was read before `now` was.
+record Continuity(Keys keys, Reading now) {
+  /// {@return what contradicts it, without a look at rows}
+  Optional<String> findContradiction(Head head) {
+    if (now.member().clusterId() != head.clusterId()) {
+      return Optional.of(
+          "the cluster id changed from "
+              + new ClusterId(head.clusterId())
+              + " to "
+              + new ClusterId(now.member().clusterId()));
+    }
+    if (now.revision() < head.seenRevision()) {
+      return Optional.of(
+          "the revision went back from " + head.seenRevision() + " to " + now.revision());
+    }
+    // After a linearizable read a member has all that any member ever applied, restart or not.
+    long index = Math.max(now.status().getRaftIndex(), now.status().getRaftAppliedIndex());
+    if (index < head.appliedIndex()) {
+      return Optional.of("the raft index went back from " + head.appliedIndex() + " to " + index);
+    }
+    return Optional.empty();
+  }
+
+  /// {@return whether the member has other keys at the head's revision than a member had then}
+  boolean hashesDifferently(Head head) {
+    return head.findFingerprint()
+        .filter(then -> then.compactRevision() == now.compactRevision())
+        .flatMap(then -> findFingerprint(head.revision()).filter(then::contradicts))
+        .isPresent();
+  }
+
+  /// {@return a digest of all keys at a revision, where that is cheap and stays the same}
+  Optional<Head.Fingerprint> findFingerprint(long revision) {
+    LiveMember member = now.member();
+    return member.isSmall() && member.findKeyCount(revision).orElse(0L) > 0
+        ? member
+            .findHash(revision)
+            .map(hash -> Head.Fingerprint.of(keys, hash.compactRevision(), hash.hash()))
+        : Optional.empty();
+  }
+
+  /// {@return whether the head's last revision reads as it did; nothing if it cannot be read}
+  Optional<Boolean> hasRowsOf(Head head, WatchRows rows) throws IOException {
+    return Chain.tip(keys, rows, head.revision(), now::compactRevisionNow)
+        .hasRowsOf(head.position());
+  }
+
+  /// {@return the same by all there is to ask, with a watch of its own}
+  Optional<Boolean> continues(Head head) throws IOException {
+    if (findContradiction(head).isPresent() || hashesDifferently(head)) {
+      return Optional.of(false);
+    }
+    try (WatchRows rows = new WatchRows(now, head.revision())) {
+      return hasRowsOf(head, rows);
+    } catch (Overtaken unknown) {
+      return Optional.empty();
+    }
+  }
+}

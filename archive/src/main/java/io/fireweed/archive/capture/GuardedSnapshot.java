@@ -1,0 +1,117 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.Room;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.EtcdClient;
+import io.fireweed.format.disk.AtomicFile;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.UnavailableException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Takes a snapshot without harming the member: at the speed of the local disk, or not at all.
+///
+/// While a snapshot is read the member cannot use old pages again, and its db grows towards the
+/// quota. So the connection is closed when no byte was taken for a while, whoever is at fault.
+public final class GuardedSnapshot {
+  private static final Duration STALL_LIMIT = Duration.ofSeconds(15);
+  private static final long MIN_BYTES_A_SECOND = 2_000_000;
+
+  private GuardedSnapshot() {}
+
+  /// Saves a sound snapshot of a follower that has every acknowledged write, else of the leader.
+  ///
+  /// @param target must not exist; appears whole or not at all
+  public static LiveSnapshot save(ClientOptions options, Disk disk, Path target, Progress progress)
+      throws IOException {
+    Path part = target.resolveSibling(target.getFileName() + AtomicFile.PART);
+    try (LiveCluster cluster = LiveCluster.reach(options)) {
+      for (Iterator<LiveMember> members = cluster.voters().iterator(); ; ) {
+        LiveMember member = members.next();
+        disk.delete(part);
+        Room.require(
+            part, member.first().getDbSize(), "the snapshot", "name a file on another disk");
+        try {
+          long _ = member.revision();
+          LiveSnapshot snapshot = take(member, disk, part, progress);
+          AtomicFile.publish(disk, part, target);
+          return snapshot;
+        } catch (MemberFailure failure) {
+          if (!members.hasNext()) {
+            throw failure;
+          }
+        } finally {
+          disk.delete(part);
+        }
+      }
+    } catch (MemberFailure failure) {
+      throw failure.fault();
+    }
+  }
+
+  /// {@return a snapshot whose digest, pages and rows are sound}
+  static LiveSnapshot take(LiveMember member, Disk disk, Path target, Progress progress)
+      throws IOException {
+    AtomicLong movedNanos = new AtomicLong(System.nanoTime());
+    AtomicBoolean isStalled = new AtomicBoolean();
+    long size = member.first().getDbSize();
+    ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
+    try (EtcdClient own = member.client().to(List.of(member.endpoint()))) {
+      // Another connection, which a load balancer could lead to another member.
+      StatusResponse _ = new LiveMember(own, member.endpoint(), member.first()).status();
+      movedNanos.set(System.nanoTime());
+      Future<?> _ =
+          watchdog.scheduleWithFixedDelay(
+              () -> {
+                if (System.nanoTime() - movedNanos.get() > STALL_LIMIT.toNanos()
+                    && !isStalled.getAndSet(true)) {
+                  own.close();
+                }
+              },
+              1,
+              1,
+              TimeUnit.SECONDS);
+      LiveSnapshot snapshot =
+          LiveSnapshot.save(
+              own,
+              member.endpoint(),
+              Duration.ofSeconds(60 + size / MIN_BYTES_A_SECOND),
+              disk,
+              target,
+              (step, done, _, unit) -> {
+                movedNanos.set(System.nanoTime());
+                progress.update(step, done, Math.max(done, size), unit);
+              });
+      if (!snapshot.examination().isSound()) {
+        throw new CorruptException(
+            "the db of " + member + " is damaged: " + snapshot.examination().damage().getFirst(),
+            "replace that member; to keep its db all the same, stop it and copy its data directory");
+      }
+      return snapshot;
+    } catch (Fault fault) {
+      throw isStalled.get() && fault instanceof UnavailableException
+          ? new MemberFailure(
+              "snapshot of "
+                  + member
+                  + ": stalled for "
+                  + STALL_LIMIT.toSeconds()
+                  + " s and was broken off, so that the member's db does not grow")
+          : LiveMember.translated(fault);
+    } finally {
+      watchdog.shutdownNow();
+    }
+  }
+}

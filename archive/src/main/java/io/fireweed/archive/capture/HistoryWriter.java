@@ -1,0 +1,288 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Reach;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.StoredObject;
+import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.archive.rows.RowSource;
+import io.fireweed.archive.rows.SegmentReader;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+
+/// Writes one machine's folder in the order of `docs/repository.md`, and keeps its head.
+final class HistoryWriter {
+  private static final long SEGMENT_BYTES = 64L << 20;
+
+  private final Repository repository;
+  private final String machinePath;
+  private final Workspace workspace;
+  private final InstantSource clock;
+  private final List<StoredObject> stored = new ArrayList<>();
+  private Optional<Head> head = Optional.empty();
+
+  /// How far segments are to go, and what stands beside them.
+  ///
+  /// @param time when the cluster stood at `revision`; the epoch if that is not known
+  /// @param compactRevision asked after rows were read: a compaction at a revision takes its
+  ///     deletions from a watch of 3.4, without a word
+  record Goal(
+      Reading now,
+      long revision,
+      Instant time,
+      Surroundings surroundings,
+      LongSupplier compactRevision) {}
+
+  HistoryWriter(
+      Repository repository, String machinePath, Workspace workspace, InstantSource clock) {
+    this.repository = repository;
+    this.machinePath = machinePath;
+    this.workspace = workspace;
+    this.clock = clock;
+  }
+
+  /// Takes up the head that this machine wrote last, or the store's if that is further.
+  void resume(Consumer<String> notes) throws IOException {
+    List<Head> heads = new ArrayList<>();
+    try {
+      workspace
+          .find(Head.NAME)
+          .map(bytes -> Head.of(Label.decode(bytes, Head.NAME, repository.keys(), Head.NAME)))
+          .ifPresent(heads::add);
+    } catch (RefusedException otherKeys) {
+      notes.accept("the repository was made anew, with other keys");
+    }
+    try {
+      repository.findLabel(machinePath + Head.NAME, Head.NAME).map(Head::of).ifPresent(heads::add);
+    } catch (CorruptException damaged) {
+      notes.accept(damaged.getMessage() + "; it is written anew");
+    }
+    if (heads.size() == 2 && heads.getFirst().history().equals(heads.getLast().history())) {
+      heads.remove(
+          ObjectName.ORDER.compare(heads.getFirst().newest(), heads.getLast().newest()) < 0
+              ? 0
+              : 1);
+    }
+    ObjectStore store = repository.store();
+    for (Head one : heads) {
+      String path = machinePath + one.history() + "/";
+      if (store.exists(path + one.base())
+          && (one.newest().equals(one.base()) || store.exists(path + one.newest()))) {
+        head = Optional.of(one);
+        return;
+      }
+      if (!store.list(path).isEmpty()) {
+        head = Optional.of(one.wantingBase("objects that the head names are gone"));
+        return;
+      }
+      notes.accept("history " + one.history() + " is gone from the repository");
+    }
+  }
+
+  /// {@return whether the store lists a base and every segment from it to the head}
+  boolean isUnbroken() throws IOException {
+    NavigableMap<ObjectName, Long> objects = new TreeMap<>(ObjectName.ORDER);
+    repository
+        .store()
+        .list(path())
+        .forEach(
+            entry ->
+                ObjectName.parse(entry.name().substring(path().length()))
+                    .ifPresent(name -> objects.put(name, entry.sizeBytes())));
+    objects.put(head().newest(), 0L);
+    objects.put(head().base(), 0L);
+    return new Reach(new Folder(path(), head().history(), objects, Optional.empty(), head))
+        .findBase(head().newest().end())
+        .isPresent();
+  }
+
+  Optional<Head> findHead() {
+    return head;
+  }
+
+  Head head() {
+    return head.orElseThrow();
+  }
+
+  void change(UnaryOperator<Head> change) {
+    head = head.map(change);
+  }
+
+  List<StoredObject> stored() {
+    return List.copyOf(stored);
+  }
+
+  /// Stores the head, if there is one.
+  void publish(String failure) throws IOException {
+    if (head.isPresent()) {
+      Bytes bytes = head().label(clock.instant(), failure).encode(repository.keys());
+      try {
+        workspace.keep(Head.NAME, bytes);
+      } finally {
+        repository.store().put(machinePath + Head.NAME, bytes);
+      }
+    }
+  }
+
+  /// Stores the revisions after the head's, up to the goal.
+  ///
+  /// @throws Overtaken if the source cannot give them all
+  void saveSegments(RowSource source, Goal goal) throws IOException {
+    do {
+      saveSegment(source, goal);
+      if (head().revision() < goal.revision()) {
+        publish("");
+      }
+    } while (head().revision() < goal.revision());
+  }
+
+  private void saveSegment(RowSource source, Goal goal) throws IOException {
+    Position before = head().position();
+    Chain chain = new Chain(repository.keys(), before.revision(), before.link());
+    try (RowLedger piece = new RowLedger();
+        DiskFile spool = workspace.fresh("rows")) {
+      try (DataOutputStream out =
+          new DataOutputStream(
+              new BufferedOutputStream(Files.newOutputStream(spool.path()), 1 << 16))) {
+        RowSource.Sink sink =
+            row -> {
+              row.writeTo(out);
+              piece.add(row);
+            };
+        while (chain.revision() < goal.revision() && out.size() < SEGMENT_BYTES) {
+          if (!chain.extend(source, sink)) {
+            throw new Overtaken(
+                "revision " + (chain.revision() + 1) + " had no event, as after a revision bump");
+          }
+        }
+      }
+      long compacted = goal.compactRevision().getAsLong();
+      if (compacted > before.revision()) {
+        throw Overtaken.by(compacted, before.revision());
+      }
+      Position after = piece.rowCount() == 0 ? before : chain.position();
+      Label label = segmentLabel(before, after, goal).with("bytes", spool.size());
+      if (piece.rowCount() > 0) {
+        workspace.extendLedger(before.link(), piece, after.link());
+      }
+      try (InputStream body =
+          SegmentReader.body(goal.surroundings(), Files.newInputStream(spool.path()))) {
+        ObjectName name = put(path(), label, body);
+        change(last -> last.after(name, label).withSurroundings(label.bytes("content")));
+      }
+    }
+  }
+
+  private Label segmentLabel(Position before, Position after, Goal goal) {
+    LiveMember member = goal.now().member();
+    StatusResponse first = goal.now().status();
+    StatusResponse last = member.status();
+    Optional<Long> keys =
+        member.isSmall() ? member.findKeyCount(after.revision()) : Optional.empty();
+    return after
+        .into(
+            Label.of(
+                    ObjectKind.SEGMENT,
+                    before.revision(),
+                    after.revision(),
+                    nextSerial(),
+                    after.revision() == goal.revision() ? goal.time() : Instant.EPOCH)
+                .with("link-before", before.link()))
+        .with("member", member.id())
+        .with("term-before", first.getRaftTerm())
+        .with("index-before", first.getRaftAppliedIndex())
+        .with("term", last.getRaftTerm())
+        .with("index", last.getRaftAppliedIndex())
+        .with("accounts", head().accounts())
+        .withAll("keys", keys.stream().map(String::valueOf).toList())
+        .with("content", goal.surroundings().digest());
+  }
+
+  /// Records why the revisions between the head's and `next` cannot be saved.
+  void saveHole(long next, String cause) throws IOException {
+    ObjectName _ =
+        repository.put(
+            path(),
+            Label.of(
+                    ObjectKind.HOLE,
+                    head().revision(),
+                    next,
+                    head().newest().serial(),
+                    clock.instant())
+                .with("cause", cause));
+  }
+
+  /// Stores a base and reads it back. The head changes only then.
+  ///
+  /// @param begun if it is the first of a new history
+  void saveBase(Label unnumbered, Path snapshot, Optional<HistoryRecord> begun) throws IOException {
+    Head before =
+        begun.map(record -> Head.begin(record.id(), record.clusterId())).orElseGet(this::head);
+    String path = machinePath + before.history() + "/";
+    if (begun.isPresent()) {
+      ObjectName _ = repository.put(path, begun.get().label());
+    }
+    Label label = unnumbered.with("serial", begun.isPresent() ? 1 : nextSerial());
+    try (InputStream body = Files.newInputStream(snapshot)) {
+      ObjectName name = put(path, label, body);
+      repository.readBack(path, name);
+      head = Optional.of(before.after(name, label));
+    }
+  }
+
+  /// Stores a witness of the head's revision.
+  void saveWitness(Hearing hearing) throws IOException {
+    ObjectName _ =
+        put(
+            path(),
+            hearing
+                .witness()
+                .label(
+                    head().position().link(),
+                    hearing.verdict(),
+                    head().newest().serial(),
+                    clock.instant()),
+            InputStream.nullInputStream());
+  }
+
+  private ObjectName put(String path, Label label, InputStream body) throws IOException {
+    stored.add(repository.put(path, label, body, workspace.scratch()));
+    return stored.getLast().name();
+  }
+
+  private long nextSerial() {
+    return head().newest().serial() + 1;
+  }
+
+  private String path() {
+    return machinePath + head().history() + "/";
+  }
+}

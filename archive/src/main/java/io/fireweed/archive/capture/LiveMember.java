@@ -1,0 +1,200 @@
+package io.fireweed.archive.capture;
+
+import com.google.protobuf.ByteString;
+import io.fireweed.api.error.EtcdError;
+import io.fireweed.api.rpc.HashKVRequest;
+import io.fireweed.api.rpc.HashKVResponse;
+import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.api.rpc.ResponseHeader;
+import io.fireweed.api.rpc.StatusRequest;
+import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.api.rpc.WatchCreateRequest;
+import io.fireweed.api.rpc.WatchResponse;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.client.CallWords;
+import io.fireweed.client.Endpoint;
+import io.fireweed.client.EtcdClient;
+import io.fireweed.client.MemberWatch;
+import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.MemberId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// One member that answered. Its calls fail with [MemberFailure], or are refused for want of
+/// rights.
+///
+/// @param first what it answered when the run began
+record LiveMember(EtcdClient client, Endpoint endpoint, StatusResponse first) {
+  /// A watch from this key to this end is one of all keys.
+  static final ByteString LOWEST_KEY = ByteString.copyFrom(new byte[1]);
+
+  static final Duration CALL_LIMIT = Duration.ofSeconds(15);
+  private static final Duration HASH_LIMIT = Duration.ofMinutes(3);
+
+  /// Up to here counting keys and hashing them takes a member some milliseconds.
+  private static final long SMALL_DB_BYTES = 32L << 20;
+
+  long id() {
+    return first.getHeader().getMemberId();
+  }
+
+  long clusterId() {
+    return first.getHeader().getClusterId();
+  }
+
+  boolean isSmall() {
+    return first.getDbSize() <= SMALL_DB_BYTES;
+  }
+
+  <Q, A> A ask(Rpc<Q, A> rpc, Q request) {
+    return guarded(() -> client.askOnce(endpoint, rpc, request, CALL_LIMIT));
+  }
+
+  <T> T guarded(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (Fault fault) {
+      throw translated(fault);
+    }
+  }
+
+  static RuntimeException translated(Fault fault) {
+    String words = String.valueOf(fault.getMessage());
+    if (words.contains("permission denied") || words.contains("user name is empty")) {
+      return new RefusedException(
+          words
+              + "; a backup needs a user with the role root, as etcd demands for Snapshot and HashKV",
+          "name the user in the configuration, and: etcdctl user grant-role NAME root");
+    }
+    return CallWords.isAbout(fault, EtcdError.AUTH_FAILED)
+        ? new RefusedException(words, "check user and password in the configuration")
+        : new MemberFailure(fault);
+  }
+
+  StatusResponse status() {
+    StatusResponse status = ask(Rpc.STATUS, StatusRequest.getDefaultInstance());
+    requireSame(status.getHeader());
+    return status;
+  }
+
+  /// Behind a load balancer, or after a restart, somebody else may answer at this address.
+  void requireSame(ResponseHeader header) {
+    if (header.getClusterId() != clusterId() || header.getMemberId() != id()) {
+      throw new MemberFailure(
+          new UnavailableException(
+              endpoint
+                  + ": expected member "
+                  + new MemberId(id())
+                  + " as before, found "
+                  + new MemberId(header.getMemberId()),
+              "name the members' own client URLs as endpoints, not a proxy's"));
+    }
+  }
+
+  /// {@return the cluster's revision by a linearizable read, which this member has then reached}
+  long revision() {
+    ResponseHeader header =
+        ask(Rpc.RANGE, RangeRequest.newBuilder().setKey(LOWEST_KEY).setCountOnly(true).build())
+            .getHeader();
+    requireSame(header);
+    return header.getRevision();
+  }
+
+  /// {@return how many keys lived at a revision; nothing if that is compacted}
+  Optional<Long> findKeyCount(long revision) {
+    return unlessCompacted(
+        () -> ask(Rpc.RANGE, counting(revision).setRangeEnd(LOWEST_KEY).build()).getCount());
+  }
+
+  /// {@return its compact revision, 0 for none}
+  ///
+  /// No call tells it, except the end of a watch that begins too early.
+  ///
+  /// @param known one that it had before
+  long compactRevision(long known) {
+    long from = Math.max(known, 1);
+    if (unlessCompacted(() -> ask(Rpc.RANGE, counting(from).build())).isPresent()) {
+      return known;
+    }
+    try (MemberWatch watch =
+        guarded(
+            () ->
+                client.watchAt(
+                    endpoint,
+                    WatchCreateRequest.newBuilder()
+                        .setKey(LOWEST_KEY)
+                        .setStartRevision(from)
+                        .build()))) {
+      // First that it was created, then that it has ended.
+      for (int i = 0; i < 2; i++) {
+        long compacted =
+            guarded(() -> watch.next(CALL_LIMIT)).map(WatchResponse::getCompactRevision).orElse(0L);
+        if (compacted > 0) {
+          return compacted;
+        }
+      }
+    }
+    throw new MemberFailure(this + ": expected a watch to tell its compact revision, found none");
+  }
+
+  /// {@return its HashKV at a revision that it has reached; nothing if that is compacted}
+  Optional<Witness> findHash(long revision) {
+    // Up to 3.5 the compact revision itself is hashed only when it is asked for as "the newest".
+    return unlessCompacted(() -> hash(revision))
+        .or(
+            () ->
+                revision() == revision
+                    ? Optional.of(hash(0))
+                        .filter(
+                            newest ->
+                                newest.getHeader().getRevision() == revision
+                                    && revision() == revision)
+                    : Optional.empty())
+        .filter(answer -> answer.getCompactRevision() <= revision)
+        .map(
+            answer ->
+                new Witness(
+                    id(), revision, Math.max(0, answer.getCompactRevision()), answer.getHash()));
+  }
+
+  private HashKVResponse hash(long revision) {
+    HashKVResponse answer =
+        guarded(
+            () ->
+                client.askOnce(
+                    endpoint,
+                    Rpc.HASH_KV,
+                    HashKVRequest.newBuilder().setRevision(revision).build(),
+                    HASH_LIMIT));
+    requireSame(answer.getHeader());
+    return answer;
+  }
+
+  private static RangeRequest.Builder counting(long revision) {
+    return RangeRequest.newBuilder()
+        .setKey(LOWEST_KEY)
+        .setRevision(revision)
+        .setSerializable(true)
+        .setCountOnly(true);
+  }
+
+  private static <T> Optional<T> unlessCompacted(Supplier<T> call) {
+    try {
+      return Optional.of(call.get());
+    } catch (MemberFailure failure) {
+      if (CallWords.isAbout(failure.fault(), EtcdError.COMPACTED)) {
+        return Optional.empty();
+      }
+      throw failure;
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "member " + new MemberId(id()) + " at " + endpoint;
+  }
+}

@@ -1,0 +1,117 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.hash.StatusHash;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.stream.Stream;
+
+/// What the attempts of one run share, and what they have to tell.
+final class Run {
+  private final BackupJob job;
+  private final Workspace workspace;
+  private final HistoryWriter writer;
+  private final InstantSource clock;
+  private final Progress progress;
+  private final List<String> notes = new ArrayList<>();
+  private final SequencedSet<String> problems = new LinkedHashSet<>();
+
+  /// By member: why what it has is not believed.
+  private final SequencedMap<Long, String> doubts = new LinkedHashMap<>();
+
+  private Optional<StatusHash> base = Optional.empty();
+
+  Run(BackupJob job, Workspace workspace, InstantSource clock, Progress progress) {
+    this.job = job;
+    this.workspace = workspace;
+    this.writer = new HistoryWriter(job.repository(), job.machinePath(), workspace, clock);
+    this.clock = clock;
+    this.progress = progress;
+  }
+
+  BackupJob job() {
+    return job;
+  }
+
+  Keys keys() {
+    return job.repository().keys();
+  }
+
+  Workspace workspace() {
+    return workspace;
+  }
+
+  HistoryWriter writer() {
+    return writer;
+  }
+
+  InstantSource clock() {
+    return clock;
+  }
+
+  Progress progress() {
+    return progress;
+  }
+
+  Turn turn(long dbBytes) throws IOException {
+    return new Turn(
+        job.repository().store(), job.cluster().name(), workspace.owner(), dbBytes, clock);
+  }
+
+  boolean wantsBase() {
+    return job.scope() == BackupJob.Scope.WITH_BASE && base.isEmpty();
+  }
+
+  /// Ends the attempt at a member whose data differs, unless most members have been found so.
+  void doubt(LiveCluster cluster, LiveMember member, String why) {
+    if (doubts.put(member.id(), why) == null && doubts.size() <= cluster.voters().size() / 2) {
+      throw new MemberFailure(new CorruptException(why));
+    }
+    doubts.clear();
+  }
+
+  void began(HistoryRecord record) {
+    record
+        .continues()
+        .ifPresent(
+            history ->
+                note("this cluster continues history " + history + ", from which it was restored"));
+    if (!record.replaces().keySet().containsAll(record.contradicts().keySet())) {
+      note(
+          "this cluster contradicts what was saved before; all of that is kept, and a restore needs --history: fireweed points REPO");
+    }
+  }
+
+  void tookBase(StatusHash contents, String why) {
+    base = Optional.of(contents);
+    note(why);
+  }
+
+  void note(String text) {
+    notes.add(text);
+  }
+
+  void problem(String text) {
+    problems.add(text);
+  }
+
+  BackupReport report() {
+    return new BackupReport(
+        writer.head().history(),
+        writer.head().revision(),
+        writer.stored(),
+        base,
+        notes,
+        Stream.concat(doubts.values().stream(), problems.stream()).toList());
+  }
+}

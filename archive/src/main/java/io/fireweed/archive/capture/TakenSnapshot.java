@@ -1,0 +1,87 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.DbRows;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.archive.rows.RowSource;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.verify.Examination;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.schema.SnapshotImage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+
+/// A sound snapshot on the local disk, opened to become a base and to give segments.
+final class TakenSnapshot implements AutoCloseable {
+  private final LiveSnapshot live;
+  private final Instant time;
+  private final Examination.Contents contents;
+  private final SnapshotImage image;
+  private final ReadTx tx;
+  private final RowLedger ledger = new RowLedger();
+
+  /// @param time when it had arrived
+  TakenSnapshot(LiveSnapshot live, Disk disk, Instant time) throws IOException {
+    this.live = live;
+    this.time = time;
+    this.contents = live.examination().requireSound();
+    this.image = SnapshotImage.open(disk, live.examination().file());
+    this.tx = image.db().read();
+    ledger.addAll(tx);
+  }
+
+  Path file() {
+    return live.examination().file();
+  }
+
+  /// {@return its revision, read from its own bytes: the cluster went on after it was asked}
+  long revision() {
+    return contents.hashKv().hashRevision();
+  }
+
+  long compactRevision() {
+    return Math.max(0, contents.hashKv().compactRevision());
+  }
+
+  RowLedger ledger() {
+    return ledger;
+  }
+
+  RowSource rows() {
+    return new DbRows(tx);
+  }
+
+  Surroundings surroundings() {
+    return Surroundings.of(tx);
+  }
+
+  Position tip(Keys keys, long revision) throws IOException {
+    return Chain.tip(keys, rows(), revision, this::compactRevision);
+  }
+
+  /// {@return where a chain stands that begins with this}
+  Position start(Keys keys) throws IOException {
+    return tip(keys, revision()).withLink(keys.digest("base", live.transfer().sha256()));
+  }
+
+  Label label(Position position) {
+    return position
+        .into(Label.of(ObjectKind.BASE, Math.max(1, compactRevision()), revision(), 0, time))
+        .with("keys", contents.status().userKeyCount())
+        .with("bytes", live.transfer().sizeBytes())
+        .with("content", live.transfer().sha256());
+  }
+
+  @Override
+  public void close() {
+    ledger.close();
+    tx.close();
+    image.close();
+  }
+}

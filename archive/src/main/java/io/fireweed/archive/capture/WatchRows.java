@@ -1,0 +1,117 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.api.rpc.WatchCreateRequest;
+import io.fireweed.api.rpc.WatchResponse;
+import io.fireweed.api.rpc.mvcc.Event;
+import io.fireweed.archive.rows.Row;
+import io.fireweed.archive.rows.RowSource;
+import io.fireweed.client.MemberWatch;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.RevisionKey;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+
+/// The revisions that one watch over all keys tells, as the member's rows.
+///
+/// A response ends with a whole revision unless it is marked as a fragment. Responses without
+/// events are passed over: 3.4 sends notices of progress ahead of the events that they speak of.
+final class WatchRows implements RowSource, AutoCloseable {
+  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+
+  /// Longer than a dead connection takes to show.
+  private static final int MAX_SILENT_SECONDS = 40;
+
+  private final Reading now;
+  private final long from;
+  private final MemberWatch watch;
+  private final Deque<Event> events = new ArrayDeque<>();
+  private boolean isFragment;
+
+  WatchRows(Reading now, long from) {
+    LiveMember member = now.member();
+    WatchCreateRequest request =
+        WatchCreateRequest.newBuilder()
+            .setKey(LiveMember.LOWEST_KEY)
+            .setRangeEnd(LiveMember.LOWEST_KEY)
+            .setStartRevision(from)
+            .setFragment(true)
+            .build();
+    this.now = now;
+    this.from = from;
+    this.watch = member.guarded(() -> member.client().watchAt(member.endpoint(), request));
+  }
+
+  /// @throws Overtaken if the watch ends at a compaction, or tells nothing
+  @Override
+  public void read(long revision, Sink sink) throws IOException {
+    if (revision == now.revision()
+        && revision <= Math.max(1, now.compactRevision())
+        && revision == from) {
+      return; // It may have no event, and no later one would show that.
+    }
+    for (long sub = 0; sub == 0 || isFragment || !events.isEmpty(); sub++) {
+      long told = first(revision).getKv().getModRevision();
+      if (told > revision) {
+        return;
+      }
+      if (told < revision) {
+        throw new MemberFailure(
+            "watch of "
+                + now.member()
+                + ": expected revision "
+                + revision
+                + ", found "
+                + told
+                + " again");
+      }
+      sink.take(row(events.remove(), new Revision(revision, sub)));
+    }
+  }
+
+  private static Row row(Event event, Revision revision) {
+    return event.getType() == Event.EventType.DELETE
+        ? Row.of(
+            RevisionKey.tombstone(revision),
+            event.getKv().newBuilderForType().setKey(event.getKv().getKey()).build().toByteArray())
+        : Row.of(RevisionKey.put(revision), event.getKv().toByteArray());
+  }
+
+  private Event first(long awaited) {
+    for (int silent = 0; events.isEmpty(); silent++) {
+      Optional<WatchResponse> response = now.member().guarded(() -> watch.next(LOOK_AGAIN));
+      if (response.isPresent()) {
+        take(response.get());
+      } else if (now.compactRevision() < awaited && now.compactRevisionNow() >= awaited) {
+        throw Overtaken.by(now.compactRevisionNow(), from);
+      }
+      if (silent > MAX_SILENT_SECONDS) {
+        throw new Overtaken("the watch did not tell revision " + awaited);
+      }
+    }
+    return events.element();
+  }
+
+  private void take(WatchResponse response) {
+    if (response.getCompactRevision() > 0) {
+      throw Overtaken.by(response.getCompactRevision(), from);
+    }
+    if (response.getCanceled()) {
+      throw LiveMember.translated(
+          new UnavailableException("watch of " + now.member() + ": " + response.getCancelReason()));
+    }
+    if (response.getEventsCount() > 0) {
+      now.member().requireSame(response.getHeader());
+      events.addAll(response.getEventsList());
+      isFragment = response.getFragment();
+    }
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+  }
+}

@@ -1,0 +1,165 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.Waiting;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/// One machine's directory for one cluster and repository, locked while a run lasts.
+///
+/// | name | holds |
+/// |---|---|
+/// | `head` | its own last head, which a clone with the same id cannot replace |
+/// | `surroundings` | the leases that are known |
+/// | `ledger/` | a [RowLedger]: `start`, then a piece a segment, named by the link before it |
+/// | `scratch/` | the snapshot and the objects of this run |
+///
+/// All of it can be done without. So nothing is forced, and what fails its checksum is not there.
+final class Workspace implements AutoCloseable {
+  private static final Duration LOCK_PAUSE = Duration.ofMillis(200);
+  private static final int LOCK_TRIES = 300;
+  private static final String START = "start";
+
+  private final Disk disk = new LocalDisk();
+  private final Path root;
+  private final DiskFile lock;
+
+  Workspace(Path root) throws IOException {
+    this.root = root;
+    disk.createDirectories(root.resolve("ledger"));
+    this.lock = openLock();
+    try {
+      awaitLock();
+      disk.createDirectories(scratch());
+      empty(scratch());
+    } catch (IOException | RuntimeException failure) {
+      lock.close();
+      throw failure;
+    }
+  }
+
+  private DiskFile openLock() throws IOException {
+    try {
+      return disk.create(root.resolve("lock"));
+    } catch (FileAlreadyExistsException there) {
+      return disk.openWrite(root.resolve("lock"));
+    }
+  }
+
+  private void awaitLock() throws IOException {
+    for (int i = 0; i < LOCK_TRIES; i++) {
+      try {
+        lock.lock(LockMode.EXCLUSIVE);
+        return;
+      } catch (RefusedException held) {
+        Waiting.pause(LOCK_PAUSE);
+      }
+    }
+    throw new UnavailableException(
+        root + ": expected to be free, found another backup at work for more than a minute",
+        "try again when it has ended");
+  }
+
+  Disk disk() {
+    return disk;
+  }
+
+  Path scratch() {
+    return root.resolve("scratch");
+  }
+
+  /// {@return what tells this machine from a clone with its id, unless this was cloned too}
+  String owner() throws IOException {
+    Bytes owner = find("owner").orElse(Bytes.fromHex(HistoryRecord.newId()));
+    keep("owner", owner);
+    return owner.toHex();
+  }
+
+  Optional<Bytes> find(String name) throws IOException {
+    Bytes all =
+        disk.exists(root.resolve(name))
+            ? Bytes.of(Files.readAllBytes(root.resolve(name)))
+            : Bytes.EMPTY;
+    Bytes content = all.slice(Math.min(Sha256Trailer.LENGTH, all.length()), all.length());
+    return all.startsWith(Sha256Trailer.of(content.segment()))
+        ? Optional.of(content)
+        : Optional.empty();
+  }
+
+  void keep(String name, Bytes content) throws IOException {
+    try (DiskFile file = fresh(name)) {
+      file.write(Sha256Trailer.of(content.segment()).plus(content).buffer(), 0);
+      disk.replace(file.path(), root.resolve(name));
+    }
+  }
+
+  /// Keeps a whole ledger in place of all that was kept.
+  void keepLedger(RowLedger ledger, Bytes link) throws IOException {
+    keepPiece(START, ledger, link);
+    for (Path piece : disk.list(root.resolve("ledger"))) {
+      if (!piece.endsWith(START)) {
+        disk.delete(piece);
+      }
+    }
+  }
+
+  void extendLedger(Bytes linkBefore, RowLedger piece, Bytes link) throws IOException {
+    if (disk.exists(root.resolve("ledger").resolve(START))) {
+      keepPiece(linkBefore.toHex(), piece, link);
+    }
+  }
+
+  private void keepPiece(String name, RowLedger ledger, Bytes link) throws IOException {
+    try (DiskFile file = fresh(name)) {
+      ledger.save(file, link);
+      disk.replace(file.path(), root.resolve("ledger").resolve(name));
+    }
+  }
+
+  /// Fills an empty ledger. {@return whether what was kept leads to that link}
+  boolean loadLedger(RowLedger ledger, Bytes link) throws IOException {
+    String name = START;
+    while (!name.equals(link.toHex())) {
+      try (DiskFile file = disk.openRead(root.resolve("ledger").resolve(name))) {
+        name = ledger.load(file).map(Bytes::toHex).orElse("damaged");
+      } catch (NoSuchFileException broken) {
+        empty(root.resolve("ledger"));
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// {@return a new file in [#scratch]}
+  DiskFile fresh(String name) throws IOException {
+    disk.delete(scratch().resolve(name));
+    return disk.create(scratch().resolve(name));
+  }
+
+  private void empty(Path directory) throws IOException {
+    for (Path left : disk.list(directory)) {
+      disk.deleteTree(left);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (lock) {
+      empty(scratch());
+    }
+  }
+}

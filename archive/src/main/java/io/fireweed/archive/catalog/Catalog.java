@@ -1,0 +1,247 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Everything below one place of a store.
+///
+/// @param repository with the link key, if an identity could tell it
+/// @param damage heads and records that could not be read
+public record Catalog(Repository repository, List<Folder> folders, List<String> damage) {
+  private static final int MAX_KEY_TRIES = 20;
+
+  public Catalog {
+    folders = List.copyOf(folders);
+    damage = List.copyOf(damage);
+  }
+
+  /// Lists a place, and reads its heads and the records of its histories.
+  ///
+  /// @param below empty for the whole store, else ending with `/`
+  public static Catalog read(Repository repository, String below) throws IOException {
+    List<ObjectStore.Entry> entries = repository.store().list(below);
+    SortedMap<String, NavigableMap<ObjectName, Long>> objects = new TreeMap<>();
+    sort(entries, objects);
+    Repository opened = withLinkKey(repository, objects);
+    List<String> damage = new ArrayList<>();
+    Map<String, Head> heads = new TreeMap<>();
+    for (ObjectStore.Entry entry : entries) {
+      if (Folder.lastName(entry.name()).equals(Head.NAME)) {
+        try {
+          opened
+              .findLabel(entry.name(), Head.NAME)
+              .map(Head::of)
+              .ifPresent(
+                  head -> heads.put(Folder.above(entry.name()) + head.history() + "/", head));
+        } catch (CorruptException damaged) {
+          damage.add(String.valueOf(damaged.getMessage()));
+        }
+      }
+    }
+    for (Map.Entry<String, Head> head : heads.entrySet()) {
+      catchUp(opened.store(), head.getKey(), head.getValue(), objects);
+    }
+    List<Folder> folders = new ArrayList<>();
+    for (Map.Entry<String, NavigableMap<ObjectName, Long>> folder : objects.entrySet()) {
+      String path = folder.getKey();
+      Optional<HistoryRecord> record = findRecord(opened, path, folder.getValue().keySet(), damage);
+      String id = record.map(HistoryRecord::id).orElse(Folder.lastName(path));
+      // A head follows its history into a folder of another name, unless that is only a copy.
+      String usual = Folder.above(path) + id + "/";
+      boolean isNamed = path.equals(usual) || !objects.containsKey(usual);
+      folders.add(
+          new Folder(
+              path,
+              id,
+              folder.getValue(),
+              record,
+              Optional.ofNullable(isNamed ? heads.remove(usual) : null)));
+    }
+    heads.forEach(
+        (path, head) ->
+            folders.add(
+                new Folder(
+                    path,
+                    head.history(),
+                    new TreeMap<>(ObjectName.ORDER),
+                    Optional.empty(),
+                    Optional.of(head))));
+    return new Catalog(opened, folders, damage);
+  }
+
+  private static void sort(
+      List<ObjectStore.Entry> entries, Map<String, NavigableMap<ObjectName, Long>> into) {
+    for (ObjectStore.Entry entry : entries) {
+      ObjectName.parse(Folder.lastName(entry.name()))
+          .ifPresent(
+              name ->
+                  into.computeIfAbsent(
+                          Folder.above(entry.name()), _ -> new TreeMap<>(ObjectName.ORDER))
+                      .put(name, entry.sizeBytes()));
+    }
+  }
+
+  /// A head is newer than the list that led to it, and some stores list what they had a while ago.
+  private static void catchUp(
+      ObjectStore store,
+      String path,
+      Head head,
+      Map<String, NavigableMap<ObjectName, Long>> objects)
+      throws IOException {
+    for (ObjectName name : List.of(head.newest(), head.base())) {
+      Map<ObjectName, Long> listed = objects.get(path);
+      if ((listed == null || !listed.containsKey(name)) && store.exists(path + name)) {
+        sort(List.of(new ObjectStore.Entry(path + name, 0)), objects);
+        sort(store.list(path), objects);
+      }
+    }
+  }
+
+  private static Repository withLinkKey(
+      Repository repository, Map<String, NavigableMap<ObjectName, Long>> objects)
+      throws IOException {
+    if (repository.keys().hasLinkKey() || !repository.keys().hasIdentity()) {
+      return repository;
+    }
+    Optional<Fault> failure = Optional.empty();
+    for (Map.Entry<String, NavigableMap<ObjectName, Long>> folder : objects.entrySet()) {
+      // Recipients may have changed: the identity opens the newest objects, or the oldest.
+      List<ObjectName> names =
+          folder.getValue().keySet().stream().filter(ObjectName::isEncrypted).toList();
+      for (int i = 0; i < Math.min(names.size(), MAX_KEY_TRIES); i++) {
+        try {
+          return repository.withLinkKeyOf(
+              folder.getKey(), (i % 2 == 0 ? names.reversed() : names).get(i / 2));
+        } catch (CorruptException | NotFoundException | RefusedException unread) {
+          failure = Optional.of(unread);
+        }
+      }
+    }
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+    return repository;
+  }
+
+  private static Optional<HistoryRecord> findRecord(
+      Repository repository, String path, Set<ObjectName> names, List<String> damage)
+      throws IOException {
+    List<ObjectName> records =
+        names.stream().filter(name -> name.kind() == ObjectKind.HISTORY).toList();
+    if (records.size() > 1) {
+      throw new RefusedException(
+          repository.where(path)
+              + ": expected one history in a folder, found "
+              + records.size()
+              + " mixed",
+          "copy the repository again, keeping its folders apart");
+    }
+    try {
+      if (!records.isEmpty()) {
+        return Optional.of(HistoryRecord.of(repository.label(path, records.getFirst())));
+      }
+      damage.add(
+          repository.where(path) + ": expected a record of how this history began, found none");
+    } catch (CorruptException | NotFoundException damaged) {
+      damage.add(String.valueOf(damaged.getMessage()));
+    }
+    return Optional.empty();
+  }
+
+  /// {@return this, which has backups}
+  public Catalog requireAny() {
+    if (folders.isEmpty()) {
+      throw new NotFoundException(
+          repository.store().location() + ": expected backups, found none",
+          "check the location; to make the first: fireweed backup -c FILE");
+    }
+    return this;
+  }
+
+  public List<String> clusters() {
+    return folders.stream().map(Folder::cluster).distinct().sorted().toList();
+  }
+
+  /// {@return the part of one cluster}
+  ///
+  /// @param name may be left out if there is only one
+  public Catalog ofCluster(Optional<String> name) {
+    List<String> all = requireAny().clusters();
+    List<String> fitting =
+        name.filter(all::contains)
+            .map(List::of)
+            .orElseGet(
+                () ->
+                    all.stream()
+                        .filter(
+                            one ->
+                                name.isEmpty() || one.isEmpty() || one.equalsIgnoreCase(name.get()))
+                        .toList());
+    String found = Bytes.ofUtf8(String.join(", ", all)).toString();
+    if (fitting.isEmpty()) {
+      throw new NotFoundException(
+          repository.store().location()
+              + ": expected the cluster "
+              + Bytes.ofUtf8(name.orElseThrow())
+              + ", found "
+              + found,
+          "name one with --cluster");
+    }
+    if (fitting.size() > 1) {
+      throw new RefusedException(
+          repository.store().location() + ": expected one cluster, found " + found,
+          "name one with --cluster");
+    }
+    return new Catalog(
+        repository,
+        folders.stream().filter(folder -> fitting.contains(folder.cluster())).toList(),
+        damage);
+  }
+
+  /// {@return the restores that were recorded, the oldest first; damaged records are left out}
+  public SequencedMap<ObjectName, RestoreRecord> restores() throws IOException {
+    SequencedMap<ObjectName, RestoreRecord> restores =
+        new TreeMap<>(Comparator.comparingLong(ObjectName::serial).thenComparing(ObjectName.ORDER));
+    for (Folder folder : folders) {
+      for (ObjectName name : folder.all(ObjectKind.RESTORE)) {
+        findLabel(folder, name).ifPresent(label -> restores.put(name, RestoreRecord.of(label)));
+      }
+    }
+    return restores;
+  }
+
+  /// {@return the label of an object that a command can do without, if it can be read}
+  public Optional<Label> findLabel(Folder folder, ObjectName name) throws IOException {
+    try {
+      return canOpen(name) ? Optional.of(repository.label(folder.path(), name)) : Optional.empty();
+    } catch (CorruptException | NotFoundException | RefusedException unread) {
+      return Optional.empty();
+    }
+  }
+
+  boolean canOpen(ObjectName name) {
+    return !name.isEncrypted() || repository.keys().hasIdentity();
+  }
+}

@@ -1,0 +1,126 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// One history of one machine.
+///
+/// @param path below the place that was listed; empty, or ending with `/`
+/// @param id from its record, else from its path
+/// @param objects with their sizes in the store, in [ObjectName#ORDER]
+/// @param head if its machine's head names this history
+public record Folder(
+    String path,
+    String id,
+    NavigableMap<ObjectName, Long> objects,
+    Optional<HistoryRecord> record,
+    Optional<Head> head) {
+  public Folder {
+    objects = Collections.unmodifiableNavigableMap(new TreeMap<>(objects));
+  }
+
+  /// {@return the path of its cluster's folder; empty if that or less was listed}
+  public String cluster() {
+    return above(above(path)).replaceFirst("/$", "");
+  }
+
+  /// {@return the name of its machine's folder; empty if that or less was listed}
+  public String machine() {
+    return lastName(above(path));
+  }
+
+  public String headPath() {
+    return above(path) + Head.NAME;
+  }
+
+  static String above(String path) {
+    return path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1);
+  }
+
+  static String lastName(String path) {
+    return path.substring(above(path).length()).replace("/", "");
+  }
+
+  /// {@return the id of the history, which a branch shares}
+  public String history() {
+    return record.map(HistoryRecord::id).orElse(id);
+  }
+
+  public List<ObjectName> all(ObjectKind kind) {
+    return objects.keySet().stream().filter(name -> name.kind() == kind).toList();
+  }
+
+  /// {@return bases and segments}
+  public List<ObjectName> data() {
+    return objects.keySet().stream().filter(Folder::isData).toList();
+  }
+
+  private static boolean isData(ObjectName name) {
+    return name.kind() == ObjectKind.BASE || name.kind() == ObjectKind.SEGMENT;
+  }
+
+  public Optional<ObjectName> findNewest() {
+    return objects.descendingKeySet().stream().filter(Folder::isData).findFirst();
+  }
+
+  /// {@return the highest revision that its cluster is known to have had}
+  public long knownRevision() {
+    long named =
+        objects.keySet().stream()
+            .mapToLong(name -> name.kind() == ObjectKind.RESTORE ? 0 : name.to())
+            .max()
+            .orElse(0);
+    return Math.max(named, head.map(Head::seenRevision).orElse(0L));
+  }
+
+  /// {@return the moment up to which it has every write}
+  public Instant reached() {
+    return head.map(Head::reached)
+        .orElseGet(
+            () ->
+                data().reversed().stream()
+                    .filter(name -> name.timeMillis() != 0)
+                    .findFirst()
+                    .map(ObjectName::time)
+                    .orElse(Instant.EPOCH));
+  }
+
+  public Optional<Long> findClusterId() {
+    return record.map(HistoryRecord::clusterId).or(() -> head.map(Head::clusterId));
+  }
+
+  /// {@return what its head names and the list lacks}
+  public List<ObjectName> gone() {
+    return head.stream()
+        .flatMap(named -> Stream.of(named.base(), named.newest()))
+        .distinct()
+        .filter(name -> !objects.containsKey(name))
+        .toList();
+  }
+
+  public long sizeBytes() {
+    return objects.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  public long sizeBytes(Collection<ObjectName> some) {
+    return some.stream().mapToLong(name -> objects.getOrDefault(name, 0L)).sum();
+  }
+
+  /// {@return this folder as if some objects were not there}
+  public Folder without(Predicate<ObjectName> left) {
+    NavigableMap<ObjectName, Long> rest = new TreeMap<>(objects);
+    rest.keySet().removeIf(left);
+    return new Folder(path, id, rest, record, head);
+  }
+}

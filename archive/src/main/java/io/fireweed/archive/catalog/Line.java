@@ -1,0 +1,41 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectName;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Folders that hold one history.
+///
+/// @param folders the one that names the line first
+/// @param knownRevision the highest that its cluster is known to have had
+public record Line(List<Folder> folders, long knownRevision) {
+  public Line {
+    folders = List.copyOf(folders);
+  }
+
+  public String id() {
+    return folders.getFirst().id();
+  }
+
+  /// {@return the moment up to which some machine has saved every write}
+  public Instant reached() {
+    return folders.stream().map(Folder::reached).max(Comparator.naturalOrder()).orElseThrow();
+  }
+
+  /// {@return the bases and segments of all its folders}
+  public Stream<ObjectName> data() {
+    return folders.stream().flatMap(folder -> folder.data().stream());
+  }
+
+  /// {@return the record that says which history it was restored from}
+  Optional<HistoryRecord> findContinuation() {
+    return folders.stream()
+        .flatMap(folder -> folder.record().stream())
+        .filter(record -> record.restore().isPresent())
+        .findFirst();
+  }
+}

@@ -1,0 +1,255 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The lines of history of one cluster's name, and which of them a point means.
+public final class Lines {
+  /// How much later than a restored cluster's first backup the old one's last may seem to be.
+  private static final Duration CLOCK_SLACK = Duration.ofSeconds(5);
+
+  private final Catalog catalog;
+  private final Kinship kinship;
+
+  /// The furthest first.
+  private final List<Folder> folders = new ArrayList<>();
+
+  public Lines(Catalog catalog) throws IOException {
+    this.catalog = catalog;
+    this.kinship = new Kinship(catalog);
+    for (Folder folder : catalog.folders()) {
+      if (folder.head().isPresent() || folder.findNewest().isPresent()) {
+        folders.addAll(kinship.branches(folder));
+      }
+    }
+    folders.sort(
+        Comparator.comparingLong(
+                (Folder folder) -> folder.findNewest().map(ObjectName::to).orElse(0L))
+            .reversed());
+  }
+
+  /// {@return the lines that no restore has left behind; more than one contradict each other}
+  public List<Line> current() throws IOException {
+    return group(folders.stream().filter(folder -> !isReplaced(folder)).toList());
+  }
+
+  /// {@return whether a restored cluster has taken the place of that folder's}
+  public boolean isReplaced(Folder folder) {
+    long known = folder.knownRevision();
+    return records()
+        .anyMatch(
+            record ->
+                record.replaces().getOrDefault(folder.history(), -1L) >= known
+                    && folder
+                        .head()
+                        .filter(head -> head.reached().isAfter(record.time().plus(CLOCK_SLACK)))
+                        .isEmpty());
+  }
+
+  private Stream<HistoryRecord> records() {
+    return folders.stream().flatMap(folder -> folder.record().stream());
+  }
+
+  /// {@return the line that holds a moment}
+  ///
+  /// @param history the id of one of its folders, or the start of it
+  /// @throws RefusedException if several could be meant
+  public Line choose(Moment moment, Optional<String> history) throws IOException {
+    List<Line> current = history.isPresent() ? List.of(around(named(history.get()))) : current();
+    if (current.isEmpty()) {
+      throw new NotFoundException(
+          catalog.repository().store().location() + ": expected a base, found none",
+          "see what is there with: fireweed points REPO");
+    }
+    Map<String, Line> holders = new LinkedHashMap<>();
+    for (Line line : current) {
+      Line holder = ancestorAt(line, moment);
+      if (current.size() == 1 || couldHold(holder, moment)) {
+        holders.put(holder.id(), holder);
+      }
+    }
+    if (holders.size() != 1) {
+      throw contradiction(current);
+    }
+    return holders.values().iterator().next();
+  }
+
+  private static boolean couldHold(Line line, Moment moment) {
+    return switch (moment) {
+      case Moment.Latest _, Moment.Proven _ -> true;
+      case Moment.AtRevision(long revision) -> revision <= line.knownRevision();
+      case Moment.AtTime(Instant time) ->
+          line.data().anyMatch(name -> name.timeMillis() != 0 && !name.time().isAfter(time))
+              || line.folders().stream()
+                  .anyMatch(
+                      folder ->
+                          folder.record().filter(record -> record.time().isAfter(time)).isEmpty());
+    };
+  }
+
+  /// What came before a restore is in the history that was restored.
+  private Line ancestorAt(Line start, Moment moment) throws IOException {
+    Line line = start;
+    for (int depth = 0; depth < folders.size() && line.findContinuation().isPresent(); depth++) {
+      HistoryRecord record = line.findContinuation().orElseThrow();
+      boolean isBefore =
+          moment instanceof Moment.AtRevision(long revision)
+              ? revision < record.restore().orElseThrow().to()
+              : !couldHold(line, moment);
+      Optional<Folder> parent =
+          folders.stream()
+              .filter(folder -> record.continues().equals(Optional.of(folder.id())))
+              .findFirst();
+      if (!isBefore || parent.isEmpty()) {
+        break;
+      }
+      line = around(parent.get());
+    }
+    return line;
+  }
+
+  private Folder named(String history) {
+    String wanted = history.strip().toLowerCase(Locale.ROOT);
+    List<Folder> begun = folders.stream().filter(folder -> folder.id().startsWith(wanted)).toList();
+    return begun.stream()
+        .filter(folder -> folder.id().equals(wanted) || begun.size() == 1)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new NotFoundException(
+                    "--history expected one of "
+                        + folders.stream().map(Folder::id).distinct().toList()
+                        + ", found "
+                        + Bytes.ofUtf8(history),
+                    "see them with: fireweed points REPO"));
+  }
+
+  private Line around(Folder first) throws IOException {
+    return group(
+            Stream.concat(
+                    Stream.of(first),
+                    folders.stream()
+                        .filter(
+                            folder ->
+                                !(folder.path() + folder.id()).equals(first.path() + first.id())))
+                .toList())
+        .getFirst();
+  }
+
+  /// Where nothing contradicts anything, all is one line. Else a folder belongs only where it is
+  /// known to.
+  private List<Line> group(List<Folder> all) throws IOException {
+    boolean isPeaceful =
+        all.stream()
+            .allMatch(folder -> folder.record().isPresent() || folder.findNewest().isEmpty());
+    for (int i = 0; i < all.size() && isPeaceful; i++) {
+      isPeaceful = !verdicts(all.get(i), all.subList(0, i)).contains(Kinship.Verdict.CONTRADICTING);
+    }
+    List<Line> lines = new ArrayList<>();
+    for (List<Folder> left = new ArrayList<>(all); !left.isEmpty(); ) {
+      List<Folder> line = new ArrayList<>(List.of(left.removeFirst()));
+      int next = 0;
+      while (next < left.size()) {
+        Set<Kinship.Verdict> known = verdicts(left.get(next), line);
+        if (!known.contains(Kinship.Verdict.CONTRADICTING)
+            && (isPeaceful
+                || known.contains(Kinship.Verdict.SAME)
+                || left.get(next).findNewest().isEmpty())) {
+          line.add(left.remove(next));
+          next = 0;
+        } else {
+          next++;
+        }
+      }
+      lines.add(lineOf(line));
+    }
+    return lines;
+  }
+
+  private Set<Kinship.Verdict> verdicts(Folder folder, List<Folder> others) throws IOException {
+    Set<Kinship.Verdict> verdicts = EnumSet.noneOf(Kinship.Verdict.class);
+    for (Folder other : others) {
+      verdicts.add(kinship.between(folder, other));
+    }
+    return verdicts;
+  }
+
+  /// {@return the line of some folders} How far a history went, its successors remember.
+  public Line lineOf(List<Folder> some) {
+    long known = 0;
+    for (Folder folder : some) {
+      long told =
+          records()
+              .mapToLong(record -> record.contradicts().getOrDefault(folder.id(), 0L))
+              .max()
+              .orElse(0);
+      known = Math.max(known, Math.max(told, folder.knownRevision()));
+    }
+    return new Line(some, known);
+  }
+
+  /// {@return the refusal to choose, with what an operator chooses by}
+  public RefusedException contradiction(List<Line> lines) throws IOException {
+    StringBuilder text =
+        new StringBuilder(catalog.repository().store().location())
+            .append(": expected one history, found ")
+            .append(lines.size())
+            .append(" that contradict each other:");
+    for (Line line : lines) {
+      Folder first = line.folders().getFirst();
+      text.append(
+          "\n  --history %s  %s, revision %d, time %s, size %d kB"
+              .formatted(
+                  line.id(),
+                  keys(first),
+                  line.knownRevision(),
+                  line.reached().truncatedTo(ChronoUnit.SECONDS),
+                  Math.ceilDiv(first.sizeBytes(), 1000)));
+      first
+          .record()
+          .ifPresent(
+              record -> text.append("; began because ").append(Bytes.ofUtf8(record.cause())));
+    }
+    return new RefusedException(
+        text.toString(),
+        "name the one that you want with --history; to look inside first: fireweed ls REPO@latest --history ID");
+  }
+
+  private String keys(Folder folder) throws IOException {
+    for (ObjectName name :
+        Stream.concat(
+                folder.findNewest().stream(),
+                folder.all(ObjectKind.BASE).reversed().stream().limit(1))
+            .toList()) {
+      Optional<Long> keys =
+          catalog
+              .findLabel(folder, name)
+              .filter(label -> label.find("keys").isPresent())
+              .map(label -> label.number("keys"));
+      if (keys.isPresent()) {
+        return keys.get()
+            + " keys"
+            + (folder.findNewest().orElseThrow().to() == name.to() ? "" : " in its last base");
+      }
+    }
+    return "keys unknown";
+  }
+}

@@ -1,0 +1,89 @@
+package io.fireweed.archive.catalog;
+
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// What follows the `@` of `REPO@…`.
+public sealed interface Moment {
+  /// The newest complete revision.
+  record Latest() implements Moment {}
+
+  /// The newest proven revision.
+  record Proven() implements Moment {}
+
+  record AtRevision(long revision) implements Moment {}
+
+  /// The newest revision that was known to exist by then.
+  record AtTime(Instant time) implements Moment {}
+
+  /// {@return the moment that a text names, if it names one}
+  ///
+  /// @param now with the zone of a time that has none
+  static Optional<Moment> parse(String text, ZonedDateTime now) {
+    String word = text.strip().toLowerCase(Locale.ROOT);
+    try {
+      if (word.matches("latest|rev:0+")) {
+        return Optional.of(new Latest());
+      }
+      if (word.matches("rev:\\d+")) {
+        return Optional.of(new AtRevision(Long.parseLong(word.substring("rev:".length()))));
+      }
+      return word.equals("proven")
+          ? Optional.of(new Proven())
+          : ago(word)
+              .map(now.toInstant()::minus)
+              .or(() -> date(word, now.getZone()))
+              .map(AtTime::new);
+    } catch (NumberFormatException | DateTimeException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Duration> ago(String word) {
+    String part = "(\\d{1,6})\\s*(s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?|w|weeks?)\\s*";
+    if (!word.matches("(" + part + "){1,5}ago")) {
+      return Optional.empty();
+    }
+    return Pattern.compile(part)
+        .matcher(word)
+        .results()
+        .map(
+            found ->
+                Duration.ofSeconds(
+                    Long.parseLong(found.group(1))
+                        * switch (found.group(2).charAt(0)) {
+                          case 's' -> 1;
+                          case 'm' -> 60;
+                          case 'h' -> 3_600;
+                          case 'd' -> 86_400;
+                          default -> 604_800;
+                        }))
+        .reduce(Duration::plus);
+  }
+
+  private static Optional<Instant> date(String word, ZoneId local) {
+    Matcher parts =
+        Pattern.compile(
+                "(\\d{4}-\\d\\d-\\d\\d)(?:[t _]+(\\d\\d:\\d\\d(?::\\d\\d(?:[.,]\\d{1,9})?)?))?\\s*(z|utc|gmt|[+-]\\d\\d(?::?\\d\\d)?)?")
+            .matcher(word);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    LocalTime time =
+        parts.group(2) == null
+            ? LocalTime.MIDNIGHT
+            : LocalTime.parse(parts.group(2).replace(',', '.'));
+    ZoneId zone =
+        parts.group(3) == null ? local : ZoneId.of(parts.group(3).toUpperCase(Locale.ROOT));
+    return Optional.of(LocalDate.parse(parts.group(1)).atTime(time).atZone(zone).toInstant());
+  }
+}

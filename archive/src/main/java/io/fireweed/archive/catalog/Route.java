@@ -1,0 +1,40 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The objects that a revision is built from.
+///
+/// @param segments from the base to the one that holds the revision; none if the base holds it
+/// @param beyond the segments after those, up to the next witness
+public record Route(
+    Folder folder,
+    long revision,
+    ObjectName base,
+    List<ObjectName> segments,
+    List<ObjectName> beyond) {
+  public Route {
+    segments = List.copyOf(segments);
+    beyond = List.copyOf(beyond);
+  }
+
+  /// {@return the base and its segments, in order}
+  public List<ObjectName> needed() {
+    return Stream.concat(Stream.of(base), segments.stream()).toList();
+  }
+
+  /// {@return the witnesses along the way, in order}
+  public List<ObjectName> witnesses() {
+    Set<ObjectName.Joint> joints =
+        Stream.concat(needed().stream(), beyond.stream())
+            .map(ObjectName::end)
+            .collect(Collectors.toSet());
+    return folder.all(ObjectKind.WITNESS).stream()
+        .filter(name -> joints.contains(name.end()))
+        .toList();
+  }
+}

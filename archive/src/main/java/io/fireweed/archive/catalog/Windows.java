@@ -1,0 +1,122 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Witness;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What a folder can restore, as far as names tell.
+///
+/// @param proven by the witnesses that were equal when they were taken
+public record Windows(List<Span> complete, List<Span> proven, List<Hole> holes) {
+  /// Revisions that cannot be restored.
+  public record Hole(Span span, Kind kind, String cause) {}
+
+  /// Why they cannot.
+  public enum Kind {
+    NEVER_SAVED,
+    EXPIRED,
+    LOST
+  }
+
+  public Windows {
+    complete = List.copyOf(complete);
+    proven = List.copyOf(proven);
+    holes = List.copyOf(holes);
+  }
+
+  public static Windows of(Catalog catalog, Folder folder) throws IOException {
+    Reach reach = new Reach(folder);
+    List<Span> complete =
+        Span.joined(
+            reach.objects().stream().map(name -> new Span(name.from(), name.to())).toList());
+    List<Hole> known = recordedHoles(catalog, folder);
+    List<Hole> holes = new ArrayList<>();
+    long next =
+        folder
+            .record()
+            .map(HistoryRecord::revision)
+            .orElse(complete.isEmpty() ? 1 : complete.getFirst().first());
+    for (Span span : complete) {
+      explain(new Span(next, span.first() - 1), known, holes);
+      next = Math.max(next, span.last() + 1);
+    }
+    if (folder.head().isPresent() || !folder.data().isEmpty()) {
+      explain(new Span(next, folder.knownRevision()), known, holes);
+    }
+    return new Windows(complete, proven(folder, reach), holes);
+  }
+
+  private static List<Span> proven(Folder folder, Reach reach) {
+    Map<ObjectName, List<ObjectName>> chains = new HashMap<>();
+    List<ObjectName> equal =
+        folder.all(ObjectKind.WITNESS).stream()
+            .filter(name -> name.has(Witness.Verdict.EQUAL))
+            .toList();
+    for (ObjectName witness : equal) {
+      reach
+          .findBase(witness.end())
+          .ifPresent(base -> chains.computeIfAbsent(base, _ -> new ArrayList<>()).add(witness));
+    }
+    return Span.joined(
+        chains.values().stream().flatMap(chain -> Span.provenBy(chain).stream()).toList());
+  }
+
+  private static List<Hole> recordedHoles(Catalog catalog, Folder folder) throws IOException {
+    List<Hole> holes = new ArrayList<>();
+    for (ObjectName name : folder.all(ObjectKind.EXPIRY)) {
+      holes.add(new Hole(new Span(name.from(), name.to()), Kind.EXPIRED, "expired"));
+    }
+    for (ObjectName name : folder.all(ObjectKind.HOLE)) {
+      holes.add(
+          new Hole(
+              new Span(name.from() + 1, name.to()),
+              Kind.NEVER_SAVED,
+              catalog
+                  .findLabel(folder, name)
+                  .map(label -> label.text("cause"))
+                  .orElse("never saved")));
+    }
+    folder
+        .head()
+        .ifPresent(
+            head ->
+                holes.add(
+                    new Hole(
+                        new Span(head.revision() + 1, head.seenRevision()),
+                        Kind.NEVER_SAVED,
+                        "the last run saw them, and has not saved them")));
+    return holes;
+  }
+
+  /// Cuts a gap into the parts that have a recorded cause, and those that have none.
+  private static void explain(Span gap, List<Hole> known, List<Hole> into) {
+    for (long at = gap.first(); at <= gap.last(); at = into.getLast().span().last() + 1) {
+      long first = at;
+      long nextKnown =
+          known.stream()
+              .mapToLong(hole -> hole.span().first())
+              .filter(start -> start > first)
+              .min()
+              .orElse(Long.MAX_VALUE);
+      Hole cause =
+          known.stream()
+              .filter(hole -> hole.span().contains(first))
+              .findFirst()
+              .orElse(new Hole(new Span(first, nextKnown - 1), Kind.LOST, "objects are missing"));
+      boolean goesOn = first > gap.first() && into.getLast().cause().equals(cause.cause());
+      into.add(
+          new Hole(
+              new Span(
+                  goesOn ? into.removeLast().span().first() : first,
+                  Math.min(gap.last(), cause.span().last())),
+              cause.kind(),
+              cause.cause()));
+    }
+  }
+}

@@ -1,0 +1,9 @@
+/// What a repository holds, by the names of its objects, its heads and its records.
+///
+/// A [Catalog] has a [Folder] for each history of each machine. [Reach] finds the [Route] from a
+/// base to a revision in one; [Windows] sums that up for people. [Kinship] compares folders, and
+/// [Lines] sorts them into each [Line] of history, of which a [Moment] names one.
+@NullMarked
+package io.fireweed.archive.catalog;
+
+import org.jspecify.annotations.NullMarked;

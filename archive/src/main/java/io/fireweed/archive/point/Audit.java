@@ -1,0 +1,209 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Reach;
+import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.catalog.Windows;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.OpenObject;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.rows.SegmentReader;
+import io.fireweed.archive.verify.Examination;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/// Reads a whole repository: every object, every link, every witness.
+public final class Audit {
+  private final Catalog catalog;
+  private final Scratch scratch;
+  private final Progress progress;
+
+  /// What one folder is worth.
+  ///
+  /// @param windows without the objects that were found damaged; what is proven is computed anew,
+  ///     and nothing for a sample
+  public record Result(
+      Folder folder, int readCount, int comparedCount, Windows windows, List<String> findings) {
+    public Result {
+      findings = List.copyOf(findings);
+    }
+  }
+
+  /// What has come of one folder so far.
+  private static final class Tally {
+    final Set<ObjectName> read = new HashSet<>();
+    final Set<ObjectName> damaged = new HashSet<>();
+    final SequencedSet<String> findings = new LinkedHashSet<>();
+    final List<Span> proven = new ArrayList<>();
+    int comparedCount;
+  }
+
+  public Audit(Catalog catalog, Scratch scratch, Progress progress) {
+    this.catalog = catalog;
+    this.scratch = scratch;
+    this.progress = progress;
+  }
+
+  public Result whole(Folder folder) throws IOException {
+    Tally tally = new Tally();
+    for (Optional<Route> route = findUnread(folder, tally);
+        route.isPresent();
+        route = findUnread(folder, tally)) {
+      replay(route.get(), tally);
+    }
+    return finish(folder, List.copyOf(folder.objects().keySet()), tally);
+  }
+
+  /// Reads a random share of the objects, each by itself, and follows the links by their names.
+  public Result sample(Folder folder, double share, RandomGenerator random) throws IOException {
+    List<ObjectName> names = new ArrayList<>(folder.objects().keySet());
+    Collections.shuffle(names, random);
+    return finish(folder, names.subList(0, (int) Math.ceil(names.size() * share)), new Tally());
+  }
+
+  /// {@return a chain with a base or a witness that was not read yet, the newest first}
+  private static Optional<Route> findUnread(Folder folder, Tally tally) {
+    Reach reach = new Reach(folder.without(tally.damaged::contains));
+    return reach.objects().reversed().stream()
+        .filter(name -> !tally.read.contains(reach.baseOf(name)))
+        .findFirst()
+        .map(reach::routeTo)
+        .or(
+            () ->
+                folder.all(ObjectKind.WITNESS).reversed().stream()
+                    .filter(name -> !tally.read.contains(name))
+                    .flatMap(name -> reach.find(name.end()).stream())
+                    .findFirst());
+  }
+
+  private void replay(Route route, Tally tally) throws IOException {
+    try (Replay replay = new Replay(catalog.repository(), route, scratch, progress)) {
+      Examination base = Examination.of(replay.base());
+      if (!base.isSound()) {
+        throw new Unusable(
+            route.base(), where(route.folder(), route.base()) + ": " + base.damage().getFirst());
+      }
+      replay.run(PointRequest.Shape.AS_IT_WAS, progress);
+      tally.read.addAll(route.needed());
+      tally.read.addAll(route.witnesses());
+      tally.findings.addAll(replay.damagedWitnesses());
+      tally.findings.addAll(replay.testimony().dissents());
+      tally.proven.addAll(replay.testimony().proven());
+      tally.comparedCount += replay.testimony().comparedCount();
+    } catch (Unusable unusable) {
+      route.needed().stream().filter(unusable::isAbout).forEach(tally.damaged::add);
+      tally.read.addAll(tally.damaged);
+      tally.findings.add(unusable.told());
+    }
+  }
+
+  private Result finish(Folder folder, List<ObjectName> wanted, Tally tally) throws IOException {
+    for (ObjectName name : wanted) {
+      try {
+        if (tally.read.add(name)) {
+          read(folder, name);
+          progress.update("reading objects", tally.read.size(), wanted.size(), Progress.Unit.ITEMS);
+        }
+      } catch (CorruptException | NotFoundException damaged) {
+        tally.damaged.add(name);
+        tally.findings.add(String.valueOf(damaged.getMessage()));
+      }
+    }
+    folder
+        .gone()
+        .forEach(
+            name ->
+                tally.findings.add(
+                    where(folder, name) + ": its machine's head names it, but it is gone"));
+    Windows windows = Windows.of(catalog, folder.without(tally.damaged::contains));
+    windows.holes().stream()
+        .filter(hole -> hole.kind() == Windows.Kind.LOST)
+        .forEach(
+            hole ->
+                tally.findings.add(
+                    catalog.repository().where(folder.path())
+                        + ": revisions "
+                        + hole.span()
+                        + " cannot be restored: objects are missing or damaged"));
+    missingSerials(folder)
+        .forEach(
+            span ->
+                tally.findings.add(
+                    catalog.repository().where(folder.path())
+                        + ": expected a base or segment with the serial "
+                        + span
+                        + ", found none"));
+    return new Result(
+        folder,
+        tally.read.size(),
+        tally.comparedCount,
+        new Windows(windows.complete(), Span.joined(tally.proven), windows.holes()),
+        List.copyOf(tally.findings));
+  }
+
+  /// An object is missed even where a later base holds its revisions too.
+  private List<Span> missingSerials(Folder folder) throws IOException {
+    List<Span> known = new ArrayList<>(List.of(new Span(0, 0)));
+    folder.data().forEach(name -> known.add(new Span(name.serial(), name.serial())));
+    for (ObjectName mark : folder.all(ObjectKind.EXPIRY)) {
+      catalog
+          .findLabel(folder, mark)
+          .ifPresent(
+              label ->
+                  known.add(
+                      new Span(mark.serial(), Math.max(mark.serial(), label.number("until") - 1))));
+    }
+    List<Span> joined = Span.joined(known);
+    return IntStream.range(1, joined.size())
+        .mapToObj(i -> new Span(joined.get(i - 1).last() + 1, joined.get(i).first() - 1))
+        .toList();
+  }
+
+  private void read(Folder folder, ObjectName name) throws IOException {
+    Repository repository = catalog.repository();
+    if (name.kind().isRecord()) {
+      Label _ = repository.label(folder.path(), name);
+    } else if (name.kind() == ObjectKind.BASE) {
+      scratch.disk().delete(UnpackedBase.of(repository, folder, name, scratch, 0, progress).file());
+    } else {
+      try (OpenObject object = repository.open(folder.path(), name)) {
+        if (name.kind() == ObjectKind.SEGMENT) {
+          new SegmentReader(object, repository.keys()).finish(_ -> {});
+        } else {
+          object.finish();
+        }
+      }
+    }
+  }
+
+  /// {@return what is wrong outside the folders of histories}
+  public List<String> findings() throws IOException {
+    List<String> findings = new ArrayList<>(catalog.damage());
+    try {
+      Optional<Label> _ = catalog.repository().findLabel(Repository.MARK, Repository.MARK);
+    } catch (CorruptException damaged) {
+      findings.add(String.valueOf(damaged.getMessage()));
+    }
+    return findings;
+  }
+
+  private String where(Folder folder, ObjectName name) {
+    return catalog.repository().where(folder.path() + name);
+  }
+}

@@ -1,0 +1,40 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.verify.Examination;
+import java.nio.file.Path;
+import java.util.List;
+
+/// A point as a snapshot file, and what it is worth.
+///
+/// @param provenRevision the newest proven one up to this point; 0 if there is none
+/// @param agreedRevision the same if the member of the base counts as a witness too
+/// @param version of the member that the base came from
+/// @param losses what is known to be missing; the point is not what was asked for
+/// @param warnings what was damaged or guessed, without a loss of revisions
+public record BuiltPoint(
+    Path file,
+    Line line,
+    Route route,
+    Examination.Contents contents,
+    Surroundings surroundings,
+    String version,
+    long provenRevision,
+    long agreedRevision,
+    List<String> losses,
+    List<String> warnings) {
+  public BuiltPoint {
+    losses = List.copyOf(losses);
+    warnings = List.copyOf(warnings);
+  }
+
+  public long revision() {
+    return route.revision();
+  }
+
+  public boolean isProven() {
+    return provenRevision == revision();
+  }
+}

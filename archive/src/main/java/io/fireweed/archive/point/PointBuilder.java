@@ -1,0 +1,223 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.archive.verify.Examination;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.hash.HashKv;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+
+/// Builds the snapshot of a point, offline, from the objects that hold.
+public final class PointBuilder {
+  private static final int LEASES_A_LINE = 100;
+
+  private final Catalog catalog;
+  private final PointRequest request;
+  private final Scratch scratch;
+  private final Progress progress;
+  private final Lines lines;
+
+  /// @param catalog of one cluster
+  public PointBuilder(Catalog catalog, PointRequest request, Scratch scratch, Progress progress)
+      throws IOException {
+    this.catalog = catalog;
+    this.request = request;
+    this.scratch = scratch;
+    this.progress = progress;
+    this.lines = new Lines(catalog);
+  }
+
+  /// {@return the point, as a file in the scratch}
+  ///
+  /// @throws RefusedException if histories contradict each other and none was named
+  /// @throws CorruptException if nothing that was asked for holds
+  public BuiltPoint build() throws IOException {
+    Line line = lines.choose(request.moment(), request.history());
+    Choice choice = new Choice(catalog, line, request.moment());
+    // Each round that fails leaves an object or a folder aside.
+    while (true) {
+      Route route = choice.route();
+      try (Replay replay = new Replay(catalog.repository(), route, scratch, progress)) {
+        replay.run(request.shape(), progress);
+        Optional<String> dissent = judge(replay);
+        Optional<Folder> stranger =
+            dissent.isPresent() ? Optional.empty() : findStranger(line, replay);
+        if (stranger.isPresent()) {
+          line = apart(line, route.folder(), stranger.get());
+          choice = new Choice(catalog, line, request.moment());
+        } else if (request.moment() instanceof Moment.Proven
+            && replay.testimony().provenUpTo(route.revision()) < route.revision()) {
+          long proven = replay.testimony().provenUpTo(route.revision());
+          List<ObjectName> heard = route.witnesses();
+          choice.leaveAside(
+              route.folder(),
+              name -> name.to() > proven && heard.contains(name),
+              replay.damagedWitnesses());
+        } else {
+          return write(line, choice, replay, dissent);
+        }
+      } catch (Unusable unusable) {
+        choice.leaveAside(route.folder(), unusable::isAbout, List.of(unusable.told()));
+      }
+    }
+  }
+
+  /// {@return a dissent that the request accepts}
+  ///
+  /// @throws Unusable for the first object after the last agreement, if it does not
+  private Optional<String> judge(Replay replay) {
+    Route route = replay.route();
+    Optional<Map.Entry<Long, String>> dissent = replay.testimony().findDissent(route.revision());
+    if (dissent.isEmpty() || request.dissent() == PointRequest.Dissent.ACCEPTED) {
+      return dissent.map(Map.Entry::getValue);
+    }
+    long agreed = replay.testimony().agreedUpTo(dissent.get().getKey() - 1);
+    throw new Unusable(
+        route.needed().stream().filter(name -> name.to() > agreed).findFirst().orElse(route.base()),
+        dissent.get().getValue());
+  }
+
+  /// Two clusters can have one row in common. The hashes that other machines took cover all keys.
+  private Optional<Folder> findStranger(Line line, Replay replay) throws IOException {
+    Route route = replay.route();
+    RowLedger ledger = replay.ledger();
+    for (Folder other : line.folders()) {
+      List<ObjectName> witnesses = other.all(ObjectKind.WITNESS);
+      if (other.path().equals(route.folder().path())
+          || witnesses.stream().anyMatch(name -> name.has(Witness.Verdict.DIFFERS))) {
+        continue;
+      }
+      Optional<ObjectName> last =
+          witnesses.reversed().stream()
+              .filter(name -> name.to() <= route.revision() && !name.has(Witness.Verdict.OPEN))
+              .findFirst();
+      boolean agrees =
+          last.isEmpty()
+              || catalog
+                  .findLabel(other, last.get())
+                  .map(Witness::of)
+                  .flatMap(ledger::agreesWith)
+                  .orElse(true);
+      if (!agrees
+          || other
+              .head()
+              .filter(head -> head.revision() <= route.revision() && hasOtherKeys(head, ledger))
+              .isPresent()) {
+        return Optional.of(other);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean hasOtherKeys(Head head, RowLedger ledger) {
+    return head.findFingerprint()
+        .filter(
+            print ->
+                ledger.hash(head.revision(), print.compactRevision()).stream()
+                    .anyMatch(
+                        hash ->
+                            print.contradicts(
+                                Head.Fingerprint.of(
+                                    catalog.repository().keys(), print.compactRevision(), hash))))
+        .isPresent();
+  }
+
+  /// {@return the folder that was named, as a line of its own}
+  private Line apart(Line line, Folder one, Folder other) throws IOException {
+    if (request.history().isEmpty()) {
+      throw lines.contradiction(List.of(lines.lineOf(List.of(one)), lines.lineOf(List.of(other))));
+    }
+    return lines.lineOf(List.of(line.folders().getFirst()));
+  }
+
+  private BuiltPoint write(Line line, Choice choice, Replay replay, Optional<String> dissent)
+      throws IOException {
+    Route route = replay.route();
+    PointDb db = new PointDb(replay, request.shape());
+    Path file = scratch.fresh("revision-" + route.revision() + ".db");
+    Examination written = db.write(scratch, file);
+    List<String> losses = new ArrayList<>(choice.losses(replay));
+    dissent.ifPresent(losses::add);
+    if (!written.isSound()
+        && (request.dissent() == PointRequest.Dissent.REFUSED || written.contents().isEmpty())) {
+      throw new CorruptException(
+          "revision "
+              + route.revision()
+              + " of "
+              + catalog.repository().where(route.folder().path())
+              + ": "
+              + written.told(),
+          "take an earlier point, such as REPO@proven");
+    }
+    Examination.Contents contents = written.contents().orElseThrow();
+    HashKv hash = contents.hashKv();
+    // The witnesses were compared with the ledger: so the file must be what the ledger is.
+    if (hash.hashRevision() != route.revision()
+        || !replay
+            .ledger()
+            .agreesWith(
+                new Witness(
+                    0, hash.hashRevision(), Math.max(0, hash.compactRevision()), hash.hash()))
+            .orElse(true)) {
+      throw new CorruptException(
+          file + ": expected revision " + route.revision() + " as it was replayed, found " + hash,
+          "that disk may be failing; " + Scratch.ROOM_HINT);
+    }
+    List<String> warnings = warnings(line, choice, replay, db);
+    warnings.removeAll(losses);
+    return new BuiltPoint(
+        file,
+        line,
+        route,
+        contents,
+        replay.surroundings(),
+        replay.baseVersion(),
+        replay.testimony().provenUpTo(route.revision()),
+        replay.testimony().agreedUpTo(route.revision()),
+        losses,
+        warnings);
+  }
+
+  private List<String> warnings(Line line, Choice choice, Replay replay, PointDb db) {
+    List<String> warnings = new ArrayList<>(catalog.damage());
+    warnings.addAll(choice.findings());
+    warnings.addAll(replay.damagedWitnesses());
+    line.folders()
+        .forEach(folder -> folder.gone().forEach(name -> warnings.add(choice.gone(folder, name))));
+    if (replay.route().base().to() > replay.route().revision()) {
+      warnings.add(
+          "users, roles and members are those of revision "
+              + replay.route().base().to()
+              + ": no earlier base leads here");
+    }
+    db.guessedLeases().entrySet().stream()
+        .gather(Gatherers.windowFixed(LEASES_A_LINE))
+        .forEach(
+            some ->
+                warnings.add(
+                    "leases that were never captured get "
+                        + some.getFirst().getValue()
+                        + " s: "
+                        + some.stream()
+                            .map(lease -> Long.toHexString(lease.getKey()))
+                            .collect(Collectors.joining(" "))));
+    return warnings;
+  }
+}

@@ -1,0 +1,25 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.catalog.Moment;
+import java.util.Optional;
+
+/// What to build.
+///
+/// @param history the id of a folder, where histories contradict each other
+public record PointRequest(Moment moment, Optional<String> history, Shape shape, Dissent dissent) {
+  /// How much of the past the db holds.
+  public enum Shape {
+    /// Every revision since the compaction of its base, to look into.
+    WITH_HISTORY,
+    /// Compacted where the cluster was, so with its HashKV.
+    AS_IT_WAS,
+    /// Only the keys that live: hours of revisions could be beyond a member's quota.
+    COMPACTED
+  }
+
+  /// What becomes of revisions that a witness speaks against.
+  public enum Dissent {
+    REFUSED,
+    ACCEPTED
+  }
+}

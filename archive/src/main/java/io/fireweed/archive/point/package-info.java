@@ -1,0 +1,11 @@
+/// From objects back to a db.
+///
+/// [PointBuilder] turns a [PointRequest] into a [BuiltPoint]: [Choice] says which revision by which
+/// route, [Replay] reads and checks that route and hears its witnesses ([Testimony]), [PointDb]
+/// writes the snapshot. What turns out [Unusable] is left aside, and the choice is made again.
+/// [Audit] replays every chain of a repository. [Fetcher] downloads ahead into a [Scratch].
+/// [AutoBump] says where a restored cluster starts.
+@NullMarked
+package io.fireweed.archive.point;
+
+import org.jspecify.annotations.NullMarked;

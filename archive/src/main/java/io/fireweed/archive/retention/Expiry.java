@@ -1,0 +1,303 @@
+package io.fireweed.archive.retention;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Reach;
+import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Applies a [Keep] to folders: what it lets go is marked, and deleted by a call a day later.
+///
+/// A mark alone deletes nothing: the rule must still let go of it then. The chain to a folder's
+/// newest revision, the one to its head and whatever a plan names always stay.
+public final class Expiry {
+  /// Long enough for any restore that began before the mark.
+  private static final Duration GRACE = Duration.ofDays(1);
+
+  private static final String PLANS = "plans/";
+  private static final int MAX_PLAN_BYTES = 16 << 20;
+
+  private final Catalog catalog;
+  private final Repository repository;
+  private final Instant now;
+  private final Set<String> planned = new HashSet<>();
+
+  /// What goes.
+  public enum Scope {
+    OLD_CHAINS,
+    HISTORY
+  }
+
+  /// What a call does to one folder.
+  ///
+  /// @param marks the records to write
+  /// @param marked what they cover
+  /// @param waiting marked before, less than a day ago
+  /// @param deleted in an order that leaves no segment without its base
+  /// @param relied what must be whole before anything is deleted
+  public record Change(
+      Folder folder,
+      Scope scope,
+      List<Label> marks,
+      List<ObjectName> marked,
+      List<ObjectName> waiting,
+      List<ObjectName> deleted,
+      List<ObjectName> relied) {
+    public Change {
+      marks = List.copyOf(marks);
+      marked = List.copyOf(marked);
+      waiting = List.copyOf(waiting);
+      deleted = List.copyOf(deleted);
+      relied = List.copyOf(relied);
+    }
+  }
+
+  /// A place in a folder's order.
+  private record Place(long revision, long serial) {
+    static Place of(ObjectName name) {
+      return new Place(name.to(), name.serial());
+    }
+
+    boolean isAfter(Place other) {
+      return revision != other.revision ? revision > other.revision : serial > other.serial;
+    }
+  }
+
+  /// From one base up to the next that stays.
+  private record Stretch(Place first, Place until) {
+    boolean holds(ObjectName name) {
+      return !first.isAfter(Place.of(name)) && until.isAfter(Place.of(name));
+    }
+
+    Label mark(Instant time) {
+      return Label.of(ObjectKind.EXPIRY, first.revision, until.revision, first.serial, time)
+          .with("until", until.serial);
+    }
+  }
+
+  /// @throws RefusedException if the store's top is not that of the repository, where plans are
+  public Expiry(Catalog catalog, Instant now) throws IOException {
+    this.catalog = catalog;
+    this.repository = catalog.repository();
+    this.now = now;
+    if (catalog.folders().stream().anyMatch(folder -> !folder.path().matches("([^/]+/){3}"))) {
+      throw new RefusedException(
+          repository.store().location()
+              + ": expected the top of a repository, found a folder in it or above it",
+          "name folders after it: fireweed expire REPO CLUSTER/MACHINE ...");
+    }
+    for (ObjectStore.Entry plan : repository.store().list(PLANS)) {
+      if (plan.sizeBytes() > MAX_PLAN_BYTES) {
+        throw new RefusedException(
+            repository.where(plan.name())
+                + ": expected a plan of at most "
+                + MAX_PLAN_BYTES
+                + " bytes, found "
+                + plan.sizeBytes(),
+            "nothing expires until it is moved out of plans/");
+      }
+      try (InputStream in = repository.store().open(plan.name())) {
+        // Without the zeros of UTF-16, names are the same in every encoding.
+        String text =
+            new String(in.readNBytes(MAX_PLAN_BYTES), StandardCharsets.ISO_8859_1)
+                .replace("\0", "");
+        ObjectName.PATTERN.matcher(text).results().forEach(name -> planned.add(name.group()));
+      }
+    }
+  }
+
+  public Change plan(Folder folder, Keep keep) throws IOException {
+    Reach reach = new Reach(folder);
+    List<ObjectName> relied = reach.findFurthest().map(Route::needed).orElse(List.of());
+    Set<ObjectName> staying = staying(folder, reach);
+    Set<ObjectName> bases = keep.choose(folder.all(ObjectKind.BASE));
+    staying.stream().filter(name -> name.kind() == ObjectKind.BASE).forEach(bases::add);
+    Map<ObjectName, Stretch> marks = new HashMap<>();
+    for (ObjectName name : folder.all(ObjectKind.EXPIRY)) {
+      catalog
+          .findLabel(folder, name)
+          .ifPresent(
+              label ->
+                  marks.put(
+                      name,
+                      new Stretch(
+                          new Place(name.from(), name.serial()),
+                          new Place(name.to(), label.number("until")))));
+    }
+    List<Label> newMarks = new ArrayList<>();
+    List<ObjectName> marked = new ArrayList<>();
+    List<ObjectName> waiting = new ArrayList<>();
+    List<ObjectName> deleted = new ArrayList<>();
+    for (Stretch stretch : stretches(folder, bases, marks.values())) {
+      int markedBefore = marked.size();
+      for (ObjectName name : folder.objects().descendingKeySet()) {
+        boolean isNeeded =
+            staying.contains(name)
+                || (reach.objects().contains(name) && bases.contains(reach.baseOf(name)));
+        if (stretch.holds(name)
+            && !isNeeded
+            && (!name.kind().isRecord() || name.kind() == ObjectKind.HOLE)) {
+          List<ObjectName> covering =
+              marks.entrySet().stream()
+                  .filter(mark -> mark.getValue().holds(name))
+                  .map(Map.Entry::getKey)
+                  .toList();
+          (covering.isEmpty()
+                  ? marked
+                  : covering.stream().anyMatch(this::isRipe) ? deleted : waiting)
+              .add(name);
+        }
+      }
+      if (marked.size() > markedBefore) {
+        newMarks.add(stretch.mark(now));
+      }
+    }
+    marks.forEach(
+        (name, stretch) -> {
+          if (marks.entrySet().stream()
+              .anyMatch(other -> isRipe(other.getKey()) && isWithin(stretch, other.getValue()))) {
+            deleted.add(name);
+          }
+        });
+    return new Change(folder, Scope.OLD_CHAINS, newMarks, marked, waiting, deleted, relied);
+  }
+
+  private Set<ObjectName> staying(Folder folder, Reach reach) {
+    List<Route> routes = new ArrayList<>(reach.findFurthest().stream().toList());
+    folder.head().flatMap(head -> reach.find(head.newest().end())).ifPresent(routes::add);
+    // While members disagree, the newest chain does not restore: the last undisputed one stays.
+    folder.all(ObjectKind.WITNESS).reversed().stream()
+        .filter(name -> !name.has(Witness.Verdict.DIFFERS))
+        .findFirst()
+        .flatMap(name -> reach.find(name.end()))
+        .ifPresent(routes::add);
+    Set<ObjectName> staying = new HashSet<>();
+    routes.forEach(
+        route -> {
+          staying.addAll(route.needed());
+          staying.addAll(route.witnesses());
+        });
+    for (ObjectName name : folder.objects().descendingKeySet()) {
+      if (planned.contains(name.text()) && staying.add(name) && reach.objects().contains(name)) {
+        staying.addAll(reach.routeTo(name).needed());
+      }
+    }
+    return staying;
+  }
+
+  /// A stretch takes in what expired before it, so that its mark makes the older ones needless.
+  private static List<Stretch> stretches(
+      Folder folder, Set<ObjectName> kept, Collection<Stretch> marks) {
+    List<Stretch> stretches = new ArrayList<>();
+    List<ObjectName> bases = folder.all(ObjectKind.BASE);
+    List<Place> starts =
+        Stream.concat(bases.stream().map(Place::of), marks.stream().map(Stretch::first)).toList();
+    Place before = new Place(0, 0);
+    for (ObjectName base : bases.stream().filter(kept::contains).toList()) {
+      Place until = Place.of(base);
+      Place first = until;
+      for (Place start : starts) {
+        first = start.isAfter(before) && first.isAfter(start) ? start : first;
+      }
+      if (until.isAfter(first)) {
+        stretches.add(new Stretch(first, until));
+      }
+      before = until;
+    }
+    return stretches;
+  }
+
+  private static boolean isWithin(Stretch inner, Stretch outer) {
+    return !inner.equals(outer)
+        && !outer.first.isAfter(inner.first)
+        && !inner.until.isAfter(outer.until);
+  }
+
+  private boolean isRipe(ObjectName mark) {
+    return !now.isBefore(mark.time().plus(GRACE));
+  }
+
+  /// {@return the removal of a whole history, without a day between}
+  ///
+  /// @throws RefusedException if a plan needs it
+  public Change planRemoval(Folder folder) {
+    if (folder.objects().keySet().stream().anyMatch(name -> planned.contains(name.text()))) {
+      throw new RefusedException(
+          "history "
+              + folder.id()
+              + " expected to be in no plan, found it named under "
+              + repository.where(PLANS),
+          "remove that plan first, if its recovery is over");
+    }
+    List<ObjectName> all =
+        folder.objects().descendingKeySet().stream()
+            .sorted(Comparator.comparing(name -> name.kind() == ObjectKind.HISTORY))
+            .toList();
+    return new Change(folder, Scope.HISTORY, List.of(), List.of(), List.of(), all, List.of());
+  }
+
+  public void apply(Change change) throws IOException {
+    Folder folder = change.folder();
+    if (!change.marks().isEmpty()
+        && !repository.keys().hasLinkKey()
+        && change.marked().stream().anyMatch(ObjectName::isEncrypted)) {
+      throw new RefusedException(
+          repository.store().location()
+              + " is encrypted; expected its link key to seal a mark, found none",
+          "add -c FILE, or --identity KIT");
+    }
+    for (Label mark : change.marks()) {
+      ObjectName _ = repository.put(folder.path(), mark);
+    }
+    for (ObjectName name : change.deleted().isEmpty() ? List.<ObjectName>of() : change.relied()) {
+      try {
+        repository.readBack(folder.path(), name);
+      } catch (CorruptException | NotFoundException damaged) {
+        throw new CorruptException(
+            "nothing was deleted, since the newest chain is damaged: " + damaged.getMessage(),
+            "take a new base: fireweed save REPO -c FILE");
+      }
+    }
+    int done = 0;
+    try {
+      for (; done < change.deleted().size(); done++) {
+        repository.store().delete(folder.path() + change.deleted().get(done));
+      }
+    } catch (Fault | IOException failure) {
+      throw new IOException(
+          "deleted "
+              + done
+              + " of "
+              + change.deleted().size()
+              + " expired objects, then: "
+              + failure.getMessage(),
+          failure);
+    }
+    if (change.scope() == Scope.HISTORY && folder.head().isPresent()) {
+      repository.store().delete(folder.headPath());
+    }
+  }
+}

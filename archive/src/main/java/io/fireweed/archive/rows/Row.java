@@ -1,0 +1,129 @@
+package io.fireweed.archive.rows;
+
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.schema.RevisionKey;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/// One row of etcd's `key` bucket, in the form in which a segment holds it.
+///
+/// | offset | size | field | unit | meaning |
+/// |---|---|---|---|---|
+/// | 0 | 1 | k | bytes | 17 for a put, 18 for a tombstone |
+/// | 1 | k | key | | a [RevisionKey] |
+/// | 1 + k | 4 | v | bytes | big endian |
+/// | 5 + k | v | value | | an encoded `KeyValue` |
+///
+/// Source: `docs/repository.md`, format 1.
+public final class Row {
+  /// Ten times what etcd advises as the largest request.
+  private static final int MAX_VALUE_BYTES = 100 << 20;
+
+  private final byte[] frame;
+  private final long main;
+  private final long sub;
+
+  private Row(byte[] frame) {
+    this.frame = frame;
+    ByteBuffer view = ByteBuffer.wrap(frame);
+    this.main = view.getLong(1);
+    this.sub = view.getLong(2 + Long.BYTES);
+  }
+
+  public static Row of(RevisionKey key, byte[] value) {
+    return of(key.encode().toArray(), value);
+  }
+
+  static Row of(byte[] key, byte[] value) {
+    if (value.length > MAX_VALUE_BYTES) {
+      throw new UnsupportedException(
+          "a row expected at most " + MAX_VALUE_BYTES + " bytes, found " + value.length,
+          "back this cluster up with: fireweed save FILE");
+    }
+    return new Row(
+        ByteBuffer.allocate(1 + key.length + Integer.BYTES + value.length)
+            .put((byte) key.length)
+            .put(key)
+            .putInt(value.length)
+            .put(value)
+            .array());
+  }
+
+  /// {@return the next row of a stream}
+  ///
+  /// @param leftBytes of rows, by the label
+  static Row read(DataInputStream in, long leftBytes, String where) throws IOException {
+    int keyBytes = in.readUnsignedByte();
+    byte[] start = new byte[1 + keyBytes + Integer.BYTES];
+    start[0] = (byte) keyBytes;
+    in.readFully(start, 1, start.length - 1);
+    int valueBytes = ByteBuffer.wrap(start).getInt(1 + keyBytes);
+    if (!RevisionKey.isWellFormed(MemorySegment.ofArray(start), 1, keyBytes)
+        || valueBytes < 0
+        || valueBytes > Math.min(MAX_VALUE_BYTES, leftBytes - start.length)) {
+      throw new CorruptException(
+          where + ": " + leftBytes + " bytes before its end expected a row, found other bytes");
+    }
+    byte[] frame = Arrays.copyOf(start, start.length + valueBytes);
+    in.readFully(frame, start.length, valueBytes);
+    return new Row(frame);
+  }
+
+  public long main() {
+    return main;
+  }
+
+  public long sub() {
+    return sub;
+  }
+
+  boolean isTombstone() {
+    return frame[0] == RevisionKey.TOMBSTONE_LENGTH;
+  }
+
+  public MemorySegment key() {
+    return MemorySegment.ofArray(frame).asSlice(1, frame[0]);
+  }
+
+  public MemorySegment value() {
+    return MemorySegment.ofArray(frame).asSlice(valueOffset());
+  }
+
+  /// {@return the key that a client would name}
+  Bytes userKey() {
+    return KeyValue.decode(value(), new Origin("revision " + main, 0)).key();
+  }
+
+  public int sizeBytes() {
+    return frame.length;
+  }
+
+  public void writeTo(OutputStream out) throws IOException {
+    out.write(frame);
+  }
+
+  void feed(MessageDigest digest) {
+    digest.update(frame);
+  }
+
+  /// Feeds key and value, as HashKV does. {@return how many bytes those are}
+  int feed(CRC32C checksum) {
+    checksum.update(frame, 1, frame[0]);
+    checksum.update(frame, valueOffset(), frame.length - valueOffset());
+    return frame.length - 1 - Integer.BYTES;
+  }
+
+  private int valueOffset() {
+    return 1 + frame[0] + Integer.BYTES;
+  }
+}

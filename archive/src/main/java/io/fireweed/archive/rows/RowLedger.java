@@ -1,0 +1,263 @@
+package io.fireweed.archive.rows;
+
+import io.fireweed.archive.object.Witness;
+import io.fireweed.format.bbolt.Cursor;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.checksum.Crc32c;
+import io.fireweed.format.checksum.Fnv1a64;
+import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.disk.SequentialFile;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.KeyValueView;
+import io.fireweed.format.schema.MetaRows;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+
+/// Forty bytes for each row, outside the heap: revision, lease, a hash of the user key, and the
+/// row's CRC-32C and length.
+///
+/// Checksums can be joined, so that is enough for [HashKv] at any revision and compaction. A backup
+/// thus compares what it saved with a living member without keeping, or being able to decrypt, any
+/// of it. Keys are told apart by 96 bits. For one thread.
+public final class RowLedger implements AutoCloseable {
+  private static final int ENTRY_BYTES = 40;
+  private static final int MAIN = 0;
+  private static final int LEASE = 8;
+  private static final int KEY_HASH = 16;
+  private static final int KEY_CRC = 24;
+  private static final int SUB = 28;
+  private static final int CRC = 32;
+
+  /// Negative for a tombstone.
+  private static final int LENGTH = 36;
+
+  private static final int LINK_BYTES = 32;
+  private static final int HEADER_BYTES = LINK_BYTES + Long.BYTES + Integer.BYTES;
+
+  private final KeyValueView view = new KeyValueView();
+  private final CRC32C checksum = new CRC32C();
+  private Arena arena = Arena.ofConfined();
+  private MemorySegment entries = arena.allocate(1024 * ENTRY_BYTES, Long.BYTES);
+  private int count;
+  private long compactRevision;
+
+  /// Takes all rows of a sound db; the ledger is empty before.
+  public void addAll(ReadTx tx) {
+    compactRevision = Math.max(0, MetaRows.of(tx).compactMain());
+    for (Cursor rows = tx.requireBucket(EtcdBucket.KEY.bytes()).cursor(); rows.next(); ) {
+      add(DbRows.current(rows));
+    }
+  }
+
+  public void add(Row row) {
+    MemorySegment value = row.value();
+    if (!view.parse(value, 0, value.byteSize())) {
+      view.require(value, 0, value.byteSize(), new Origin("revision " + row.main(), 0));
+    }
+    reserve(1);
+    long at = (long) count++ * ENTRY_BYTES;
+    MemorySegment key = view.key();
+    checksum.reset();
+    int length = row.feed(checksum);
+    entries.set(ValueLayout.JAVA_LONG, at + MAIN, row.main());
+    entries.set(ValueLayout.JAVA_LONG, at + LEASE, view.lease());
+    entries.set(ValueLayout.JAVA_LONG, at + KEY_HASH, Fnv1a64.of(key));
+    entries.set(ValueLayout.JAVA_INT, at + KEY_CRC, Crc32c.of(key));
+    entries.set(ValueLayout.JAVA_INT, at + SUB, (int) row.sub());
+    entries.set(ValueLayout.JAVA_INT, at + CRC, (int) checksum.getValue());
+    entries.set(ValueLayout.JAVA_INT, at + LENGTH, row.isTombstone() ? -length : length);
+  }
+
+  private void reserve(long more) {
+    long needed = (count + more) * ENTRY_BYTES;
+    if (needed > entries.byteSize()) {
+      Arena larger = Arena.ofConfined();
+      entries = larger.allocate(needed + needed / 2, Long.BYTES).copyFrom(used());
+      arena.close();
+      arena = larger;
+    }
+  }
+
+  public int rowCount() {
+    return count;
+  }
+
+  /// {@return HashKV as a member gives it; nothing if rows that count were compacted away here}
+  public OptionalInt hash(long revision, long compacted) {
+    if (Math.max(compacted, 1) < compactRevision || revision < compacted) {
+      return OptionalInt.empty();
+    }
+    BitSet counted = compacted > 1 ? living(revision) : new BitSet();
+    if (counted.isEmpty()) {
+      counted = living(compacted);
+    }
+    int crc = Crc32c.of(EtcdBucket.KEY.bytes().segment());
+    for (int i = 0, end = countUpTo(revision); i < end; i++) {
+      if (longAt(i, MAIN) > compacted || counted.get(i)) {
+        crc = Crc32c.combine(crc, intAt(i, CRC), Math.abs(intAt(i, LENGTH)));
+      }
+    }
+    return OptionalInt.of(crc);
+  }
+
+  /// {@return whether a member has these rows; nothing if its hash cannot tell}
+  public Optional<Boolean> agreesWith(Witness witness) {
+    OptionalInt hash = hash(witness.revision(), witness.compactRevision());
+    if (hash.isPresent() && hash.getAsInt() == witness.hash()) {
+      return Optional.of(true);
+    }
+    // While no key lives, etcd hashes whatever a compaction has not removed yet.
+    boolean isOpen =
+        hash.isEmpty() || (witness.compactRevision() > 1 && living(witness.revision()).isEmpty());
+    return isOpen ? Optional.empty() : Optional.of(false);
+  }
+
+  /// {@return the leases that keys hang on at a revision}
+  public Set<Long> leases(long revision) {
+    return living(revision).stream()
+        .mapToObj(i -> longAt(i, LEASE))
+        .filter(id -> id != 0)
+        .collect(Collectors.toSet());
+  }
+
+  /// Forgets the rows that a compaction removes.
+  public void compact(long revision) {
+    if (revision <= compactRevision) {
+      return;
+    }
+    BitSet living = living(revision);
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      if (living.get(i) || longAt(i, MAIN) > revision) {
+        MemorySegment.copy(
+            entries, (long) i * ENTRY_BYTES, entries, (long) kept++ * ENTRY_BYTES, ENTRY_BYTES);
+      }
+    }
+    count = kept;
+    compactRevision = revision;
+  }
+
+  /// {@return whether the row with that place in the ledger has that revision}
+  public boolean holdsAt(int place, long main, long sub) {
+    return place < count && longAt(place, MAIN) == main && intAt(place, SUB) == (int) sub;
+  }
+
+  /// {@return keys and values of the rows up to a revision together}
+  public long sizeBytes(long revision) {
+    return IntStream.range(0, countUpTo(revision)).mapToLong(i -> Math.abs(intAt(i, LENGTH))).sum();
+  }
+
+  /// {@return the places of the rows that a read at `revision` gives}
+  private BitSet living(long revision) {
+    int end = countUpTo(revision);
+    BitSet living = new BitSet(end);
+    int bits = Long.SIZE - Long.numberOfLeadingZeros(2L * end + 1);
+    try (Arena passing = Arena.ofConfined()) {
+      // Open addressing; a slot holds a place plus one.
+      MemorySegment seen = passing.allocate(ValueLayout.JAVA_INT, 1L << bits);
+      for (int i = end - 1; i >= 0; i--) {
+        long slot = (longAt(i, KEY_HASH) * 0x9e3779b97f4a7c15L) >>> (Long.SIZE - bits);
+        int other = seen.getAtIndex(ValueLayout.JAVA_INT, slot);
+        while (other != 0 && !haveOneKey(i, other - 1)) {
+          slot = (slot + 1) & ((1L << bits) - 1);
+          other = seen.getAtIndex(ValueLayout.JAVA_INT, slot);
+        }
+        if (other == 0) {
+          seen.setAtIndex(ValueLayout.JAVA_INT, slot, i + 1);
+          if (intAt(i, LENGTH) > 0) {
+            living.set(i);
+          }
+        }
+      }
+    }
+    return living;
+  }
+
+  private boolean haveOneKey(int one, int other) {
+    return longAt(one, KEY_HASH) == longAt(other, KEY_HASH)
+        && intAt(one, KEY_CRC) == intAt(other, KEY_CRC);
+  }
+
+  private int countUpTo(long revision) {
+    int low = 0;
+    for (int high = count; low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (longAt(middle, MAIN) <= revision) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  /// Writes the ledger, and the link at its end, for a later run on this machine.
+  public void save(DiskFile file, Bytes link) throws IOException {
+    ByteBuffer header =
+        ByteBuffer.allocate(HEADER_BYTES).put(link.buffer()).putLong(compactRevision);
+    file.write(header.putInt(checksumOf(header, used())).flip(), 0);
+    for (long at = 0; at < used().byteSize(); at += SequentialFile.BLOCK_BYTES) {
+      file.write(block(used(), at), HEADER_BYTES + at);
+    }
+  }
+
+  /// Appends what [#save] wrote. {@return the link at its end; nothing if the file is damaged}
+  public Optional<Bytes> load(DiskFile file) throws IOException {
+    if (file.size() < HEADER_BYTES) {
+      return Optional.empty();
+    }
+    ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+    file.readFully(header, 0);
+    int more = Math.toIntExact((file.size() - HEADER_BYTES) / ENTRY_BYTES);
+    reserve(more);
+    MemorySegment read = entries.asSlice(used().byteSize(), (long) more * ENTRY_BYTES);
+    for (long at = 0; at < read.byteSize(); at += SequentialFile.BLOCK_BYTES) {
+      file.readFully(block(read, at), HEADER_BYTES + at);
+    }
+    if (header.getInt(HEADER_BYTES - Integer.BYTES) != checksumOf(header, read)) {
+      return Optional.empty();
+    }
+    count += more;
+    compactRevision = Math.max(compactRevision, header.getLong(LINK_BYTES));
+    return Optional.of(Bytes.of(header.array()).slice(0, LINK_BYTES));
+  }
+
+  private static int checksumOf(ByteBuffer header, MemorySegment rows) {
+    return Crc32c.update(
+        Crc32c.of(rows), MemorySegment.ofBuffer(header.slice(0, HEADER_BYTES - Integer.BYTES)));
+  }
+
+  private static ByteBuffer block(MemorySegment all, long at) {
+    return all.asSlice(at, Math.min(SequentialFile.BLOCK_BYTES, all.byteSize() - at))
+        .asByteBuffer();
+  }
+
+  private MemorySegment used() {
+    return entries.asSlice(0, (long) count * ENTRY_BYTES);
+  }
+
+  private long longAt(int place, int field) {
+    return entries.get(ValueLayout.JAVA_LONG, (long) place * ENTRY_BYTES + field);
+  }
+
+  private int intAt(int place, int field) {
+    return entries.get(ValueLayout.JAVA_INT, (long) place * ENTRY_BYTES + field);
+  }
+
+  @Override
+  public void close() {
+    arena.close();
+  }
+}

@@ -1,0 +1,9 @@
+/// Revisions outside a db.
+///
+/// A [Row] is one change. A [RowSource] gives them revision by revision, [DbRows] from a snapshot
+/// and [SegmentReader] from a segment, which also holds [Surroundings]. [Chain] links them.
+/// [RowLedger] keeps a few bytes of each, enough to compute HashKV and to know which rows live.
+@NullMarked
+package io.fireweed.archive.rows;
+
+import org.jspecify.annotations.NullMarked;
