@@ -17,7 +17,6 @@ import io.fireweed.recovery.history.MomentDiff;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.List;
 
 /// `fireweed diff POINT POINT [PREFIX]`.
 final class DiffVerb implements Action {
@@ -55,7 +54,7 @@ final class DiffVerb implements Action {
         "POINT POINT [PREFIX]",
         "Compares the keys of two moments",
         DETAILS,
-        List.of(
+        RepositoryPoint.flags(
             Flag.onOff("touched", "list keys too of which only revision, version or lease differ"),
             PastPoint.hexFlag(),
             PastPoint.skipHashCheckFlag()),
@@ -89,8 +88,8 @@ final class DiffVerb implements Action {
         case TABLE -> summary(counts, out);
         case JSON -> out.println(json(counts, before.revision(), after.revision()));
       }
+      return before.exitCode() == ExitCode.DONE ? after.exitCode() : before.exitCode();
     }
-    return ExitCode.DONE;
   }
 
   private static void print(KeyDifference difference, PrintStream out) {

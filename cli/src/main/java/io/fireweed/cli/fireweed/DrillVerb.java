@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.point.PointRequest;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 
 /// `fireweed drill [POINT]`.
@@ -68,8 +68,8 @@ final class DrillVerb implements Action {
         "drill",
         "[POINT]",
         "Rehearses a recovery and proves it, with a built-in snapshot or yours",
-        DETAILS,
-        List.of(
+        DETAILS + "\n" + RepositoryPoint.DETAILS,
+        RepositoryPoint.flags(
             Flag.string("etcd", "", "the etcd `program` to start instead of our own, or none"),
             Flag.string("wal-dir", "", "where the log of POINT is, if it is elsewhere"),
             Flag.duration("load", "5s", "how long to write before the loss"),
@@ -84,7 +84,23 @@ final class DrillVerb implements Action {
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    DrillPlan plan = plan(call);
+    Optional<RepositoryPoint.Name> name =
+        call.arguments().isEmpty() ? Optional.empty() : RepositoryPoint.findName(call, 0);
+    if (name.isEmpty()) {
+      return run(call, format, plan(call, source(call)));
+    }
+    try (RepositoryPoint point =
+        RepositoryPoint.build(
+            call, name.get(), PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
+      return point.exitCode(
+          run(
+              call,
+              format,
+              plan(call, new DrillPlan.Source.Given(point.built().file(), Optional.empty()))));
+    }
+  }
+
+  private ExitCode run(Invocation call, WriteOut format, DrillPlan plan) throws IOException {
     DrillReport report;
     try (DrillProgress progress = new DrillProgress(call.terminal())) {
       report = new Drill(disk, progress).run(plan);
@@ -97,7 +113,7 @@ final class DrillVerb implements Action {
     };
   }
 
-  private static DrillPlan plan(Invocation call) {
+  private static DrillPlan plan(Invocation call, DrillPlan.Source source) {
     Path parent =
         call.isGiven("work-dir")
             ? call.pathFlag("work-dir")
@@ -106,7 +122,7 @@ final class DrillVerb implements Action {
                     .environment()
                     .getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
     return new DrillPlan(
-        source(call),
+        source,
         parent,
         call.isOn("keep") ? DrillPlan.Remains.KEPT : DrillPlan.Remains.REMOVED,
         etcd(call),

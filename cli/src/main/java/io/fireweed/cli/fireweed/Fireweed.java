@@ -18,6 +18,9 @@ public final class Fireweed {
       for reading only and stay as they are; outputs appear whole or not at all, and never replace
       anything.
 
+      Backs up a living cluster into a REPO: file:DIR, s3://bucket/prefix, azblob://container/prefix
+      or rclone:remote:path. REPO@latest, REPO@proven, REPO@rev:N and REPO@TIME are POINTs too.
+
       Exit codes: 0 done and proven; 1 failed; 2 wrong usage; 3 the input is damaged, or the result
       is not proven; 4 refused, because going on could lose data; 5 not found; 6 unavailable, try
       again; 130 interrupted.
@@ -47,6 +50,10 @@ public final class Fireweed {
                 InitVerb.command(),
                 KitVerb.command(),
                 DrillVerb.command(),
+                SaveVerb.command(),
+                BackupVerb.command(),
+                PointsVerb.command(),
+                ExpireVerb.command(),
                 LsVerb.command(),
                 GetVerb.command(),
                 LogVerb.command(),

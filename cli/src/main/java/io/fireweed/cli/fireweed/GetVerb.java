@@ -15,7 +15,6 @@ import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.List;
 
 /// `fireweed get POINT KEY [--rev N]`.
 final class GetVerb implements Action {
@@ -49,7 +48,7 @@ final class GetVerb implements Action {
         "POINT KEY",
         "Shows one key at any revision",
         DETAILS,
-        List.of(
+        RepositoryPoint.flags(
             PastPoint.revisionFlag(),
             Flag.onOff("value-only", "write the bytes of the value only"),
             PastPoint.hexFlag(),
@@ -67,10 +66,10 @@ final class GetVerb implements Action {
           point
               .history()
               .find(key, point.revision())
-              .orElseThrow(() -> absent(call, key, point.revision()));
+              .orElseThrow(() -> point.unlessIncomplete(absent(call, key, point.revision())));
       if (call.isOn("value-only")) {
         out.writeBytes(row.value().toArray());
-        return ExitCode.DONE;
+        return point.exitCode();
       }
       switch (format) {
         case TABLE -> print(row, out);
@@ -80,8 +79,8 @@ final class GetVerb implements Action {
           out.println(json.end());
         }
       }
+      return point.exitCode();
     }
-    return ExitCode.DONE;
   }
 
   private static NotFoundException absent(Invocation call, Bytes key, long revision) {

@@ -14,7 +14,6 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.history.KeyEvent;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// `fireweed log POINT KEY`.
@@ -53,7 +52,7 @@ final class LogVerb implements Action {
         "POINT KEY",
         "Shows the history of one key",
         DETAILS,
-        List.of(PastPoint.hexFlag(), PastPoint.skipHashCheckFlag()),
+        RepositoryPoint.flags(PastPoint.hexFlag(), PastPoint.skipHashCheckFlag()),
         new Command.Body.Leaf(ArgumentCount.exactly(2), UnpackingDisk.through(LogVerb::new)));
   }
 
@@ -88,12 +87,13 @@ final class LogVerb implements Action {
                   case JSON -> out.println(json(event));
                 }
               });
+      if (shown.get() == 0) {
+        throw point.unlessIncomplete(
+            new NotFoundException(
+                "key " + Printable.text(key) + ": expected in the history, found no event"));
+      }
+      return point.exitCode();
     }
-    if (shown.get() == 0) {
-      throw new NotFoundException(
-          "key " + Printable.text(key) + ": expected in the history, found no event");
-    }
-    return ExitCode.DONE;
   }
 
   private static void line(KeyEvent event, PrintStream out) {

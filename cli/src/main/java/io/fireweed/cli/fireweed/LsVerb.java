@@ -15,7 +15,6 @@ import io.fireweed.recovery.history.MomentCursor;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.List;
 
 /// `fireweed ls POINT [PREFIX] [--rev N]`.
 final class LsVerb implements Action {
@@ -51,7 +50,7 @@ final class LsVerb implements Action {
         "POINT [PREFIX]",
         "Lists the keys at any revision",
         DETAILS,
-        List.of(
+        RepositoryPoint.flags(
             PastPoint.revisionFlag(),
             Flag.uint("limit", 0, "stop after that many keys, 0 for all"),
             Flag.onOff("values", "show the values too"),
@@ -84,8 +83,8 @@ final class LsVerb implements Action {
       if (shown == 0) {
         PastPoint.note(call, "no key at revision " + point.revision() + " in that range");
       }
+      return point.exitCode();
     }
-    return ExitCode.DONE;
   }
 
   /// Nothing is shown to a reader that went away; how the program ends then is decided outside.

@@ -11,16 +11,19 @@ import io.fireweed.recovery.restore.RestorePreview;
 import io.fireweed.recovery.restore.RestoreReport;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Optional;
 
 /// Prints what a restore would do, and what it has done.
 ///
 /// JSON, stable: `cluster_id`, `token`, `members[] {name, id, dir, wal_dir}`, `snapshot_revision`,
-/// `revision`, `db_size`, `remarks[]`, and `restored`.
+/// `revision`, `db_size`, `remarks[]`, `restored`, and from a repository `point`.
 final class RestorePrinter {
   private final PrintStream out;
   private final WriteOut format;
+  private final Optional<RepositoryPoint> point;
 
-  RestorePrinter(PrintStream out, WriteOut format) {
+  RestorePrinter(PrintStream out, WriteOut format, Optional<RepositoryPoint> point) {
+    this.point = point;
     this.out = out;
     this.format = format;
   }
@@ -107,6 +110,8 @@ final class RestorePrinter {
     out.println("cluster   " + plan.cluster().id() + ", token " + plan.cluster().token());
     out.println(
         "          restoring the same snapshot to the same addresses again needs another --token");
+    point.ifPresent(
+        one -> out.println("point     revision " + one.built().revision() + ", " + one.worth()));
     out.println("bump      " + describe(plan.bump()));
   }
 
@@ -126,7 +131,7 @@ final class RestorePrinter {
     };
   }
 
-  private static Json json(
+  private Json json(
       RestorePlan plan, long snapshotRevision, long revision, long dbBytes, List<Remark> remarks) {
     Json json = new Json().beginObject();
     json.name("cluster_id").value(plan.cluster().id().toString());
@@ -140,6 +145,7 @@ final class RestorePrinter {
     }
     json.end().name("snapshot_revision").value(snapshotRevision);
     json.name("revision").value(revision).name("db_size").value(dbBytes);
+    point.ifPresent(one -> one.describe(json));
     json.name("remarks").beginArray();
     remarks.forEach(remark -> json.value(remark.text()));
     return json.end();

@@ -32,9 +32,8 @@ record RestoreSource(Path given, Path file, List<MemberDir> members, List<Path> 
   ///
   /// @throws io.fireweed.format.fault.RefusedException if the POINT is a directory whose log holds
   ///     more than its db, or that has no log
-  static RestoreSource of(Disk disk, Invocation call) throws IOException {
+  static RestoreSource of(Disk disk, Invocation call, Path given) throws IOException {
     PrintStream err = call.terminal().err();
-    Path given = call.pathArgument(0);
     Deque<String> logs = new ArrayDeque<>(call.list("wal-dir"));
     List<MemberDir> members = new ArrayList<>();
     Path file = given;

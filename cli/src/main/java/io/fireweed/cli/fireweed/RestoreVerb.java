@@ -1,21 +1,26 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.Progress;
+import io.fireweed.archive.point.AutoBump;
+import io.fireweed.archive.point.PointRequest;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.RevisionWarning;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.recovery.directory.RevisionCeiling;
+import io.fireweed.recovery.restore.ArchiveRestore;
 import io.fireweed.recovery.restore.Bump;
 import io.fireweed.recovery.restore.MembersFile;
 import io.fireweed.recovery.restore.Proof;
@@ -28,7 +33,9 @@ import io.fireweed.recovery.restore.RestoreReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /// `fireweed restore POINT --members M --output-dir DIR`.
 final class RestoreVerb implements Action {
@@ -49,6 +56,8 @@ final class RestoreVerb implements Action {
       1,000,000,000 beyond the highest revision that POINT and the --evidence prove (data directories
       or db files of the lost cluster), or just beyond it if the logs of all its voters are there;
       none leaves the revision where the snapshot has it. --evidence alone means --bump auto.
+      From a REPO it is auto unless given: 1,000,000,000 beyond the highest revision known there, or
+      50,000 for each second since that was written if that is more.
 
       --plan prints what would be done and what the new cluster may stumble over, and writes nothing.
 
@@ -75,8 +84,8 @@ final class RestoreVerb implements Action {
         "restore",
         "POINT --members MEMBERS --output-dir DIR",
         "Builds all members of a new cluster from a snapshot",
-        DETAILS,
-        List.of(
+        DETAILS + "\n" + RepositoryPoint.DETAILS,
+        RepositoryPoint.flags(
             Flag.string("members", "", "members.yaml, or `name=url,...`").required(),
             Flag.string("output-dir", ".", "where members without a dir of their own go"),
             Flag.string(
@@ -100,9 +109,78 @@ final class RestoreVerb implements Action {
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    RestoreSource source = RestoreSource.of(disk, call);
-    RestorePlan plan = plan(call, source);
-    RestorePrinter printer = new RestorePrinter(call.terminal().out(), format);
+    Optional<RepositoryPoint.Name> name = RepositoryPoint.findName(call, 0);
+    if (name.isPresent()) {
+      return fromRepository(call, format, name.get());
+    }
+    RestoreSource source = RestoreSource.of(disk, call, call.pathArgument(0));
+    return restore(
+        call,
+        format,
+        plan(call, source.file(), proof(call, source.isDirectory())).withBump(bump(call, source)),
+        Optional.empty());
+  }
+
+  private ExitCode fromRepository(Invocation call, WriteOut format, RepositoryPoint.Name name)
+      throws IOException {
+    // Mistakes are told before gigabytes are fetched.
+    new Restore(disk, Progress.NONE).requireFree(plan(call, Path.of("point"), Proof.DIGEST));
+    Optional<Bump> given = givenBump(call, call.isGiven("bump") ? call.text("bump") : "auto");
+    try (RepositoryPoint point =
+        RepositoryPoint.build(
+            call,
+            name,
+            given.equals(Optional.of(new Bump.None()))
+                ? PointRequest.Shape.AS_IT_WAS
+                : PointRequest.Shape.COMPACTED,
+            call.isOn("accept-damage")
+                ? PointRequest.Dissent.ACCEPTED
+                : PointRequest.Dissent.REFUSED)) {
+      RestoreSource source = RestoreSource.of(disk, call, point.built().file());
+      RestorePlan plan = plan(call, source.file(), proof(call, false));
+      Restore.requireRoom(plan, point.built().contents().status().sizeBytes());
+      ArchiveRestore archive = new ArchiveRestore(point.catalog(), point.built());
+      Bump bump = given.isPresent() ? given.get() : autoBump(call, source, archive, plan);
+      return point.exitCode(restore(call, format, archive.with(plan, bump), Optional.of(point)));
+    }
+  }
+
+  private Bump autoBump(
+      Invocation call, RestoreSource source, ArchiveRestore archive, RestorePlan plan)
+      throws IOException {
+    long surviving =
+        call.isGiven("evidence")
+            ? RevisionCeiling.of(disk, source.file(), source.members(), source.evidence()).proven()
+            : 0;
+    AutoBump bump = archive.bump(plan, surviving, Instant.now());
+    call.terminal().err().println("bump: to revision " + bump.revision() + ": " + bump.reason());
+    if (plan.naming() == RestorePlan.Naming.GIVEN && plan.placements().size() > 1) {
+      call.terminal()
+          .err()
+          .println(
+              "warning: start all members from this one call: another may bump differently under the same token");
+    }
+    return new Bump.To(bump.revision());
+  }
+
+  /// The members stand, so a store that can only be read fails nothing.
+  private static void record(Invocation call, RepositoryPoint point, RestoreReport report) {
+    try {
+      new ArchiveRestore(point.catalog(), point.built())
+          .record(report.plan().cluster().id(), report.revision(), Instant.now());
+    } catch (Fault | IOException failure) {
+      call.terminal()
+          .err()
+          .println(
+              "warning: the restore was not recorded, so backups of the new cluster will count as another history: "
+                  + Failures.message(failure));
+    }
+  }
+
+  private ExitCode restore(
+      Invocation call, WriteOut format, RestorePlan plan, Optional<RepositoryPoint> point)
+      throws IOException {
+    RestorePrinter printer = new RestorePrinter(call.terminal().out(), format, point);
     RevisionWarning warning = new RevisionWarning(plan.bump(), RevisionWarning.Words.FIREWEED);
     if (call.isOn("plan")) {
       RestorePreview preview = new Restore(disk, Progress.NONE).preview(plan);
@@ -115,6 +193,7 @@ final class RestoreVerb implements Action {
       outcome = new Restore(disk, progress).execute(plan);
     }
     RestoreReport report = requireRestored(plan, outcome);
+    point.ifPresent(from -> record(call, from, report));
     warning.tell(report.keyspace(), call.terminal().err());
     printer.print(report);
     return code(report.remarks());
@@ -134,12 +213,14 @@ final class RestoreVerb implements Action {
     };
   }
 
-  private RestorePlan plan(Invocation call, RestoreSource source) throws IOException {
-    Proof proof =
-        call.isOn("accept-damage")
-            ? Proof.PAGES
-            : call.isOn("skip-hash-check") || source.isDirectory() ? Proof.STRUCTURE : Proof.DIGEST;
-    RestorePlan plan = placed(call, source.file(), proof).withBump(bump(call, source));
+  private static Proof proof(Invocation call, boolean isDirectory) {
+    return call.isOn("accept-damage")
+        ? Proof.PAGES
+        : call.isOn("skip-hash-check") || isDirectory ? Proof.STRUCTURE : Proof.DIGEST;
+  }
+
+  private RestorePlan plan(Invocation call, Path source, Proof proof) throws IOException {
+    RestorePlan plan = placed(call, source, proof);
     if (call.text("format").isEmpty()) {
       return plan;
     }
@@ -184,42 +265,47 @@ final class RestoreVerb implements Action {
 
   private Bump bump(Invocation call, RestoreSource source) throws IOException {
     boolean hasEvidence = call.isGiven("evidence");
-    String word = hasEvidence && !call.isGiven("bump") ? "auto" : call.text("bump");
-    if (hasEvidence && !word.equals("auto")) {
+    Optional<Bump> given =
+        givenBump(call, hasEvidence && !call.isGiven("bump") ? "auto" : call.text("bump"));
+    if (given.isPresent()) {
+      return given.get();
+    }
+    if (!hasEvidence && source.members().isEmpty()) {
+      throw new RefusedException(
+          "--bump auto expected evidence of the lost cluster, found only the snapshot itself",
+          "name what is left of its data directories with --evidence; if nothing is left:"
+              + " --bump "
+              + RevisionCeiling.MARGIN);
+    }
+    RevisionCeiling ceiling =
+        RevisionCeiling.of(disk, source.file(), source.members(), source.evidence());
+    call.terminal().err().println("bump: " + ceiling.told());
+    if (hasEvidence && ceiling.later().isPresent()) {
+      call.terminal()
+          .err()
+          .println(
+              "warning: "
+                  + ceiling.later().get()
+                  + " goes further than what is restored; to get later writes too:"
+                  + " fireweed salvage DIR... --output FILE");
+    }
+    return new Bump.To(ceiling.target());
+  }
+
+  /// {@return the bump that a word says; nothing for auto}
+  private static Optional<Bump> givenBump(Invocation call, String word) {
+    if (call.isGiven("evidence") && !word.equals("auto")) {
       throw usage("--evidence", "--bump auto, which looks at it", "--bump " + word);
     }
-    return switch (word) {
-      case "none" -> new Bump.None();
-      case "auto" -> {
-        if (!hasEvidence && source.members().isEmpty()) {
-          throw new RefusedException(
-              "--bump auto expected evidence of the lost cluster, found only the snapshot itself",
-              "name what is left of its data directories with --evidence; if nothing is left:"
-                  + " --bump "
-                  + RevisionCeiling.MARGIN);
-        }
-        RevisionCeiling ceiling =
-            RevisionCeiling.of(disk, source.file(), source.members(), source.evidence());
-        call.terminal().err().println("bump: " + ceiling.told());
-        if (hasEvidence && ceiling.later().isPresent()) {
-          call.terminal()
-              .err()
-              .println(
-                  "warning: "
-                      + ceiling.later().get()
-                      + " goes further than what is restored; to get later writes too:"
-                      + " fireweed salvage DIR... --output FILE");
-        }
-        yield new Bump.To(ceiling.target());
-      }
-      default -> {
-        try {
-          yield new Bump.By(Long.parseLong(word));
-        } catch (IllegalArgumentException notCount) {
-          throw usage("--bump", "auto, none or a number from 1", word);
-        }
-      }
-    };
+    try {
+      return switch (word) {
+        case "auto" -> Optional.empty();
+        case "none" -> Optional.of(new Bump.None());
+        default -> Optional.of(new Bump.By(Long.parseLong(word)));
+      };
+    } catch (IllegalArgumentException notCount) {
+      throw usage("--bump", "auto, none or a number from 1", word);
+    }
   }
 
   private static CommandFailure usage(String flag, String expected, String found) {

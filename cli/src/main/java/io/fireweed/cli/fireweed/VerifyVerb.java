@@ -1,11 +1,14 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.verify.Verification;
 import io.fireweed.archive.verify.VerifyReport;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.Humanize;
@@ -24,8 +27,8 @@ import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.recovery.history.History;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// `fireweed verify POINT`.
 final class VerifyVerb implements Action {
@@ -39,6 +42,9 @@ final class VerifyVerb implements Action {
       the same revision and compaction.
 
       FILE@rev:N gives the HashKV of revision N, as a member gave it when it stood there.
+
+      Of a REPO every object is read, every link followed, and every witness compared with the HashKV
+      of the saved rows.
 
       A db has no digest; then damage in unused pages cannot be seen, which is told.
 
@@ -60,25 +66,59 @@ final class VerifyVerb implements Action {
   static Command command() {
     return new Command(
         "verify",
-        "POINT",
-        "Proves a snapshot, a db or a data directory's db",
-        DETAILS,
-        List.of(),
+        "POINT|REPO",
+        "Proves a snapshot, a db, a data directory's db or a repository",
+        DETAILS + "\n" + RepositoryPoint.DETAILS,
+        RepositoryPoint.flags(
+            Flag.string(
+                RepositoryVerification.SUBSET,
+                "100%",
+                "of a REPO read only a random `share` of the objects")),
         new Command.Body.Leaf(ArgumentCount.exactly(1), UnpackingDisk.through(VerifyVerb::new)));
   }
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    Point point = Point.of(disk, call.arguments().getFirst());
+    String word = call.arguments().getFirst();
+    if (!word.matches(".*@[^/]*") && RepositoryAccess.isRepository(word)) {
+      return RepositoryVerification.run(call);
+    }
+    if (call.isGiven(RepositoryVerification.SUBSET)) {
+      throw new CommandFailure(ExitCode.USAGE, "--subset expected a whole REPO, found one POINT");
+    }
+    Optional<RepositoryPoint.Name> name = RepositoryPoint.findName(call, 0);
+    if (name.isPresent()) {
+      try (RepositoryPoint point =
+          RepositoryPoint.build(
+              call, name.get(), PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
+        return point.exitCode(
+            tell(Verification.of(disk, point.built().file()), Optional.of(point), format, call));
+      }
+    }
+    Point point = Point.of(disk, word);
     if (point.isDirectory()) {
       MemberDir.of(point.given()).requireFree(disk);
     }
     PastPoint.noteLog(disk, call, point);
-    VerifyReport report = at(point, Verification.of(disk, point.file()));
+    return tell(at(point, Verification.of(disk, point.file())), Optional.empty(), format, call);
+  }
+
+  private static ExitCode tell(
+      VerifyReport report, Optional<RepositoryPoint> point, WriteOut format, Invocation call) {
+    PrintStream out = call.terminal().out();
+    String name = point.isPresent() ? call.arguments().getFirst() : report.path().toString();
     switch (format) {
-      case TABLE -> print(report, call.terminal().out());
-      case JSON -> call.terminal().out().println(json(report));
+      case TABLE -> {
+        print(name, report, out);
+        out.println(
+            "verdict    " + verdict(report) + point.map(one -> "; " + one.worth()).orElse(""));
+      }
+      case JSON -> {
+        Json json = json(name, report);
+        point.ifPresent(one -> one.describe(json));
+        out.println(json.end());
+      }
     }
     return report.isSound() ? ExitCode.DONE : ExitCode.DAMAGED;
   }
@@ -101,8 +141,8 @@ final class VerifyVerb implements Action {
     }
   }
 
-  private static void print(VerifyReport report, PrintStream out) {
-    out.println("file       " + report.path());
+  private static void print(String name, VerifyReport report, PrintStream out) {
+    out.println("file       " + name);
     out.println("digest     " + digest(report.digest()));
     out.println(
         "structure  "
@@ -131,7 +171,6 @@ final class VerifyVerb implements Action {
             });
     report.status().ifPresent(status -> print(status, out));
     report.hashKv().ifPresent(hash -> print(hash, out));
-    out.println("verdict    " + verdict(report));
   }
 
   private static long pages(TreeCounts counts) {
@@ -182,8 +221,8 @@ final class VerifyVerb implements Action {
     return finding.severity().name().toLowerCase(Locale.ROOT) + ": " + finding.message();
   }
 
-  private static Json json(VerifyReport report) {
-    Json json = new Json().beginObject().name("file").value(report.path().toString());
+  private static Json json(String name, VerifyReport report) {
+    Json json = new Json().beginObject().name("file").value(name);
     json.name("sound").value(report.isSound());
     json.name("digest").value(digest(report.digest()));
     json.name("page_findings").beginArray();
@@ -212,6 +251,6 @@ final class VerifyVerb implements Action {
               json.name("hash_revision").value(hash.hashRevision());
               json.name("compact_revision").value(hash.compactRevision());
             });
-    return json.end();
+    return json;
   }
 }

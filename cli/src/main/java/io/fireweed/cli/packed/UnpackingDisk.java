@@ -67,12 +67,12 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
   }
 
   /// Where to unpack: where the user said, beside what is written, or where temporary files go.
-  private static List<Path> folders(Invocation call) {
+  public static List<Path> folders(Invocation call) {
     List<Path> folders = new ArrayList<>();
     Optional.ofNullable(call.terminal().environment().get("TMPDIR"))
         .filter(folder -> !folder.isEmpty())
         .ifPresent(folder -> folders.add(RawWords.path(folder)));
-    for (String flag : List.of("output-dir", "output")) {
+    for (String flag : List.of("output-dir", "output", "work-dir")) {
       if (call.isGiven(flag)) {
         Path at = call.pathFlag(flag).toAbsolutePath();
         while (at.getParent() != null && !Files.isDirectory(at)) {

@@ -1,6 +1,7 @@
 package io.fireweed.cli.print;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 
 /// Builds one line of JSON, members in the order of the calls, escaped as Go escapes.
@@ -45,6 +46,13 @@ public final class Json {
     separate();
     text.append(value);
     return this;
+  }
+
+  /// Adds an array of texts.
+  public Json values(Collection<String> texts) {
+    beginArray();
+    texts.forEach(this::value);
+    return end();
   }
 
   /// Adds a number that has no sign.

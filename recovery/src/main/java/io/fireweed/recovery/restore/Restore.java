@@ -1,6 +1,7 @@
 package io.fireweed.recovery.restore;
 
 import io.fireweed.archive.Progress;
+import io.fireweed.archive.Room;
 import io.fireweed.archive.Waiting;
 import io.fireweed.archive.verify.Examination;
 import io.fireweed.format.bbolt.ReadTx;
@@ -11,9 +12,12 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -30,6 +34,8 @@ import java.util.concurrent.Future;
 /// Nothing stands in its place before the snapshot is proven; whatever fails before that is removed
 /// again. The snapshot is only read.
 public final class Restore {
+  private static final long LOG_BYTES = 64_000_000;
+
   private final Disk disk;
   private final Progress progress;
 
@@ -44,9 +50,7 @@ public final class Restore {
   /// @throws CorruptException if the snapshot is no sound db of etcd
   /// @throws IOException if a file cannot be read or written; nothing is left behind
   public RestoreOutcome execute(RestorePlan plan) throws IOException {
-    for (Placement placement : plan.placements()) {
-      Target.requireFree(disk, placement.places());
-    }
+    requireFree(plan);
     try (SnapshotImage image = SnapshotImage.open(disk, plan.source())) {
       boolean unproven =
           plan.proof() == Proof.DIGEST && image.form() == SnapshotImage.Form.PLAIN_DB;
@@ -64,9 +68,7 @@ public final class Restore {
   /// @throws io.fireweed.format.fault.RefusedException if a place is taken
   /// @throws CorruptException if the snapshot would be refused
   public RestorePreview preview(RestorePlan plan) throws IOException {
-    for (Placement placement : plan.placements()) {
-      Target.requireFree(disk, placement.places());
-    }
+    requireFree(plan);
     try (SnapshotImage image = SnapshotImage.open(disk, plan.source());
         ExecutorService other = Executors.newSingleThreadExecutor()) {
       if (plan.proof() == Proof.DIGEST && image.form() == SnapshotImage.Form.PLAIN_DB) {
@@ -86,6 +88,29 @@ public final class Restore {
           judged.contents().status().sizeBytes(),
           judged.remarks(),
           judged.contents().keyspace());
+    }
+  }
+
+  /// Refuses a plan of which a place is taken.
+  public void requireFree(RestorePlan plan) throws IOException {
+    for (Placement placement : plan.placements()) {
+      Target.requireFree(disk, placement.places());
+    }
+  }
+
+  /// Refuses a plan whose members do not fit on their disks, each with a db and a segment of log.
+  public static void requireRoom(RestorePlan plan, long dbBytes) throws IOException {
+    Map<FileStore, Long> needed = new HashMap<>();
+    for (Placement placement : plan.placements()) {
+      MemberDir places = placement.places();
+      for (Map.Entry<Path, Long> part :
+          List.of(Map.entry(places.dataDir(), dbBytes), Map.entry(places.walDir(), LOG_BYTES))) {
+        Room.require(
+            part.getKey(),
+            needed.merge(Room.disk(part.getKey()), part.getValue(), Long::sum),
+            "the members up to " + placement.member().name(),
+            "free some, or restore to another disk");
+      }
     }
   }
 

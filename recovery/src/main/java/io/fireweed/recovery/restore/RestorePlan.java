@@ -129,18 +129,23 @@ public record RestorePlan(
   RestorePlan named(HashKv content, ReadTx snapshot) {
     return switch (naming) {
       case GIVEN -> this;
-      case BY_CONTENT -> {
-        NewCluster named = ContentToken.name(cluster, content, snapshot);
-        List<Placement> moved =
-            placements.stream()
-                .map(
-                    placement ->
-                        new Placement(
-                            named.requireMember(placement.member().name()), placement.places()))
-                .toList();
-        yield new RestorePlan(source, named, naming, moved, proof, bump, release, fit);
-      }
+      case BY_CONTENT -> renamed(ContentToken.name(cluster, content, snapshot), naming);
     };
+  }
+
+  RestorePlan withToken(String token) {
+    return renamed(cluster.withToken(token), Naming.GIVEN);
+  }
+
+  private RestorePlan renamed(NewCluster named, Naming how) {
+    List<Placement> moved =
+        placements.stream()
+            .map(
+                placement ->
+                    new Placement(
+                        named.requireMember(placement.member().name()), placement.places()))
+            .toList();
+    return new RestorePlan(source, named, how, moved, proof, bump, release, fit);
   }
 
   private static void requireDistinctDirectories(List<Placement> placements) {

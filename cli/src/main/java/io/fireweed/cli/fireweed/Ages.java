@@ -1,0 +1,25 @@
+package io.fireweed.cli.fireweed;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/// How long ago something was, by this machine's clock.
+final class Ages {
+  private Ages() {}
+
+  /// {@return whole seconds; negative if one of two clocks is wrong}
+  static long seconds(Instant then) {
+    return Duration.between(then, Instant.now()).toMillis() / 1000;
+  }
+
+  /// {@return `45 s`, `12 min`, `5 h`, `3 days`}
+  static String since(Instant then) {
+    Duration age = Duration.ofSeconds(seconds(then));
+    if (age.toMinutes() < 5) {
+      return age.toSeconds() + " s";
+    }
+    return age.toHours() < 3
+        ? age.toMinutes() + " min"
+        : age.toDays() < 3 ? age.toHours() + " h" : age.toDays() + " days";
+  }
+}

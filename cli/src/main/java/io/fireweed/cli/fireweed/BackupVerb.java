@@ -1,0 +1,198 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.capture.Backup;
+import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.StoredObject;
+import io.fireweed.archive.retention.Keep;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.cli.command.ArgumentCount;
+import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.CommandFailure;
+import io.fireweed.cli.command.Dialect;
+import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Failures;
+import io.fireweed.cli.command.Flag;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.command.ProgressLine;
+import io.fireweed.cli.print.Humanize;
+import io.fireweed.cli.print.Json;
+import io.fireweed.format.fault.Fault;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// `fireweed backup -c FILE`.
+final class BackupVerb {
+  private static final String DETAILS =
+      """
+      Saves every revision since the last run, for a timer on each machine. A full snapshot (a base)
+      is taken the first time, as often as backup.full says, when users or roles changed, and when a
+      compaction overtook the last run. As often as backup.witness says, what is saved is compared
+      with the HashKV of another member. After a base, keep is applied to this machine's folder.
+
+      Exit codes: 0 saved up to the cluster's present revision; 2 a mistake in the configuration;
+      3 saved, but members differ from each other, or something is damaged; 4 rights or room are
+      lacking; 5 the repository is gone; 6 cluster or store did not answer.
+
+      Example: fireweed backup -c /etc/fireweed/fireweed.yaml
+      """;
+
+  private BackupVerb() {}
+
+  static Command command() {
+    return new Command(
+        "backup",
+        "[-c FILE]",
+        "Saves what happened since the last time into a repository",
+        DETAILS,
+        List.of(
+            Configuration.flag(),
+            ThisMachine.idFlag(),
+            Flag.string(RepositoryAccess.CLUSTER, "", "only the cluster of this `name`")),
+        new Command.Body.Leaf(ArgumentCount.exactly(0), BackupVerb::run));
+  }
+
+  private static ExitCode run(Invocation call) throws IOException {
+    WriteOut format = WriteOut.of(call);
+    Settings settings = Configuration.read(call);
+    ExitCode worst = ExitCode.DONE;
+    for (Settings.Cluster cluster : clusters(call, settings)) {
+      long began = System.nanoTime();
+      ExitCode code;
+      try {
+        BackupReport report =
+            run(call, settings, settings.repository(), cluster, BackupJob.Scope.WHAT_IS_DUE);
+        print(
+            cluster.name(),
+            report,
+            (System.nanoTime() - began) / 1e9,
+            format,
+            call.terminal().out());
+        code = exitCode(report);
+      } catch (Fault | IOException failure) {
+        // The other clusters are saved all the same.
+        call.terminal().err().println(cluster.name() + ": the backup failed");
+        code = Failures.tell(failure, Dialect.FIREWEED, call.terminal());
+      }
+      worst = worst == ExitCode.DONE ? code : worst;
+    }
+    return worst;
+  }
+
+  /// {@return the configured clusters, or the one that the flag names}
+  static List<Settings.Cluster> clusters(Invocation call, Settings settings) {
+    String wanted = call.text(RepositoryAccess.CLUSTER);
+    List<Settings.Cluster> chosen =
+        settings.clusters().stream()
+            .filter(cluster -> wanted.isEmpty() || cluster.name().equalsIgnoreCase(wanted))
+            .toList();
+    if (chosen.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--cluster expected one of "
+              + settings.clusters().stream().map(Settings.Cluster::name).toList()
+              + ", found "
+              + wanted);
+    }
+    return chosen;
+  }
+
+  /// Runs one backup, and tells its notes and problems on standard error.
+  static BackupReport run(
+      Invocation call,
+      Settings settings,
+      String location,
+      Settings.Cluster cluster,
+      BackupJob.Scope scope)
+      throws IOException {
+    String machine = ThisMachine.id(call, settings);
+    BackupReport report;
+    try (ObjectStore store = Stores.open(location, settings.environment());
+        ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
+      Optional<Keep> keep = settings.keep().filter(_ -> location.equals(settings.repository()));
+      report =
+          Backup.run(
+              new BackupJob(
+                  new Repository(store, settings.keys()),
+                  cluster,
+                  machine,
+                  ThisMachine.workDir(settings),
+                  settings.schedule(),
+                  keep,
+                  scope),
+              InstantSource.system(),
+              progress);
+    }
+    PrintStream err = call.terminal().err();
+    report.notes().forEach(text -> err.println("note: " + text));
+    report.problems().forEach(text -> err.println("Error: " + text));
+    if (!report.problems().isEmpty()) {
+      err.println(
+          "hint: a member may be corrupt; compare them with: etcdctl endpoint hashkv --cluster");
+    }
+    return report;
+  }
+
+  static ExitCode exitCode(BackupReport report) {
+    return report.problems().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
+  }
+
+  private static void print(
+      String cluster, BackupReport report, double seconds, WriteOut format, PrintStream out) {
+    long bytes = report.stored().stream().mapToLong(StoredObject::sizeBytes).sum();
+    List<ObjectName> names = report.stored().stream().map(StoredObject::name).toList();
+    long revisions =
+        names.stream()
+            .filter(name -> name.kind() == ObjectKind.SEGMENT)
+            .mapToLong(name -> name.to() - name.from())
+            .sum();
+    switch (format) {
+      case TABLE ->
+          out.println(
+              String.format(
+                  Locale.ROOT,
+                  "%s: saved up to revision %d%s; %s%s, %s, %.1f s",
+                  cluster,
+                  report.revision(),
+                  report.isProven() ? ", proven" : "",
+                  report.base().isPresent() ? "a base and " : "",
+                  Humanize.count(revisions, "new revision"),
+                  Humanize.bytes(bytes),
+                  seconds));
+      case JSON -> {
+        Json json =
+            new Json()
+                .beginObject()
+                .name("cluster")
+                .value(cluster)
+                .name("history")
+                .value(report.history())
+                .name("revision")
+                .value(report.revision())
+                .name("proven")
+                .value(report.isProven());
+        json.name("objects")
+            .values(names.stream().map(ObjectName::text).toList())
+            .name("size")
+            .value(bytes)
+            .name("seconds")
+            .value(seconds);
+        out.println(
+            json.name("notes")
+                .values(report.notes())
+                .name("problems")
+                .values(report.problems())
+                .end());
+      }
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.retention.Expiry;
+import io.fireweed.archive.retention.Keep;
+import io.fireweed.cli.command.ArgumentCount;
+import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.CommandFailure;
+import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Flag;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.print.Humanize;
+import io.fireweed.cli.print.Json;
+import io.fireweed.format.fault.NotFoundException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// `fireweed expire REPO [FOLDER...] --keep-… [--confirm]`.
+final class ExpireVerb {
+  private static final List<String> RULES =
+      List.of("last", "hourly", "daily", "weekly", "monthly", "yearly");
+  private static final String DETAILS =
+      """
+      Lets old bases go, each with the segments after it. A FOLDER is CLUSTER, CLUSTER/MACHINE or
+      CLUSTER/MACHINE/HISTORY; without one, all of REPO. The rules count in each history by itself, as
+      restic's do. Its newest chain always stays, and so does what a file under plans/ names.
+
+      What expires is marked, and deleted by a call at least a day later, so that restores under way
+      finish. Without --confirm nothing is changed.
+
+      --history ID removes that whole history at once, such as that of a cluster that started empty.
+
+      Exit codes: 0 done, or told; 1 a deletion failed; 3 the newest chain is damaged, and nothing was
+      deleted; 4 a plan needs the history; 5 no such folder.
+
+      Example: fireweed expire s3://backups/etcd prod --keep-last 4 --keep-daily 7 --confirm
+      """;
+
+  private ExpireVerb() {}
+
+  static Command command() {
+    Stream<Flag> rules =
+        RULES.stream()
+            .map(
+                rule ->
+                    Flag.uint(
+                        "keep-" + rule,
+                        0,
+                        "keep so many "
+                            + (rule.equals("last") ? "of the newest" : rule)
+                            + " bases"));
+    Stream<Flag> others =
+        Stream.of(
+            Flag.strings("history", "", "remove the whole history of this `id`"),
+            Flag.onOff("confirm", "do it"));
+    return new Command(
+        "expire",
+        "REPO [FOLDER...] --keep-last N",
+        "Removes old backups",
+        DETAILS,
+        RepositoryAccess.flags(Stream.concat(rules, others).toArray(Flag[]::new)),
+        new Command.Body.Leaf(new ArgumentCount.Any(), ExpireVerb::run));
+  }
+
+  private static ExitCode run(Invocation call) throws IOException {
+    WriteOut format = WriteOut.of(call);
+    Optional<Keep> keep = keep(call);
+    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+      Catalog catalog = access.catalog();
+      List<Folder> folders = chosen(call, catalog);
+      Expiry expiry = new Expiry(catalog, Instant.now());
+      List<Expiry.Change> changes = new ArrayList<>();
+      for (Folder folder : folders) {
+        changes.add(
+            keep.isPresent() ? expiry.plan(folder, keep.get()) : expiry.planRemoval(folder));
+      }
+      for (Expiry.Change change : changes) {
+        if (call.isOn("confirm")) {
+          expiry.apply(change);
+        }
+        call.terminal()
+            .out()
+            .println(
+                format == WriteOut.JSON
+                    ? json(change, call.isOn("confirm")).toString()
+                    : line(change, call.isOn("confirm")));
+      }
+    }
+    if (!call.isOn("confirm")) {
+      PastPoint.note(call, "a dry run: nothing was changed; to do it, add --confirm");
+    }
+    return ExitCode.DONE;
+  }
+
+  private static Optional<Keep> keep(Invocation call) {
+    int[] counts =
+        RULES.stream()
+            .mapToLong(rule -> call.number("keep-" + rule))
+            .mapToInt(
+                count -> count < 0 ? Integer.MAX_VALUE : Math.clamp(count, 0, Integer.MAX_VALUE))
+            .toArray();
+    boolean hasRule = IntStream.of(counts).anyMatch(count -> count > 0);
+    if (hasRule != call.list("history").isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "expected either a rule above 0 such as --keep-last 10, or --history ID, found "
+              + (hasRule ? "both" : "neither"));
+    }
+    return hasRule
+        ? Optional.of(new Keep(counts[0], counts[1], counts[2], counts[3], counts[4], counts[5]))
+        : Optional.empty();
+  }
+
+  private static List<Folder> chosen(Invocation call, Catalog catalog) {
+    List<Folder> below =
+        matching(
+            catalog.folders(),
+            call.arguments().stream().skip(1).toList(),
+            (folder, word) -> folder.path().startsWith(word.replaceFirst("/*$", "/")));
+    return matching(below, call.list("history"), (folder, id) -> folder.id().equals(id));
+  }
+
+  /// {@return the folders that some word names, all if there is no word}
+  private static List<Folder> matching(
+      List<Folder> folders, List<String> words, BiPredicate<Folder, String> names) {
+    for (String word : words) {
+      if (folders.stream().noneMatch(folder -> names.test(folder, word))) {
+        throw new NotFoundException(
+            "expected a folder or history of the repository, found " + PointsPrinter.shown(word),
+            "see them with: fireweed points REPO");
+      }
+    }
+    return folders.stream()
+        .filter(
+            folder -> words.isEmpty() || words.stream().anyMatch(word -> names.test(folder, word)))
+        .toList();
+  }
+
+  private static String line(Expiry.Change change, boolean isDone) {
+    Function<List<ObjectName>, String> amount =
+        names ->
+            Humanize.count(names.size(), "object")
+                + " ("
+                + Humanize.bytes(change.folder().sizeBytes(names))
+                + ")";
+    String start =
+        PointsPrinter.shown(change.folder().path())
+            + ": "
+            + (isDone ? "deleted " : "would delete ")
+            + amount.apply(change.deleted());
+    return start
+        + switch (change.scope()) {
+          case HISTORY -> ", the whole history up to revision " + change.folder().knownRevision();
+          case OLD_CHAINS ->
+              (isDone ? ", marked " : ", would mark ")
+                  + amount.apply(change.marked())
+                  + " to go in a day; marked before: "
+                  + amount.apply(change.waiting());
+        };
+  }
+
+  private static Json json(Expiry.Change change, boolean isDone) {
+    Function<List<ObjectName>, List<String>> texts =
+        names -> names.stream().map(ObjectName::text).toList();
+    return new Json()
+        .beginObject()
+        .name("folder")
+        .value(change.folder().path())
+        .name("confirmed")
+        .value(isDone)
+        .name("marked")
+        .values(texts.apply(change.marked()))
+        .name("waiting")
+        .values(texts.apply(change.waiting()))
+        .name("deleted")
+        .values(texts.apply(change.deleted()))
+        .end();
+  }
+}

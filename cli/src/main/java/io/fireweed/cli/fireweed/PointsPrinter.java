@@ -1,0 +1,223 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.catalog.Windows;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.cli.print.Humanize;
+import io.fireweed.cli.print.Json;
+import io.fireweed.cli.print.Printable;
+import io.fireweed.cli.print.Table;
+import io.fireweed.format.wire.Bytes;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/// Prints what a repository can restore: in JSON, one line for each cluster.
+record PointsPrinter(PrintStream out, WriteOut format) {
+  private static final int MAX_SPANS = 6;
+
+  void print(String cluster, Overview overview) {
+    switch (format) {
+      case TABLE -> table(cluster, overview);
+      case JSON -> out.println(json(cluster, overview));
+    }
+  }
+
+  private void table(String cluster, Overview overview) {
+    out.println("cluster   " + (cluster.isEmpty() ? "(this folder)" : shown(cluster)));
+    Table table =
+        Table.ofWords("machine", "history", "state", "complete", "proven", "from", "until", "size");
+    for (Overview.Entry entry : overview.entries()) {
+      Folder folder = entry.folder();
+      table.row(
+          shown(folder.machine()),
+          shown(folder.id()),
+          word(entry.state()),
+          spans(entry.windows().complete()),
+          spans(entry.windows().proven()),
+          time(first(folder)),
+          time(last(folder)),
+          Humanize.bytes(folder.sizeBytes()));
+    }
+    table.print(Table.Border.BOX, out);
+    for (Overview.Entry entry : overview.entries()) {
+      String id = shown(entry.folder().id());
+      entry
+          .folder()
+          .record()
+          .filter(record -> !record.contradicts().isEmpty())
+          .ifPresent(
+              record ->
+                  out.println(
+                      "history   "
+                          + id
+                          + record.parent().map(parent -> " (parent " + parent + ")").orElse("")
+                          + " began because "
+                          + shown(record.cause())));
+      entry
+          .windows()
+          .holes()
+          .forEach(
+              hole ->
+                  out.println(
+                      "hole      "
+                          + id
+                          + ": revisions "
+                          + hole.span()
+                          + ": "
+                          + shown(hole.cause())));
+      entry
+          .folder()
+          .head()
+          .flatMap(Head::findFailure)
+          .ifPresent(text -> out.println("last run  " + id + ": " + shown(text)));
+    }
+    if (overview.lines().size() > 1) {
+      out.println(
+          "conflict  these contradict each other; a restore needs one as --history: "
+              + overview.lines().stream()
+                  .map(line -> shown(line.id()))
+                  .collect(Collectors.joining(", ")));
+    }
+    overview
+        .newest()
+        .ifPresent(
+            newest ->
+                out.println(
+                    "newest    revision "
+                        + newest.revision()
+                        + ", "
+                        + Ages.since(newest.time())
+                        + " old"));
+    overview
+        .lag()
+        .ifPresent(
+            lag ->
+                out.println(
+                    "behind    at most %d seconds behind by the settings (a run every %d s, 1 s for the timer, %d s for the last run); measured: %s"
+                        .formatted(
+                            seconds(lag.promised()),
+                            seconds(lag.every()),
+                            seconds(lag.run()),
+                            lag.measured().isZero()
+                                ? "not yet"
+                                : "at most " + seconds(lag.measured()) + " seconds")));
+  }
+
+  private static Json json(String cluster, Overview overview) {
+    Json json = new Json().beginObject().name("cluster").value(cluster);
+    overview
+        .newest()
+        .ifPresent(
+            newest ->
+                json.name("revision")
+                    .value(newest.revision())
+                    .name("age_seconds")
+                    .value(Ages.seconds(newest.time())));
+    overview
+        .lag()
+        .ifPresent(
+            lag ->
+                json.name("behind_seconds")
+                    .value(seconds(lag.promised()))
+                    .name("measured_behind_seconds")
+                    .value(seconds(lag.measured())));
+    json.name("lines")
+        .values(overview.lines().stream().map(Line::id).toList())
+        .name("problems")
+        .values(overview.problems())
+        .name("histories")
+        .beginArray();
+    for (Overview.Entry entry : overview.entries()) {
+      Folder folder = entry.folder();
+      describe(json.beginObject(), folder, entry.windows());
+      json.name("state")
+          .value(word(entry.state()))
+          .name("parent")
+          .value(folder.record().flatMap(HistoryRecord::parent).orElse(""));
+      json.name("from")
+          .value(time(first(folder)))
+          .name("until")
+          .value(time(last(folder)))
+          .name("size")
+          .value(folder.sizeBytes())
+          .end();
+    }
+    return json.end().end();
+  }
+
+  /// Adds `machine`, `history`, `complete`, `proven` and `holes`.
+  static void describe(Json json, Folder folder, Windows windows) {
+    json.name("machine")
+        .value(folder.machine())
+        .name("history")
+        .value(folder.id())
+        .name("complete")
+        .beginArray();
+    windows.complete().forEach(span -> begin(json, span).end());
+    json.end().name("proven").beginArray();
+    windows.proven().forEach(span -> begin(json, span).end());
+    json.end().name("holes").beginArray();
+    windows
+        .holes()
+        .forEach(hole -> begin(json, hole.span()).name("cause").value(hole.cause()).end());
+    json.end();
+  }
+
+  private static Json begin(Json json, Span span) {
+    return json.beginObject().name("first").value(span.first()).name("last").value(span.last());
+  }
+
+  /// {@return the newest of them}
+  static String spans(List<Span> spans) {
+    return spans.isEmpty()
+        ? "none"
+        : spans.stream()
+            .skip(Math.max(0, spans.size() - MAX_SPANS))
+            .map(Span::toString)
+            .collect(Collectors.joining(", ", spans.size() > MAX_SPANS ? "..., " : "", ""));
+  }
+
+  /// {@return a text from the store, fit for a terminal}
+  static String shown(String text) {
+    return Printable.text(Bytes.ofUtf8(text));
+  }
+
+  private static Instant first(Folder folder) {
+    return folder.all(ObjectKind.BASE).stream()
+        .findFirst()
+        .map(ObjectName::time)
+        .orElse(Instant.EPOCH);
+  }
+
+  private static Instant last(Folder folder) {
+    return Collections.max(
+        List.of(folder.reached(), folder.findNewest().map(ObjectName::time).orElse(Instant.EPOCH)));
+  }
+
+  /// Rounded up, so that it can be typed as a point.
+  private static String time(Instant time) {
+    return time.equals(Instant.EPOCH)
+        ? ""
+        : time.plusMillis(999).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  private static long seconds(Duration time) {
+    return Math.ceilDiv(time.toMillis(), 1000);
+  }
+
+  private static String word(Overview.State state) {
+    return state.name().toLowerCase(Locale.ROOT);
+  }
+}

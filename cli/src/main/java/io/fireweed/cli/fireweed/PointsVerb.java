@@ -1,0 +1,75 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Overview;
+import io.fireweed.cli.command.ArgumentCount;
+import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.CommandFailure;
+import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Flag;
+import io.fireweed.cli.command.Invocation;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// `fireweed points REPO [--max-age D]`.
+final class PointsVerb {
+  private static final String MAX_AGE = "max-age";
+  private static final String DETAILS =
+      """
+      Shows, for each history of each machine, which revisions are complete and which were proven when
+      they were saved, the holes with their causes, and how far the backup is behind. It reads names
+      and heads, and needs no key; fireweed verify REPO reads every byte.
+
+      An idle cluster does not grow old: the age is that of the last run that found all saved.
+
+      Exit codes: 0 listed; 3 the newest revisions are missing or disputed, or the newest point is
+      older than --max-age; 5 no backups there.
+
+      Example: fireweed points s3://backups/etcd --max-age 2m
+      """;
+
+  private PointsVerb() {}
+
+  static Command command() {
+    return new Command(
+        "points",
+        "[REPO]",
+        "Shows what a repository can restore",
+        DETAILS,
+        RepositoryAccess.flags(
+            Flag.duration(MAX_AGE, "0s", "end with 3 if the newest point is older")),
+        new Command.Body.Leaf(new ArgumentCount.Between(0, 1), PointsVerb::run));
+  }
+
+  private static ExitCode run(Invocation call) throws IOException {
+    PointsPrinter printer = new PointsPrinter(call.terminal().out(), WriteOut.of(call));
+    Optional<Duration> maxAge =
+        Optional.of(call.duration(MAX_AGE)).filter(_ -> call.isGiven(MAX_AGE));
+    List<String> problems = new ArrayList<>();
+    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+      Catalog all = access.catalog();
+      all.damage().forEach(text -> call.terminal().err().println("warning: " + text));
+      for (String cluster : all.clusters()) {
+        Overview overview = Overview.of(all.ofCluster(Optional.of(cluster)), Instant.now(), maxAge);
+        printer.print(cluster, overview);
+        overview
+            .problems()
+            .forEach(
+                text ->
+                    problems.add(
+                        (cluster.isEmpty() ? "" : PointsPrinter.shown(cluster) + ": ") + text));
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.DAMAGED,
+          String.join("\nError: ", problems)
+              + "\nhint: look at the runs on the machines (journalctl -u fireweed-backup), and at: fireweed verify REPO");
+    }
+    return ExitCode.DONE;
+  }
+}

@@ -1,0 +1,66 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.cli.command.Flag;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.RawWords;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// What this machine is called in a repository, and where it keeps what lasts from run to run.
+final class ThisMachine {
+  private static final String ID = "machine-id";
+
+  private ThisMachine() {}
+
+  static Flag idFlag() {
+    return Flag.string(
+        ID, "", "this machine's folder in the repository (default systemd's machine `id`)");
+  }
+
+  static String id(Invocation call, Settings settings) throws IOException {
+    try {
+      if (call.isGiven(ID) || settings.machineId().isPresent()) {
+        return Settings.folderName(
+            call.isGiven(ID) ? call.text(ID) : settings.machineId().orElseThrow(),
+            "the machine id");
+      }
+      // Containers often have no id.
+      for (Path file : List.of(Path.of("/etc/machine-id"), Path.of("/proc/sys/kernel/hostname"))) {
+        String id = Files.isReadable(file) ? String.join("", Files.readAllLines(file)).strip() : "";
+        if (!id.isEmpty() && !id.equals("uninitialized")) {
+          return Settings.folderName(id, "without machine-id in the configuration, " + file);
+        }
+      }
+      throw new RefusedException(
+          "/etc/machine-id: expected an id, found none", "set machine-id in the configuration");
+    } catch (RefusedException mistake) {
+      throw Configuration.usage(mistake);
+    }
+  }
+
+  static Path workDir(Settings settings) {
+    Function<String, Optional<Path>> variable =
+        name ->
+            Optional.ofNullable(settings.environment().get(name))
+                .filter(value -> !value.isEmpty())
+                .map(value -> RawWords.path(value.split(":", -1)[0]));
+    return settings
+        .workDir()
+        .or(() -> variable.apply("STATE_DIRECTORY"))
+        .or(() -> variable.apply("XDG_STATE_HOME").map(state -> state.resolve("fireweed")))
+        .orElseGet(
+            () ->
+                Files.isWritable(Path.of("/var/lib"))
+                    ? Path.of("/var/lib/fireweed")
+                    : variable
+                        .apply("HOME")
+                        .orElse(Path.of(System.getProperty("user.home")))
+                        .resolve(".local/state/fireweed"));
+  }
+}

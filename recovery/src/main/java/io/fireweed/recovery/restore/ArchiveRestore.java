@@ -1,0 +1,89 @@
+package io.fireweed.recovery.restore;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.point.AutoBump;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.directory.RevisionCeiling;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+
+/// What a restore from a repository has beyond one from a file: its bump, its token, its record.
+public record ArchiveRestore(Catalog catalog, BuiltPoint point) {
+  /// Within this time an equal call is taken for the same restore, on the next machine.
+  private static final Duration REPEAT_WINDOW = Duration.ofHours(1);
+
+  /// {@return where the cluster starts}
+  ///
+  /// Members that start at different revisions diverge. So a call that repeats a recent one gets
+  /// that one's bump, unless backups have seen anything since.
+  ///
+  /// @param surviving the highest revision that other evidence allows; 0 if there is none
+  public AutoBump bump(RestorePlan plan, long surviving, Instant now) throws IOException {
+    long highest =
+        Math.max(
+            surviving, catalog.folders().stream().mapToLong(Folder::knownRevision).max().orElse(0));
+    return catalog.restores().sequencedValues().reversed().stream()
+        .limit(1)
+        .filter(
+            last ->
+                last.revision() == point.revision()
+                    && last.history().equals(point.route().folder().history())
+                    && last.startRevision() - RevisionCeiling.MARGIN >= highest
+                    && Duration.between(last.time(), now).abs().compareTo(REPEAT_WINDOW) < 0
+                    && last.clusterId()
+                        == with(plan, new Bump.To(last.startRevision())).cluster().id().value())
+        .map(
+            last ->
+                new AutoBump(
+                    last.startRevision(),
+                    "at least 1,000,000,000 beyond the highest known revision "
+                        + highest
+                        + ", as in the equal restore of "
+                        + last.time()
+                        + ", so that both make one cluster; if that one has already run, restore with another --token"))
+        .findFirst()
+        .orElseGet(() -> AutoBump.of(catalog, surviving, now));
+  }
+
+  /// {@return the plan with a bump; a token that was not given is one that no other bump has}
+  public RestorePlan with(RestorePlan plan, Bump bump) {
+    long by = bump.above(point.revision());
+    if (by == 0 || plan.naming() == RestorePlan.Naming.GIVEN) {
+      return plan.withBump(bump);
+    }
+    Bytes digest =
+        Sha256Trailer.of(
+            Bytes.ofUtf8(
+                    point.contents().status().unsignedHash() + " " + point.revision() + " " + by)
+                .segment());
+    return plan.withBump(bump).withToken("fireweed-" + digest.slice(0, Long.BYTES).toHex());
+  }
+
+  /// Writes down which cluster was made from the point, so that its backups continue this history.
+  public void record(ClusterId cluster, long startRevision, Instant now) throws IOException {
+    Folder folder = point.route().folder();
+    RestoreRecord record =
+        new RestoreRecord(
+            folder.history(),
+            point.revision(),
+            Math.max(point.revision(), startRevision),
+            cluster.value(),
+            now,
+            catalog.folders().stream().map(Folder::id).distinct().toList());
+    long serial =
+        catalog.folders().stream()
+            .flatMap(one -> one.all(ObjectKind.RESTORE).stream())
+            .mapToLong(name -> name.serial() + 1)
+            .max()
+            .orElse(0);
+    ObjectName _ = catalog.repository().put(folder.path(), record.label(serial));
+  }
+}
