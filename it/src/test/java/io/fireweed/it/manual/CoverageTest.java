@@ -21,6 +21,7 @@ class CoverageTest {
   @CsvSource({
     "README.md, ToolPagesIT",
     "CONTRIBUTING.md, WorkedExampleTest",
+    "docs/backup.md, BackupPageIT",
     "docs/discovery.md, DiscoveryPageIT",
     "docs/emergency.md, EmergencyPageIT KubernetesObjectIT",
     "docs/etcd.md, EtcdPageIT",

@@ -10,12 +10,10 @@ import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.cli.kit.InstallKit;
 import io.fireweed.cli.kit.Installation;
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.cluster.Kind;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,12 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The units of the backup, and the kit that installs them.
@@ -113,52 +106,13 @@ class BackupUnitsIT {
         folder.resolve("machine/usr/local/bin/fireweed"),
         Kind.OURS.programs().etcd().resolveSibling("fireweed"));
     try (RealEtcd etcd = RealEtcd.start(EtcdPrograms.assume("3.4"), folder.resolve("etcd"))) {
-      configure(etcd, "machine/etc/fireweed/fireweed.yaml");
-      requireBackupBy(SERVICE, etcd);
+      Files.writeString(
+          folder.resolve("machine/etc/fireweed/fireweed.yaml"),
+          "repository: %s/repo\nmachine-id: m\ncluster: {name: c, endpoints: %s}"
+              .formatted(folder, etcd.clientUrl()));
+      etcd.etcdctl("put", "greeting", "hello").requireSuccess();
+      run(SERVICE.script(folder + "/machine"));
     }
-  }
-
-  @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true")
-  void aKitFromACheckoutBacksUpWithItsOwnRuntime() throws IOException {
-    run("mkdir -p checkout/lib; cp -R \"$SOURCE\"/{bin,packaging,docs,LICENSE} checkout");
-    Manifest manifest = new Manifest();
-    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-    manifest
-        .getMainAttributes()
-        .putValue(
-            "Class-Path",
-            Stream.of(OwnJvm.classPath().split(File.pathSeparator))
-                .map(entry -> Path.of(entry).toUri().toString())
-                .collect(Collectors.joining(" ")));
-    new JarOutputStream(
-            Files.newOutputStream(folder.resolve("checkout/lib/fireweed-cli-0.jar")), manifest)
-        .close();
-    try (RealEtcd etcd = RealEtcd.start(EtcdPrograms.assume("3.4"), folder.resolve("etcd"))) {
-      configure(etcd, "fireweed.yaml");
-      run(
-          "FIREWEED_ARCHIVE=off FIREWEED_JAVA_HOME='%s' checkout/bin/fireweed kit -c fireweed.yaml"
-              .formatted(System.getProperty("java.home")));
-      run("rm -r checkout; tar -xzf kit.tar.gz; " + INSTALL + "; rm -r fireweed-kit");
-      assertThat(
-              run(
-                  "FIREWEED_JAVA_HOME= FIREWEED_JAVA_OPTS=-XshowSettings:properties machine/usr/local/bin/fireweed version 2>&1 | grep java.home"))
-          .contains(PROGRAMS + "/runtime");
-      requireBackupBy(
-          new Unit(folder.resolve("machine/etc/systemd/system/fireweed-backup.service")), etcd);
-    }
-  }
-
-  private void configure(RealEtcd etcd, String file) throws IOException {
-    Files.writeString(
-        folder.resolve(file),
-        "repository: %s/repo\nmachine-id: m\ncluster: {name: c, endpoints: %s}"
-            .formatted(folder, etcd.clientUrl()));
-  }
-
-  private void requireBackupBy(Unit service, RealEtcd etcd) throws IOException {
-    etcd.etcdctl("put", "greeting", "hello").requireSuccess();
-    run(service.script(folder + "/machine"));
     assertThat(folder.resolve("machine/var/lib/fireweed")).isNotEmptyDirectory();
     assertThat(run("machine/usr/local/bin/fireweed get file:$PWD/repo@latest greeting"))
         .contains("hello");

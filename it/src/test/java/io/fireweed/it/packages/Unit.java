@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// A unit file of systemd.
-record Unit(Path file) {
+public record Unit(Path file) {
   static Unit shipped(String name) {
     return new Unit(Checkout.root().resolve("packaging/systemd").resolve(name));
   }
@@ -21,7 +21,7 @@ record Unit(Path file) {
 
   /// {@return a script that runs the service once, with its files below `root` and no other
   /// variables}
-  String script(String root) throws IOException {
+  public String script(String root) throws IOException {
     String command = value("Environment") + " nice -n " + value("Nice") + " " + value("ExecStart");
     return "cd /; umask %s; env -i STATE_DIRECTORY=%s/var/lib/%s %s"
         .formatted(

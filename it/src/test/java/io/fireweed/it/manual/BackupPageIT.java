@@ -1,0 +1,128 @@
+package io.fireweed.it.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.it.Checkout;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.packages.Unit;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The commands of `docs/backup.md` beside Debian's etcd, with the machine's folders in the test's.
+class BackupPageIT {
+  private static final Page WRITTEN = Page.of("docs/backup.md");
+
+  @TempDir Path folder;
+  private Operator operator;
+  private Page page;
+
+  @BeforeEach
+  void found() throws Exception {
+    operator = new Operator(folder);
+    operator.install(Kind.GO_3_4, Kind.GO_3_4);
+    operator.found(1);
+    operator.type("etcdctl put greeting hello");
+    operator.install(Kind.GO_3_4, Kind.OURS);
+    operator.type("export STATE_DIRECTORY=" + folder.resolve("state"));
+    page =
+        new Page(
+            WRITTEN.name(),
+            WRITTEN
+                .text()
+                .replace("/etc/fireweed/", "")
+                .replace("/mnt/", folder + "/")
+                .replace("--max-age 2m", "--max-age 2h")
+                .replace("systemctl enable", "#")
+                .replace("./install", "./install --root machine")
+                .replaceAll("(?m)^fireweed (init|backup|kit)", "$0 -c fireweed.yaml")
+                .replace(
+                    "\nfireweed kit",
+                    "\nFIREWEED_ARCHIVE=off FIREWEED_JAVA_HOME=$JDK checkout/bin/fireweed kit"));
+  }
+
+  @AfterEach
+  void end() {
+    operator.close();
+  }
+
+  @Test
+  void aDiskBringsALostClusterBack() throws Exception {
+    start(listing("A disk") + listing("Delete old backups"));
+    operator.follow(page, "Monitor");
+    operator.type("systemctl stop etcd");
+    assertThat(operator.follow(page, "Restore")).contains("greeting");
+    operator.follow(page, "Delete old backups");
+    operator.type("rm -r $DATA; mv restored/m1 $DATA");
+    operator.type("systemctl start etcd");
+    operator.install(Kind.GO_3_4, Kind.GO_3_4);
+    assertThat(operator.type("etcdctl get greeting")).contains("hello");
+  }
+
+  @Test
+  @Slow
+  void aKitFromACheckoutSavesThroughRcloneWithItsOwnRuntime() throws Exception {
+    operator.assumeInstalled("rclone");
+    Files.writeString(
+        folder.resolve("rclone.conf"), "[backup]\ntype = alias\nremote = " + folder.resolve("far"));
+    start(listing("An rclone remote"));
+    makeCheckout();
+    operator.follow(page, "Back up from several machines");
+    operator.type("rm -r checkout fireweed-kit rclone.conf");
+    assertThat(
+            operator.type(
+                "FIREWEED_JAVA_HOME= FIREWEED_JAVA_OPTS=-XshowSettings:properties machine/usr/local/bin/fireweed version 2>&1 | grep java.home"))
+        .contains("machine/usr/local/lib/fireweed/runtime");
+    operator.type("etcdctl put greeting again");
+    operator.type(
+        new Unit(folder.resolve("machine/etc/systemd/system/fireweed-backup.service"))
+            .script(folder + "/machine"));
+    assertThat(greetingIn("far/etcd")).contains("again");
+  }
+
+  private String listing(String heading) {
+    String from = page.text().substring(page.text().indexOf("# " + heading));
+    return operator.addresses().here(new Page(page.name(), from).listing("yaml"));
+  }
+
+  private void start(String yaml) throws Exception {
+    // A container may have no id of its own.
+    Files.writeString(folder.resolve("fireweed.yaml"), yaml + "machine-id: m1\n");
+    operator.follow(page, "Start the backups");
+  }
+
+  private String greetingIn(String directory) throws Exception {
+    return operator.type(
+        "fireweed get file:$PWD/" + directory + "@latest greeting --identity recovery-kit.txt");
+  }
+
+  /// Its one jar names the classes under test, so nothing is built.
+  private void makeCheckout() throws Exception {
+    operator.type("export JDK=" + System.getProperty("java.home"));
+    operator.type(
+        "mkdir -p checkout/lib; cp -R '"
+            + Checkout.root()
+            + "'/{bin,packaging,docs,LICENSE} checkout");
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+    manifest
+        .getMainAttributes()
+        .putValue(
+            "Class-Path",
+            Stream.of(OwnJvm.classPath().split(File.pathSeparator))
+                .map(entry -> Path.of(entry).toUri().toString())
+                .collect(Collectors.joining(" ")));
+    new JarOutputStream(
+            Files.newOutputStream(folder.resolve("checkout/lib/fireweed-cli-0.jar")), manifest)
+        .close();
+  }
+}
