@@ -26,6 +26,8 @@ public final class Stores {
     return switch (scheme) {
       case "" -> FileStore.at(rest);
       case "file" -> FileStore.at(pathOfUrl(rest));
+      case "s3" -> S3Remote.open(location, environment);
+      case "azblob" -> AzureRemote.open(location, environment);
       case "rclone" -> RcloneRemote.open(rest, environment);
       default ->
           throw new RefusedException(

@@ -110,6 +110,10 @@ class ModulesTest {
                 "it.history..",
                 "it.failure..",
                 "it.cluster..")),
+        new Fence("software.amazon..", Set.of("archive.store..")),
+        new Fence("com.azure..", Set.of("archive.store..")),
+        new Fence("com.github.luben..", Set.of("archive.object..", "cli.packed..")),
+        new Fence("com.exceptionfactory..", Set.of("archive.object..")),
         new Fence("at.favre.lib..", Set.of("storage.auth..")),
         new Fence(
             "io.grpc..",

@@ -1,0 +1,124 @@
+package io.fireweed.archive.store;
+
+import com.azure.core.credential.AzureSasCredential;
+import com.azure.core.http.HttpPipeline;
+import com.azure.core.http.HttpPipelineBuilder;
+import com.azure.core.http.jdk.httpclient.JdkHttpClientBuilder;
+import com.azure.core.http.policy.AddDatePolicy;
+import com.azure.core.http.policy.AzureSasCredentialPolicy;
+import com.azure.core.http.policy.HttpPipelinePolicy;
+import com.azure.core.util.ConfigurationBuilder;
+import com.azure.storage.blob.BlobContainerClient;
+import com.azure.storage.blob.BlobContainerClientBuilder;
+import com.azure.storage.blob.BlobServiceVersion;
+import com.azure.storage.common.StorageSharedKeyCredential;
+import com.azure.storage.common.policy.StorageSharedKeyCredentialPolicy;
+import io.fireweed.format.fault.RefusedException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Where an Azure container is and who asks: from the location, then the environment.
+final class AzureAccess {
+  private final BucketUrl url;
+  private final Variables variables;
+  private final Map<String, String> connection = new HashMap<>();
+
+  AzureAccess(BucketUrl url, Variables variables) {
+    this.url = url;
+    this.variables = variables;
+    for (String pair : variables.find("AZURE_STORAGE_CONNECTION_STRING").orElse("").split(";")) {
+      String[] sides = pair.strip().split("=", 2);
+      if (sides.length == 2 && !sides[1].isEmpty()) {
+        connection.put(sides[0], sides[1]);
+      }
+    }
+  }
+
+  BlobContainerClient client() {
+    URI endpoint =
+        BucketUrl.endpoint(
+            url.find("endpoint")
+                .or(() -> setting("AZURE_STORAGE_SERVICE_ENDPOINT", "BlobEndpoint"))
+                .orElseGet(
+                    () ->
+                        "https://"
+                            + account()
+                            + ".blob."
+                            + connection.getOrDefault("EndpointSuffix", "core.windows.net")));
+    // A pipeline of our own, without the SDK's retries, logs and settings from the process.
+    HttpPipeline pipeline =
+        new HttpPipelineBuilder()
+            .policies(new AddDatePolicy(), credentials())
+            .httpClient(
+                new JdkHttpClientBuilder(http(endpoint))
+                    .configuration(
+                        new ConfigurationBuilder(_ -> Map.of(), _ -> Map.of(), _ -> Map.of())
+                            .build())
+                    .responseTimeout(Duration.ZERO)
+                    .writeTimeout(url.timeout())
+                    .readTimeout(url.timeout())
+                    .build())
+            .build();
+    return new BlobContainerClientBuilder()
+        .endpoint(endpoint + "/" + url.bucket())
+        .pipeline(pipeline)
+        // The newest version reaches some regions months after the SDK.
+        .serviceVersion(BlobServiceVersion.V2021_12_02)
+        .buildClient();
+  }
+
+  private HttpClient.Builder http(URI endpoint) {
+    HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    if (url.find("ca").isPresent() && "http".equals(endpoint.getScheme())) {
+      throw BucketUrl.wrong("ca", "an endpoint with https");
+    }
+    url.find("ca").map(Network::trusting).ifPresent(http::sslContext);
+    if (Network.proxy(endpoint, variables).address() instanceof InetSocketAddress proxy) {
+      http.proxy(ProxySelector.of(proxy));
+    }
+    return http;
+  }
+
+  private HttpPipelinePolicy credentials() {
+    Optional<String> key = setting("AZURE_STORAGE_KEY", "AccountKey");
+    if (key.isPresent()) {
+      if (!key.get().matches("[A-Za-z0-9+/]+={0,2}") || key.get().length() % 4 != 0) {
+        throw new RefusedException("expected the account's key in Base64, found something else");
+      }
+      return new StorageSharedKeyCredentialPolicy(
+          new StorageSharedKeyCredential(account(), key.get()));
+    }
+    String signature =
+        setting("AZURE_STORAGE_SAS_TOKEN", "SharedAccessSignature")
+            .filter(token -> token.matches("\\S+"))
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        "azblob://" + url.bucket() + ": expected credentials, found none",
+                        "set AZURE_STORAGE_KEY, AZURE_STORAGE_SAS_TOKEN or AZURE_STORAGE_CONNECTION_STRING"));
+    return new AzureSasCredentialPolicy(new AzureSasCredential(signature), false);
+  }
+
+  private String account() {
+    return url.find("account")
+        .or(() -> setting("AZURE_STORAGE_ACCOUNT", "AccountName"))
+        .filter(name -> name.matches("[a-z0-9]+"))
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    "azblob://"
+                        + url.bucket()
+                        + ": expected the name of a storage account, found none",
+                    "add ?account=NAME, or set AZURE_STORAGE_ACCOUNT"));
+  }
+
+  private Optional<String> setting(String variable, String field) {
+    return variables.find(variable).or(() -> Optional.ofNullable(connection.get(field)));
+  }
+}

@@ -1,0 +1,225 @@
+package io.fireweed.archive.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.azure.core.exception.HttpResponseException;
+import com.azure.core.http.HttpHeaderName;
+import com.azure.core.http.rest.PagedResponse;
+import com.azure.core.util.BinaryData;
+import com.azure.core.util.Context;
+import com.azure.storage.blob.BlobContainerClient;
+import com.azure.storage.blob.models.BlobDownloadHeaders;
+import com.azure.storage.blob.models.BlobItem;
+import com.azure.storage.blob.models.BlobListDetails;
+import com.azure.storage.blob.models.BlobRange;
+import com.azure.storage.blob.models.BlobRequestConditions;
+import com.azure.storage.blob.models.BlobStorageException;
+import com.azure.storage.blob.models.DownloadRetryOptions;
+import com.azure.storage.blob.models.ListBlobsOptions;
+import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
+import com.azure.storage.blob.options.BlockBlobStageBlockOptions;
+import com.azure.storage.blob.specialized.BlockBlobClient;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.UnavailableException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A prefix in a container of Azure Blob Storage.
+record AzureRemote(BlobContainerClient container, String prefix, Attempts attempts)
+    implements Remote {
+  /// The SDK hands over a range only as a whole, so ranges grow with what has been read.
+  private static final long RANGE_BYTES_MIN = 256 << 10;
+  private static final long RANGE_BYTES_MAX = 4 << 20;
+
+  static ObjectStore open(String location, Map<String, String> environment) {
+    BucketUrl url = BucketUrl.parse(location, List.of("account", "endpoint", "ca", "timeout"));
+    Attempts attempts = new Attempts(location, url.timeout(), AzureRemote::translate);
+    BlobContainerClient container = new AzureAccess(url, new Variables(environment)).client();
+    return new RemoteStore(new AzureRemote(container, url.prefix(), attempts), attempts);
+  }
+
+  @Override
+  public List<ObjectStore.Entry> list(String folder) throws IOException {
+    List<ObjectStore.Entry> entries = new ArrayList<>();
+    Set<String> tokens = new HashSet<>();
+    for (PagedResponse<BlobItem> page = page(folder, null);
+        ;
+        page = page(folder, page.getContinuationToken())) {
+      for (BlobItem blob : page.getValue()) {
+        // An account with a hierarchical namespace lists its folders as blobs.
+        if (blob.getMetadata() == null || !blob.getMetadata().containsKey("hdi_isfolder")) {
+          entries.add(
+              new ObjectStore.Entry(
+                  blob.getName().substring(prefix.length()),
+                  blob.getProperties().getContentLength()));
+        }
+      }
+      if (Objects.toString(page.getContinuationToken(), "").isEmpty()) {
+        return entries;
+      }
+      if (!tokens.add(page.getContinuationToken())) {
+        throw new UnavailableException(attempts.where(folder) + ": its list goes in a circle");
+      }
+    }
+  }
+
+  private PagedResponse<BlobItem> page(String folder, @Nullable String token) throws IOException {
+    ListBlobsOptions options =
+        new ListBlobsOptions()
+            .setPrefix(prefix + folder)
+            .setDetails(new BlobListDetails().setRetrieveMetadata(true));
+    return attempts.run(
+        folder, () -> container.listBlobs(options, token, null).iterableByPage().iterator().next());
+  }
+
+  @Override
+  public boolean exists(String name) throws IOException {
+    return attempts.run(name, () -> isFound(() -> blob(name).getProperties()));
+  }
+
+  @Override
+  public Optional<Download> read(String name, long offset) throws IOException {
+    long count = Math.clamp(4 * offset, RANGE_BYTES_MIN, RANGE_BYTES_MAX);
+    ByteArrayOutputStream content = new ByteArrayOutputStream((int) count);
+    try {
+      BlobDownloadHeaders head =
+          blob(name)
+              .downloadStreamWithResponse(
+                  content,
+                  new BlobRange(offset, count),
+                  new DownloadRetryOptions().setMaxRetryRequests(0),
+                  null,
+                  false,
+                  null,
+                  Context.NONE)
+              .getDeserializedHeaders();
+      long size =
+          head.getContentLength() == 0
+              ? 0
+              : Download.size(offset, head.getContentLength(), head.getContentRange());
+      return Optional.of(
+          new Download(new ByteArrayInputStream(content.toByteArray()), size, head.getETag()));
+    } catch (BlobStorageException e) {
+      if (e.getStatusCode() == 416) {
+        return Optional.of(new Download(InputStream.nullInputStream(), 0, "empty"));
+      }
+      if (code(e).equals("BlobNotFound")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /// Blocks that are never committed show nowhere, and the store drops them after a week.
+  @Override
+  public void put(String name, Path file) throws IOException {
+    if (Files.size(file) <= Parts.BYTES) {
+      put(name, Files.readAllBytes(file));
+      return;
+    }
+    String upload = Names.unique();
+    List<String> blocks =
+        Parts.send(
+            file,
+            (number, content) -> {
+              String id =
+                  Base64.getEncoder()
+                      .encodeToString(
+                          (upload + HexFormat.of().toHexDigits(number)).getBytes(UTF_8));
+              attempts.run(
+                  name,
+                  attempts.limit(content.length),
+                  () ->
+                      blob(name)
+                          .stageBlockWithResponse(
+                              new BlockBlobStageBlockOptions(id, BinaryData.fromBytes(content))
+                                  .setContentMd5(Parts.md5(content)),
+                              null,
+                              Context.NONE));
+              return id;
+            });
+    attempts.run(name, () -> blob(name).commitBlockList(blocks, true));
+  }
+
+  @Override
+  public void put(String name, byte[] content) throws IOException {
+    attempts.run(name, attempts.limit(content.length), () -> putOnce(name, content, null));
+  }
+
+  @Override
+  public Creation create(String name, byte[] content) throws IOException {
+    return attempts.run(
+        name,
+        () -> {
+          try {
+            return putOnce(name, content, "*");
+          } catch (BlobStorageException e) {
+            if (code(e).equals("BlobAlreadyExists") || code(e).equals("ConditionNotMet")) {
+              return Creation.TAKEN;
+            }
+            throw e;
+          }
+        });
+  }
+
+  private Creation putOnce(String name, byte[] content, @Nullable String ifNoneMatch) {
+    blob(name)
+        .uploadWithResponse(
+            new BlockBlobSimpleUploadOptions(BinaryData.fromBytes(content))
+                .setContentMd5(Parts.md5(content))
+                .setRequestConditions(new BlobRequestConditions().setIfNoneMatch(ifNoneMatch)),
+            null,
+            Context.NONE);
+    return Creation.CREATED;
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    attempts.run(name, () -> isFound(() -> blob(name).delete()));
+  }
+
+  @Override
+  public void close() {}
+
+  private BlockBlobClient blob(String name) {
+    return container.getBlobClient(prefix + name).getBlockBlobClient();
+  }
+
+  /// The SDK's own questions take a missing container for a missing blob.
+  private static boolean isFound(Runnable request) {
+    try {
+      request.run();
+      return true;
+    } catch (BlobStorageException e) {
+      if (code(e).equals("BlobNotFound")) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private static Fault translate(Exception failure) {
+    return failure instanceof HttpResponseException e
+        ? Network.answered(e.getResponse().getStatusCode(), code(e))
+        : Network.unanswered(failure);
+  }
+
+  private static String code(HttpResponseException e) {
+    return Objects.toString(
+        e.getResponse().getHeaderValue(HttpHeaderName.fromString("x-ms-error-code")), "");
+  }
+}

@@ -1,0 +1,124 @@
+package io.fireweed.archive.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fireweed.format.fault.RefusedException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A location of the form `SCHEME://BUCKET/PREFIX?NAME=VALUE&...`.
+///
+/// What is refused is not quoted: it may be a secret.
+///
+/// @param prefix taken as it is written; empty, or ending with `/`
+record BucketUrl(String bucket, String prefix, Map<String, String> parameters) {
+  private static final Pattern FORM =
+      Pattern.compile("\\w+://([\\w.-]+)(?:/([^?\\p{Cntrl}]*))?(?:\\?(.*))?");
+  private static final Pattern SECRET =
+      Pattern.compile("(?i).*(secret|token|passw|access.?key|account.?key).*|sig|sv|sp|sas");
+
+  BucketUrl {
+    parameters = Map.copyOf(parameters);
+  }
+
+  /// @param known the names of the parameters that may be given
+  static BucketUrl parse(String location, List<String> known) {
+    Matcher form = FORM.matcher(location);
+    if (!form.matches()) {
+      throw location.contains("@")
+          ? secret()
+          : new RefusedException(
+              "expected "
+                  + location.replaceFirst("(?s):.*", "")
+                  + "://BUCKET/PREFIX, found another form",
+              "a server is named by ?endpoint=https://HOST:PORT");
+    }
+    String path = Objects.toString(form.group(2), "").replaceFirst("/+$", "");
+    if (path.matches(".*&[\\w-]+=.*")) {
+      throw new RefusedException("expected ? before the first parameter of the location, found &");
+    }
+    Map<String, String> parameters = new HashMap<>();
+    for (String pair : Objects.toString(form.group(3), "").split("&")) {
+      if (pair.isEmpty()) {
+        continue;
+      }
+      String[] sides = pair.split("=", 2);
+      String name = sides[0];
+      if (!known.contains(name)) {
+        throw SECRET.matcher(name).matches()
+            ? secret()
+            : new RefusedException(
+                "the location has an unknown parameter"
+                    + (name.matches("[A-Za-z_-]{1,19}") ? " " + name : ""),
+                "known are " + String.join(", ", known));
+      }
+      if (sides.length < 2
+          || sides[1].isEmpty()
+          || parameters.put(name, decode(name, sides[1])) != null) {
+        throw wrong(name, "exactly one value");
+      }
+    }
+    return new BucketUrl(
+        form.group(1), path.isEmpty() ? "" : Names.requireFolder(path + "/"), parameters);
+  }
+
+  Optional<String> find(String name) {
+    return Optional.ofNullable(parameters.get(name));
+  }
+
+  /// {@return a parameter that must match a pattern if it is given}
+  Optional<String> find(String name, String pattern, String expected) {
+    if (find(name).filter(value -> !value.matches(pattern)).isPresent()) {
+      throw wrong(name, expected);
+    }
+    return find(name);
+  }
+
+  Duration timeout() {
+    return Duration.parse(
+        "PT" + find("timeout", "[1-9]\\d{0,3}[sm]", "a time such as 30s or 2m").orElse("30s"));
+  }
+
+  static URI endpoint(String text) {
+    if (text.contains("@") || text.contains("?")) {
+      throw secret();
+    }
+    try {
+      URI uri = new URI(text.replaceFirst("/+$", ""));
+      if (text.matches("https?://.*") && uri.getHost() != null) {
+        return uri;
+      }
+    } catch (URISyntaxException malformed) {
+      // Told below, without its text.
+    }
+    throw wrong("endpoint", "https://HOST[:PORT] or http://HOST[:PORT]");
+  }
+
+  static RefusedException wrong(String name, String expected) {
+    return new RefusedException("parameter " + name + " of the location: expected " + expected);
+  }
+
+  private static String decode(String name, String value) {
+    try {
+      return URLDecoder.decode(value.replace("+", "%2B"), UTF_8);
+    } catch (IllegalArgumentException malformed) {
+      throw wrong(name, "two hexadecimal digits after %");
+    }
+  }
+
+  private static RefusedException secret() {
+    return new RefusedException(
+        "expected a location without secrets, found one that may hold some",
+        "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AZURE_STORAGE_KEY or"
+            + " AZURE_STORAGE_SAS_TOKEN, instead");
+  }
+}

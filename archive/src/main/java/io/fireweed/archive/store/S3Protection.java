@@ -1,0 +1,59 @@
+package io.fireweed.archive.store;
+
+import io.fireweed.format.fault.RefusedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.services.s3.model.S3Response;
+
+/// The encryption and the lock that a location asks for each of its objects.
+final class S3Protection {
+  private static final String SSE = "x-amz-server-side-encryption";
+
+  private final Map<String, String> headers = new HashMap<>();
+  private final int lockDays;
+
+  S3Protection(BucketUrl url) {
+    url.find("sse", "AES256|aws:kms", "AES256 or aws:kms").ifPresent(sse -> headers.put(SSE, sse));
+    url.find("kms-key").ifPresent(key -> headers.put(SSE + "-aws-kms-key-id", key));
+    if (url.find("kms-key").isPresent() && !"aws:kms".equals(headers.get(SSE))) {
+      throw BucketUrl.wrong("kms-key", "sse=aws:kms beside it");
+    }
+    Optional<String> mode =
+        url.find("lock", "(?i)governance|compliance", "governance or compliance");
+    mode.ifPresent(name -> headers.put("x-amz-object-lock-mode", name.toUpperCase(Locale.ROOT)));
+    lockDays = Integer.parseInt(url.find("lock-days", "[1-9]\\d{0,3}", "1 to 9999").orElse("0"));
+    if (mode.isPresent() != locks()) {
+      throw BucketUrl.wrong("lock", "both lock and lock-days, or neither");
+    }
+  }
+
+  boolean locks() {
+    return lockDays > 0;
+  }
+
+  void ask(AwsRequestOverrideConfiguration.Builder request) {
+    headers.forEach(request::putHeader);
+    if (locks()) {
+      request.putHeader(
+          "x-amz-object-lock-retain-until-date",
+          Instant.now().plus(Duration.ofDays(lockDays)).truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+  }
+
+  /// Some stores pass over a header that they do not know.
+  <T extends S3Response> T requireHonoured(T answer) {
+    String asked = headers.get(SSE);
+    if (asked != null && !answer.sdkHttpResponse().matchingHeaders(SSE).contains(asked)) {
+      throw new RefusedException(
+          "expected the store to confirm sse=" + asked + ", found that it does not",
+          "leave out sse, and encrypt with recipients instead");
+    }
+    return answer;
+  }
+}

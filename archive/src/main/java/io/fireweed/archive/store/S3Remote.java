@@ -1,0 +1,302 @@
+package io.fireweed.archive.store;
+
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectLockConfiguration;
+import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.S3Response;
+
+/// A prefix in a bucket of Amazon's S3, or of a store that speaks its protocol.
+record S3Remote(
+    S3Client s3, String bucket, String prefix, S3Protection protection, Attempts attempts)
+    implements Remote {
+  private static final List<String> PARAMETERS =
+      List.of(
+          "endpoint",
+          "region",
+          "path-style",
+          "profile",
+          "credentials",
+          "ca",
+          "timeout",
+          "sse",
+          "kms-key",
+          "lock",
+          "lock-days");
+
+  /// Metadata by which an upload knows its own object, if the answer to its last request is lost.
+  private static final String UPLOAD = "upload";
+
+  private static final String TYPE = "application/octet-stream";
+
+  static ObjectStore open(String location, Map<String, String> environment) throws IOException {
+    BucketUrl url = BucketUrl.parse(location, PARAMETERS);
+    S3Protection protection = new S3Protection(url);
+    Attempts attempts = new Attempts(location, url.timeout(), S3Remote::translate);
+    S3Remote remote =
+        new S3Remote(
+            new S3Access(url, new Variables(environment)).client(),
+            url.bucket(),
+            url.prefix(),
+            protection,
+            attempts);
+    if (protection.locks() && !attempts.run("", remote::canLock)) {
+      throw new RefusedException(
+          location + ": expected a bucket with Object Lock, found one without",
+          "enable it on the bucket, or leave out lock and lock-days");
+    }
+    return new RemoteStore(remote, attempts);
+  }
+
+  private boolean canLock() {
+    try {
+      ObjectLockConfiguration lock =
+          s3.getObjectLockConfiguration(get -> get.bucket(bucket)).objectLockConfiguration();
+      return lock != null && lock.objectLockEnabled() == ObjectLockEnabled.ENABLED;
+    } catch (S3Exception e) {
+      if (e.statusCode() == 501 || (e.statusCode() == 404 && !code(e).equals("NoSuchBucket"))) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public List<ObjectStore.Entry> list(String folder) throws IOException {
+    List<ObjectStore.Entry> entries = new ArrayList<>();
+    Set<String> tokens = new HashSet<>();
+    ListObjectsV2Request.Builder next =
+        ListObjectsV2Request.builder().bucket(bucket).prefix(prefix + folder);
+    while (true) {
+      ListObjectsV2Response page = attempts.run(folder, () -> s3.listObjectsV2(next.build()));
+      for (S3Object object : page.contents()) {
+        entries.add(new ObjectStore.Entry(object.key().substring(prefix.length()), object.size()));
+      }
+      if (Boolean.FALSE.equals(page.isTruncated())) {
+        return entries;
+      }
+      String token = page.nextContinuationToken();
+      if (token == null || !tokens.add(token)) {
+        throw new UnavailableException(
+            attempts.where(folder) + ": expected a list that ends or goes on, found another answer",
+            "check the endpoint");
+      }
+      next.continuationToken(token);
+    }
+  }
+
+  /// Reads one byte: the answer to HEAD does not tell a missing object from a missing bucket.
+  @Override
+  public boolean exists(String name) throws IOException {
+    return attempts.run(
+        name,
+        () -> {
+          try {
+            get(name, "bytes=0-0").close();
+            return true;
+          } catch (NoSuchKeyException absent) {
+            return false;
+          } catch (S3Exception e) {
+            if (e.statusCode() == 416) {
+              return true;
+            }
+            throw e;
+          }
+        });
+  }
+
+  @Override
+  public Optional<Download> read(String name, long offset) throws IOException {
+    try {
+      ResponseInputStream<GetObjectResponse> in =
+          get(name, offset == 0 ? null : "bytes=" + offset + "-");
+      GetObjectResponse head = in.response();
+      long size =
+          Download.size(
+              offset, Objects.requireNonNullElse(head.contentLength(), -1L), head.contentRange());
+      return Optional.of(new Download(in, size, String.valueOf(head.eTag())));
+    } catch (NoSuchKeyException absent) {
+      return Optional.empty();
+    }
+  }
+
+  private ResponseInputStream<GetObjectResponse> get(String name, @Nullable String range) {
+    return s3.getObject(get -> get.bucket(bucket).key(prefix + name).range(range));
+  }
+
+  @Override
+  public void put(String name, Path file) throws IOException {
+    if (Files.size(file) <= Parts.BYTES) {
+      put(name, Files.readAllBytes(file));
+      return;
+    }
+    String key = prefix + name;
+    String mark = Names.unique();
+    CreateMultipartUploadResponse upload =
+        attempts.run(
+            name,
+            () ->
+                s3.createMultipartUpload(
+                    create ->
+                        create
+                            .bucket(bucket)
+                            .key(key)
+                            .contentType(TYPE)
+                            .metadata(Map.of(UPLOAD, mark))
+                            .overrideConfiguration(protection::ask)));
+    String id = upload.uploadId();
+    try {
+      protection.requireHonoured(upload);
+      List<CompletedPart> parts =
+          Parts.send(
+              file,
+              (number, content) ->
+                  attempts.run(
+                      name,
+                      attempts.limit(content.length),
+                      () -> putPart(key, id, number, content)));
+      attempts.run(name, attempts.limit(Parts.BYTES), () -> complete(key, id, mark, parts));
+    } catch (IOException | RuntimeException e) {
+      try {
+        attempts.run(
+            name,
+            () -> s3.abortMultipartUpload(abort -> abort.bucket(bucket).key(key).uploadId(id)));
+      } catch (IOException | RuntimeException left) {
+        e.addSuppressed(left);
+      }
+      throw e;
+    }
+  }
+
+  private CompletedPart putPart(String key, String id, int number, byte[] content) {
+    String tag =
+        s3.uploadPart(
+                part ->
+                    part.bucket(bucket)
+                        .key(key)
+                        .uploadId(id)
+                        .partNumber(number)
+                        .contentMD5(md5(content)),
+                body(content))
+            .eTag();
+    return CompletedPart.builder().partNumber(number).eTag(tag).build();
+  }
+
+  private S3Response complete(String key, String id, String mark, List<CompletedPart> parts) {
+    try {
+      return s3.completeMultipartUpload(
+          end -> end.bucket(bucket).key(key).uploadId(id).multipartUpload(all -> all.parts(parts)));
+    } catch (S3Exception e) {
+      try {
+        HeadObjectResponse there = s3.headObject(head -> head.bucket(bucket).key(key));
+        if (there.sdkHttpResponse().matchingHeaders("x-amz-meta-" + UPLOAD).contains(mark)) {
+          return there;
+        }
+      } catch (NoSuchKeyException absent) {
+        e.addSuppressed(absent);
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void put(String name, byte[] content) throws IOException {
+    attempts.run(name, attempts.limit(content.length), () -> putOnce(name, content, null));
+  }
+
+  @Override
+  public Creation create(String name, byte[] content) throws IOException {
+    return attempts.run(
+        name,
+        () -> {
+          try {
+            putOnce(name, content, "*");
+            return Creation.CREATED;
+          } catch (S3Exception e) {
+            if (e.statusCode() == 412) {
+              return Creation.TAKEN;
+            }
+            if (e.statusCode() == 501 || code(e).equals("NotImplemented")) {
+              return Creation.UNSUPPORTED;
+            }
+            throw e;
+          }
+        });
+  }
+
+  private S3Response putOnce(String name, byte[] content, @Nullable String ifNoneMatch) {
+    return protection.requireHonoured(
+        s3.putObject(
+            put ->
+                put.bucket(bucket)
+                    .key(prefix + name)
+                    .contentMD5(md5(content))
+                    .ifNoneMatch(ifNoneMatch)
+                    .overrideConfiguration(protection::ask),
+            body(content)));
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    attempts.run(
+        name,
+        () -> {
+          try {
+            s3.deleteObject(delete -> delete.bucket(bucket).key(prefix + name));
+            return true;
+          } catch (NoSuchKeyException absent) {
+            return false;
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    s3.close();
+  }
+
+  private static RequestBody body(byte[] content) {
+    return RequestBody.fromContentProvider(
+        () -> new ByteArrayInputStream(content), content.length, TYPE);
+  }
+
+  private static String md5(byte[] content) {
+    return Base64.getEncoder().encodeToString(Parts.md5(content));
+  }
+
+  private static Fault translate(Exception failure) {
+    return failure instanceof S3Exception e
+        ? Network.answered(e.statusCode(), code(e))
+        : Network.unanswered(failure);
+  }
+
+  private static String code(S3Exception e) {
+    return e.awsErrorDetails() == null ? "" : Objects.toString(e.awsErrorDetails().errorCode(), "");
+  }
+}

@@ -1,0 +1,81 @@
+package io.fireweed.archive.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fireweed.format.fault.RefusedException;
+import java.net.Proxy;
+import java.net.URI;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Locations. Nothing here has credentials, or sends a request.
+class StoresTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      s3://id:hunter2/x@b/p | without secrets
+      s3://b?secret-key=hunter2 | without secrets
+      s3://b?endpoint=http://id:hunter2%40localhost | without secrets
+      azblob://c?sig=hunter2 | without secrets
+      rclone::local,pass=hunter2:x | plain name
+      ftp://id:hunter2@localhost | found ftp:
+      s3:b | s3://BUCKET/PREFIX
+      s3://b/../c | within the store
+      s3://b/p&sse=AES256 | expected ?
+      s3://b?regoin=hunter2 | unknown parameter regoin
+      s3://b?region=a&region=b | one value
+      s3://b?endpoint=localhost | https://HOST
+      s3://b?sse=yes | AES256
+      s3://b?kms-key=k | sse=aws:kms
+      s3://b?lock=governance | lock-days
+      s3://b?timeout=0s | such as 30s
+      s3://b?profile=p | the profile p
+      s3://b | a region or an endpoint
+      s3://b?endpoint=http://localhost | expected credentials
+      s3://b?endpoint=http://localhost&ca=f | with https
+      s3://b?endpoint=https://localhost&ca=/dev/null | certificates
+      azblob://c | storage account
+      azblob://c?endpoint=http://localhost | expected credentials
+      file://host/x | found a host
+      file:/x?sse=AES256 | parameters
+      file: | a directory
+      """)
+  void whatCannotBeHonouredIsRefusedWithoutItsSecrets(String location, String words) {
+    assertThatThrownBy(() -> Stores.open(location, Map.of()))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining(words)
+        .hasMessageNotContaining("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "s3://b?ca=/f,s3://b/x/y?ca=/f",
+    "azblob://c/p/,azblob://c/p/x/y",
+    "rclone:r:,rclone:r:x/y",
+    "rclone:r:p,rclone:r:p/x/y",
+    "file:/,file:/x/y",
+    "what?,what?/x/y"
+  })
+  void aFolderKeepsTheParametersOfItsPlace(String place, String folder) {
+    assertThat(Stores.below(place, "x/y/")).isEqualTo(folder);
+    assertThat(Stores.below(place, "")).isEqualTo(place);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "https://far.test,HTTP",
+    "https://s3.near.test,DIRECT",
+    "https://notnear.test,HTTP",
+    "http://far.test,DIRECT",
+    "https://127.0.0.1,DIRECT"
+  })
+  void theUsualVariablesChooseTheProxy(URI server, Proxy.Type way) {
+    Variables variables =
+        new Variables(Map.of("https_proxy", "proxy.test:3128", "NO_PROXY", "a, .near.test"));
+    assertThat(Network.proxy(server, variables).type()).isEqualTo(way);
+  }
+}
