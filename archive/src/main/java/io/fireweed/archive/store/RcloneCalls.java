@@ -24,7 +24,8 @@ record RcloneCalls(RcloneProcess process) {
   private static final Pattern FORBIDDEN =
       Pattern.compile(
           "(?i)permission.denied|access.?denied|forbidden|unauthorized|unable to authenticate"
-              + "|read-only file|: 40[13][ ,]|ExpiredToken|invalid_grant|is a file not a dir");
+              + "|read-only file|: 40[13][ ,]|ExpiredToken|invalid_grant|is a file not a dir"
+              + "|load config file");
 
   /// {@return the plain values of the answer by their names, at whatever depth; nothing if a file
   /// or folder is not there}
@@ -107,12 +108,7 @@ record RcloneCalls(RcloneProcess process) {
   }
 
   static Fault translate(Exception failure) {
-    // The URLs that it quotes may carry a login or a signature.
-    String text =
-        "rclone: "
-            + String.valueOf(failure.getMessage())
-                .replaceAll("(?<=://)[^/\\s]*@|\\?[^\\s\"]+", "")
-                .replaceAll("\\s+", " ");
+    String text = "rclone: " + RcloneProcess.tellable(String.valueOf(failure.getMessage()));
     if (text.contains("find section in config")) {
       return new RefusedException(
           "expected this remote in rclone.conf, found none",

@@ -93,9 +93,8 @@ final class RcloneProcess implements AutoCloseable {
     } catch (IOException closed) {
       // The same as the end of the log.
     }
-    // It quotes a line of rclone.conf that it cannot parse, which may be a secret.
-    String reason =
-        last.replaceFirst("^[\\d/]+ [\\d:]+ ", "").replaceFirst("(could not parse line).*", "$1");
+
+    String reason = tellable(last);
     String message = "expected rclone to run, found that it does not: " + reason;
     // It reads rclone.conf only at the first request, and ends if it cannot.
     port.obtrudeException(
@@ -103,6 +102,15 @@ final class RcloneProcess implements AutoCloseable {
             ? new UnavailableException(message, "try again")
             : new RefusedException(
                 message, "install it (apt install rclone), and try: rclone listremotes"));
+  }
+
+  /// {@return a message of rclone without its time and stack, and without what may be a secret: a
+  /// line of rclone.conf, or the login and signature of a URL}
+  static String tellable(String message) {
+    return message
+        .replaceAll("\\s+", " ")
+        .replaceAll("^[\\d/]+ [\\d:]+ |panic received: | goroutine \\d.*", "")
+        .replaceAll("(?<=could not parse line).*|(?<=://)[^/ ]*@|\\?[^ \"]+", "");
   }
 
   /// {@return a request for a path, not yet sent}

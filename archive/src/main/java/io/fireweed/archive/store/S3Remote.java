@@ -80,7 +80,9 @@ record S3Remote(
           s3.getObjectLockConfiguration(get -> get.bucket(bucket)).objectLockConfiguration();
       return lock != null && lock.objectLockEnabled() == ObjectLockEnabled.ENABLED;
     } catch (S3Exception e) {
-      if (e.statusCode() == 501 || (e.statusCode() == 404 && !code(e).equals("NoSuchBucket"))) {
+      if (e.statusCode() == 501
+          || code(e).equals("InvalidRequest")
+          || (e.statusCode() == 404 && !code(e).equals("NoSuchBucket"))) {
         return false;
       }
       throw e;
