@@ -20,6 +20,7 @@ import java.util.List;
 /// | `member` | `[rounds [seconds [row...]]]` | a member beside Go's; see [MemberBench] |
 /// | `cluster` | the same | three members beside three of Go's; see [ClusterBench] |
 /// | `start` | `[rounds [installation]]` | starts of a package beside Go's; see [StartBench] |
+/// | `backup` | `[rounds [installation] [part...]]` | backups and restores; see [BackupBench] |
 /// | `replay` | `DIRECTORY OUTPUT` | one [ReplayPhase], which `offline` runs in JVMs of their own |
 public final class Bench {
   private Bench() {}
@@ -63,10 +64,20 @@ public final class Bench {
       new StartBench(root.resolve(words.get(2)), work.resolve("start"), rounds).run();
       System.exit(0);
     }
+    if (words.size() >= 3 && words.getFirst().equals("backup")) {
+      List<String> parts = words.size() > 3 ? words.subList(3, words.size()) : BackupBench.PARTS;
+      if (words.get(1).matches("[1-9]\\d?") && BackupBench.PARTS.containsAll(parts)) {
+        machine();
+        int rounds = Integer.parseInt(words.get(1));
+        new BackupBench(root.resolve(words.get(2)), work.resolve("backup"), rounds).run(parts);
+        System.exit(0);
+      }
+    }
     IO.print(
         """
         usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
                ./dev bench start [rounds [installation]]  or
+               ./dev bench backup [rounds [installation] [runs|replay|tenfold|file|s3|base...]]  or
                ./dev bench member|cluster [rounds [seconds [row...]]]
         """);
     System.exit(2);

@@ -1,0 +1,112 @@
+package io.fireweed.bench.member;
+
+import io.fireweed.api.rpc.PutRequest;
+import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EtcdPrograms;
+import io.grpc.MethodDescriptor;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/// Go's etcd under writes, and what it spends while something else is done to it.
+public final class BusyCluster implements AutoCloseable {
+  public static final int WRITES_PER_SECOND = SteadyWriter.PER_SECOND;
+
+  private static final MethodDescriptor<byte[], byte[]> PUT = Driver.unary("KV/Put");
+  private static final String SENT = "etcd_network_client_grpc_sent_bytes_total ";
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  private final ClusterPlan plan;
+  private final Team team;
+
+  /// Starts the members, on the directories of their names in `folder` if those are there.
+  public BusyCluster(EtcdPrograms programs, ClusterPlan plan, Path folder) {
+    this.plan = plan;
+    this.team = Team.start(programs, plan, folder);
+  }
+
+  public String endpoints() {
+    return plan.endpoints();
+  }
+
+  public String followerAddress() throws IOException {
+    return team.throughFollowers().addresses().getFirst();
+  }
+
+  public long dbBytes() throws IOException {
+    return team.leader().status().getDbSize();
+  }
+
+  /// {@return user and system time of all members so far}
+  public Duration cpu() throws IOException {
+    return Duration.of(team.cpuMicros(), ChronoUnit.MICROS);
+  }
+
+  /// {@return what all members have sent to clients so far, by their own count}
+  public long sentBytes() throws IOException {
+    double sum = 0;
+    for (ClusterPlan.Member member : plan.members()) {
+      try (InputStream in = URI.create(member.metricsUrl() + "/metrics").toURL().openStream()) {
+        String line =
+            new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                .lines()
+                .filter(one -> one.startsWith(SENT))
+                .findFirst()
+                .orElseThrow();
+        sum += Double.parseDouble(line.substring(SENT.length()));
+      }
+    }
+    return (long) sum;
+  }
+
+  /// Sends exactly `count` puts at the steady rate, to all members in turn, and awaits them.
+  ///
+  /// @return how long the slowest hundredth waited, in microseconds
+  public double write(int count, Supplier<PutRequest> puts) {
+    Latencies latencies = new Latencies();
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    long start = System.nanoTime();
+    for (int i = 0; i < count && !done.isDone(); i++) {
+      byte[] request = puts.get().toByteArray();
+      LockSupport.parkNanos(
+          start + TimeUnit.SECONDS.toNanos(i) / WRITES_PER_SECOND - System.nanoTime());
+      long sent = System.nanoTime();
+      Driver driver = team.members().get(i % team.members().size()).driver();
+      driver.call(
+          i,
+          PUT,
+          request,
+          (status, _) -> {
+            latencies.add(System.nanoTime() - sent);
+            if (!status.isOk()) {
+              done.completeExceptionally(status.asRuntimeException());
+            } else if (latencies.count() == count) {
+              done.complete(true);
+            }
+          });
+    }
+    done.orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+    return latencies.micros(0.99);
+  }
+
+  /// Compacts all history, and waits until the leader has removed it.
+  public void compact() throws IOException {
+    Contender leader = team.leader();
+    String revision = Long.toString(leader.status().getHeader().getRevision());
+    leader.etcdctl(List.of("compaction", "--physical", "--command-timeout=5m", revision), LIMIT);
+  }
+
+  @Override
+  public void close() {
+    team.close();
+  }
+}
