@@ -3,6 +3,8 @@ package io.fireweed.client;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.UrlParts;
 import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Where a member listens for clients, printed as etcd prints it: `http://127.0.0.1:2379`.
 ///
@@ -86,5 +88,19 @@ public record Endpoint(Transport transport, String host, int port) {
   @Override
   public String toString() {
     return transport.scheme + SCHEME_END + host + (transport.isLocal() ? "" : ":" + port);
+  }
+
+  // Written out: linking the generated ones costs every call of a tool 10 ms.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Endpoint that
+        && transport == that.transport
+        && host.equals(that.host)
+        && port == that.port;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(transport, host, port);
   }
 }

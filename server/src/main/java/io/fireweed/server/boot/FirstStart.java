@@ -39,7 +39,7 @@ final class FirstStart {
           case NEW -> Founding.beginning(listed, questions, names, options.dialect());
           case EXISTING -> new Joining(listed, questions, names).beginning();
         };
-    DurableLog.create(disk, places, beginning.metadata(), beginning.entries(), options).close();
+    DurableLog.make(disk, places, beginning.metadata(), beginning.entries(), options);
     discovery.finish();
     return beginning.members();
   }

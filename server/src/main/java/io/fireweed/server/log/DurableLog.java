@@ -60,12 +60,20 @@ public final class DurableLog implements Storage, AutoCloseable {
     this.v2 = v2;
   }
 
-  /// Makes the log of a new member, which appears whole or not at all, and opens it.
+  /// [#make], then [#open].
+  public static DurableLog create(
+      Disk disk, MemberDir member, WalMetadata metadata, List<Entry> first, LogOptions options)
+      throws IOException {
+    make(disk, member, metadata, first, options);
+    return open(disk, member, options).log();
+  }
+
+  /// Makes the log of a new member, which appears whole or not at all.
   ///
   /// @param first its first entries, committed without a vote: the members of the new cluster
   /// @throws ConflictException if the member has one
   /// @throws io.fireweed.format.fault.RefusedException if its mark tells that it had one
-  public static DurableLog create(
+  public static void make(
       Disk disk, MemberDir member, WalMetadata metadata, List<Entry> first, LogOptions options)
       throws IOException {
     Path walDir = member.walDir().toAbsolutePath();
@@ -88,7 +96,6 @@ public final class DurableLog implements Storage, AutoCloseable {
     }
     disk.rename(draft, walDir);
     disk.forceDirectory(holder(walDir));
-    return open(disk, member, options).log();
   }
 
   /// Opens the log of a member that has one, repairing a torn tail.

@@ -1,6 +1,7 @@
 package io.fireweed.server.metrics;
 
 import io.fireweed.api.rpc.InternalRaftRequest;
+import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.Map;
 /// For one thread.
 public final class ApplyTimes {
   private static final String PRESENT = "v3";
+  private static final String NUMBER = "_FIELD_NUMBER";
   private static final int OLD_STORE = InternalRaftRequest.V2_FIELD_NUMBER;
 
   private final Family<Histogram> family;
@@ -43,14 +45,25 @@ public final class ApplyTimes {
         : family.with(operation(field), success, PRESENT);
   }
 
+  /// By the generated constants: the message's descriptor would load those of the whole protocol,
+  /// while a member applies its first entry.
   private static String operation(int field) {
-    var known = InternalRaftRequest.getDescriptor().findFieldByNumber(field);
-    if (known == null) {
+    try {
+      for (Field constant : InternalRaftRequest.class.getFields()) {
+        if (constant.getName().endsWith(NUMBER) && constant.getInt(null) == field) {
+          return goName(constant.getName().replace(NUMBER, ""));
+        }
+      }
       return "unknown";
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("a public constant cannot be read", e);
     }
+  }
+
+  private static String goName(String constant) {
     StringBuilder name = new StringBuilder();
-    for (String word : known.getName().split("_")) {
-      name.append(word.substring(0, 1).toUpperCase(Locale.ROOT)).append(word.substring(1));
+    for (String word : constant.split("_")) {
+      name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
     }
     return name.toString();
   }

@@ -48,6 +48,9 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
   private final Family<Counter> handled;
   private final Optional<Family<Histogram>> seconds;
   private final NetworkMetrics network;
+  private final Map<String, MethodDescriptor<?, ?>> known = new ConcurrentHashMap<>();
+
+  /// Made by the first call or the first reader: a thousand series would delay the start.
   private final Map<String, Method> methods = new ConcurrentHashMap<>();
 
   private CallMetrics(Registry registry, NetworkMetrics network, Detail detail) {
@@ -73,17 +76,26 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
   }
 
   static CallMetrics in(Registry registry, NetworkMetrics network, Detail detail) {
-    return new CallMetrics(registry, network, detail);
+    CallMetrics calls = new CallMetrics(registry, network, detail);
+    registry.beforeReading(() -> calls.known.values().forEach(calls::counted));
+    return calls;
   }
 
   /// Makes every method of these services known.
   public void know(Collection<ServerServiceDefinition> services) {
     for (ServerServiceDefinition service : services) {
-      service.getMethods().forEach(method -> know(method.getMethodDescriptor()));
+      service
+          .getServiceDescriptor()
+          .getMethods()
+          .forEach(method -> known.put(method.getFullMethodName(), method));
     }
   }
 
-  private void know(MethodDescriptor<?, ?> descriptor) {
+  private Method counted(MethodDescriptor<?, ?> descriptor) {
+    return methods.computeIfAbsent(descriptor.getFullMethodName(), _ -> series(descriptor));
+  }
+
+  private Method series(MethodDescriptor<?, ?> descriptor) {
     String name = String.valueOf(descriptor.getBareMethodName());
     String service = String.valueOf(descriptor.getServiceName());
     String type = typeOf(descriptor.getType());
@@ -91,15 +103,13 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
     for (Status.Code code : Status.Code.values()) {
       byCode.put(code, handled.with(goName(code), name, service, type));
     }
-    methods.put(
-        descriptor.getFullMethodName(),
-        new Method(
-            Optional.ofNullable(STREAMS.get(descriptor.getFullMethodName())),
-            started.with(name, service, type),
-            received.with(name, service, type),
-            sent.with(name, service, type),
-            byCode,
-            seconds.map(family -> family.with(name, service, type))));
+    return new Method(
+        Optional.ofNullable(STREAMS.get(descriptor.getFullMethodName())),
+        started.with(name, service, type),
+        received.with(name, service, type),
+        sent.with(name, service, type),
+        byCode,
+        seconds.map(family -> family.with(name, service, type)));
   }
 
   private static String typeOf(MethodDescriptor.MethodType type) {
@@ -140,8 +150,12 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
 
   @Override
   public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-    Method known = methods.get(method);
-    return known == null ? new ServerStreamTracer() {} : new CallTracer(known, network);
+    Method counted = methods.get(method);
+    if (counted != null) {
+      return new CallTracer(counted, network);
+    }
+    MethodDescriptor<?, ?> first = known.get(method);
+    return first == null ? new ServerStreamTracer() {} : new CallTracer(counted(first), network);
   }
 
   private static final class CallTracer extends ServerStreamTracer {

@@ -1,7 +1,5 @@
 package io.fireweed.server.metrics;
 
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /// All that one member measures. Fields of the groups are recorded into directly:
 /// `metrics.disk().walFsync().observe(seconds)`.
@@ -19,7 +17,6 @@ public final class Metrics {
   private final WatchMetrics watches = WatchMetrics.in(registry, network);
   private final ScrapeMetrics scrapes = ScrapeMetrics.in(registry);
   private final CallMetrics calls;
-  private final List<Runnable> refreshing = new CopyOnWriteArrayList<>();
 
   private Metrics(CallMetrics.Detail detail) {
     calls = CallMetrics.in(registry, network, detail);
@@ -79,14 +76,14 @@ public final class Metrics {
 
   /// Lets `task` bring up to date what cannot be followed, whenever somebody asks for the text.
   public void beforeText(Runnable task) {
-    refreshing.add(task);
+    registry.beforeReading(task);
   }
 
   /// {@return everything in the text format of Prometheus}
   public byte[] text() {
     scrapes.inFlight().add(1);
     try {
-      refreshing.forEach(Runnable::run);
+
       return registry.text();
     } finally {
       scrapes.inFlight().add(-1);

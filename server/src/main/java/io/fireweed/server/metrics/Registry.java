@@ -3,12 +3,14 @@ package io.fireweed.server.metrics;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// All metrics by name. Labels are given sorted by name, as they are written.
 final class Registry {
   private record Entry(String type, String help, Family<? extends Reading> family) {}
 
   private final Map<String, Entry> entries = new ConcurrentSkipListMap<>();
+  private final List<Runnable> preparations = new CopyOnWriteArrayList<>();
 
   Counter counter(String name, String help) {
     return counters(name, help).with();
@@ -48,7 +50,12 @@ final class Registry {
     return family;
   }
 
+  void beforeReading(Runnable preparation) {
+    preparations.add(preparation);
+  }
+
   byte[] text() {
+    preparations.forEach(Runnable::run);
     ExpositionText text = new ExpositionText();
     entries.forEach(
         (name, entry) -> {

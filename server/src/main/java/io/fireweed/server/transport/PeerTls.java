@@ -43,10 +43,11 @@ public final class PeerTls {
   private final Security security;
   private final List<Path> files;
   private List<FileStamp> stamps;
-  private Contexts contexts;
+  private Optional<Contexts> contexts;
   private volatile Optional<String> serverName = Optional.empty();
 
-  private PeerTls(Security security, List<Path> files, List<FileStamp> stamps, Contexts contexts) {
+  private PeerTls(
+      Security security, List<Path> files, List<FileStamp> stamps, Optional<Contexts> contexts) {
     this.settings = security.peer();
     this.security = security;
     this.files = files;
@@ -70,7 +71,9 @@ public final class PeerTls {
             .flatMap(Optional::stream)
             .toList();
     List<FileStamp> stamps = FileStamp.of(files);
-    return new PeerTls(security, files, stamps, read(peer));
+    // Without files there is nothing to refuse, and the JDK's authorities are slow to read.
+    return new PeerTls(
+        security, files, stamps, files.isEmpty() ? Optional.empty() : Optional.of(read(peer)));
   }
 
   /// From now on, whoever is called must have a certificate for that name instead of its host.
@@ -143,12 +146,15 @@ public final class PeerTls {
     return parameters;
   }
 
-  private synchronized Contexts current() {
+  private synchronized Contexts current() throws IOException {
+    if (contexts.isEmpty()) {
+      contexts = Optional.of(read(settings));
+    }
     List<FileStamp> now = FileStamp.of(files);
     if (!now.equals(stamps)) {
       stamps = now;
       try {
-        contexts = read(settings);
+        contexts = Optional.of(read(settings));
         LOG.atInfo().addKeyValue("files", files).log("reloaded TLS certificates of peers");
       } catch (IOException e) {
         LOG.atWarn()
@@ -156,7 +162,7 @@ public final class PeerTls {
             .log("failed to reload TLS certificates of peers; the earlier ones stay in use");
       }
     }
-    return contexts;
+    return contexts.orElseThrow();
   }
 
   private static Contexts read(TlsSettings settings) throws IOException {

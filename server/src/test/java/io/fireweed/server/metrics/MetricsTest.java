@@ -2,6 +2,7 @@ package io.fireweed.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.server.door.TinyServices;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -89,5 +90,16 @@ class MetricsTest {
     Metrics metrics = Metrics.basic();
     metrics.calls().newServerStreamTracer("no/such", new Metadata()).streamClosed(Status.OK);
     assertThat(text(metrics)).doesNotContain("such");
+  }
+
+  @Test
+  void appliedRequestsAreNamedAsInGo() {
+    Metrics metrics = Metrics.basic();
+    ApplyTimes times = metrics.member().applyTimes();
+    times.succeeded(InternalRaftRequest.PUT_FIELD_NUMBER, 1);
+    times.failed(InternalRaftRequest.AUTH_USER_CHANGE_PASSWORD_FIELD_NUMBER, 1);
+    times.failed(0, 1);
+    assertThat(text(metrics))
+        .contains("op=\"Put\"", "op=\"AuthUserChangePassword\"", "op=\"unknown\"");
   }
 }

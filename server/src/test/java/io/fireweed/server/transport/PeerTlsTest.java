@@ -136,4 +136,16 @@ class PeerTlsTest {
       }
     }
   }
+
+  @Test
+  void aCallerWithoutFilesTrustsOnlyTheAuthoritiesOfTheJdk() throws Exception {
+    TestAuthority authority = TestAuthority.create(work, "peers");
+    Issued own = authority.member("a", "a", "IP:127.0.0.1");
+    PeerTls open =
+        PeerSettings.of("--peer-cert-file=" + own.certificate(), "--peer-key-file=" + own.key());
+    try (Speaker member = Speaker.secure(1, work, open).begin()) {
+      assertThat(answers(tls(authority, own), member)).isTrue();
+      assertThat(answers(PeerSettings.plain(), member)).isFalse();
+    }
+  }
 }
