@@ -74,6 +74,13 @@
               </excludes>
             </filter>
             <filter>
+              <artifact>io.fireweed:fireweed-archive</artifact>
+              <includes>
+                <include>io/fireweed/archive/*</include>
+                <include>io/fireweed/archive/verify/**</include>
+              </includes>
+            </filter>
+            <filter>
               <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
               <includes>
                 <include>com/google/rpc/*</include>
@@ -121,6 +128,10 @@
             <relocation>
               <pattern>io.fireweed.api.</pattern>
               <shadedPattern>io.fireweed.shaded.io.fireweed.api.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.fireweed.archive.</pattern>
+              <shadedPattern>io.fireweed.shaded.io.fireweed.archive.</shadedPattern>
             </relocation>
             <relocation>
               <pattern>io.fireweed.client.</pattern>
