@@ -274,13 +274,18 @@ choose_flags() {
   flags='-XX:+UseCompactObjectHeaders -XX:-UsePerfData -Xlog:disable
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
     -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8
-    -Dio.netty.machineId=00:00:00:00:00:00:00:01 -Dio.netty.jfr.enabled=false'
+    -Dio.netty.machineId=00:00:00:00:00:00:00:01 -Dio.netty.processId=1
+    -Dio.netty.jfr.enabled=false -Dio.netty.osClassifiers='
   [ "$feature" -ne 25 ] ||
     flags="$flags -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
   no_log='-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider
     -Dslf4j.internal.verbosity=WARN'
   case $1 in
-    short) tuning="-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1 $no_log" ;;
+    short)
+      tuning="-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1 $no_log"
+      # Reflection generates no classes, and Netty sets up only the kind of allocator that gRPC uses.
+      tuning="$tuning -Djdk.reflect.useNativeAccessorOnly=true -Dio.netty.allocator.type=pooled"
+      ;;
     long) tuning="-XX:+UseSerialGC -Xmx256m -XX:InlineSmallCode=500 $no_log" ;;
     server)
       tuning='-XX:+UseG1GC -Xms32m -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError
@@ -433,11 +438,27 @@ find_cache() {
   return 1
 }
 
+# Sets class_path to the jar that the cache $1 is made and used with: it names fewer libraries.
+use_start_jar() {
+  class_path=$lib/fireweed-start-$1.jar
+}
+
 # Adds to flags what a cache is made and used with. It holds no machine code, which would be that of
 # the builder's processor. Its pointers are short, so the heap stays below 32 GiB unless told.
 add_cache_flags() {
   flags="$flags -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching
     -XX:+UseCompressedOops"
+}
+
+# Adds to tuning, for a run with a cache. What has a profile there is compiled as soon as the JVM
+# first looks at its counters, which would be half of a start's work, for code that never runs again.
+# So the JVM looks later: after 2^N calls or turns of a loop. Tools have no profiles.
+delay_compilers() {
+  first='-XX:Tier0InvokeNotifyFreqLog=10 -XX:Tier0BackedgeNotifyFreqLog=12'
+  case $mode in
+    short) tuning="$tuning $first -XX:-AOTReplayTraining" ;;
+    server) tuning="$tuning $first -XX:Tier2InvokeNotifyFreqLog=14 -XX:Tier2BackedgeNotifyFreqLog=19" ;;
+  esac
 }
 
 start() {
@@ -460,7 +481,9 @@ start() {
         if find_cache; then
           add_cache_flags
           share=-XX:AOTCache=$archive
+          use_start_jar "$kind"
           flags="$flags -Dfireweed.cached=true"
+          delay_compilers
         fi
         ;;
     esac

@@ -1,5 +1,6 @@
 package io.fireweed.cli.etcd;
 
+import io.fireweed.cli.command.HeadStart;
 import io.fireweed.cli.command.ProcessWords;
 import io.fireweed.cli.command.ReaderGoneException;
 import io.fireweed.cli.command.Terminal;
@@ -26,6 +27,11 @@ import org.slf4j.event.Level;
 /// start or go on, 2 if a flag cannot be read or the program itself is at fault, and the signal's
 /// own end after a signal.
 public final class Etcd {
+  static {
+    // Before the logger below, which opens every jar.
+    HeadStart.forMember();
+  }
+
   private static final int DONE = 0;
   private static final int FAILED = 1;
   private static final int MISUSED = 2;

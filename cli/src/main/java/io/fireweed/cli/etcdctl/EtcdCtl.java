@@ -4,6 +4,7 @@ import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Completion;
 import io.fireweed.cli.command.Dialect;
+import io.fireweed.cli.command.HeadStart;
 import io.fireweed.cli.command.ProcessWords;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.etcdutl.ReleaseStyle;
@@ -33,6 +34,7 @@ public final class EtcdCtl {
 
   /// Runs one command and exits with its code.
   public static void main(String[] args) {
+    HeadStart.forClient();
     // A short command uses neither events for profilers nor sockets of a native library.
     System.setProperty("io.netty.jfr.enabled", "false");
     System.setProperty("io.netty.transport.noNative", "true");

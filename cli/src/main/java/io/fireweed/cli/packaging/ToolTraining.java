@@ -2,6 +2,7 @@ package io.fireweed.cli.packaging;
 
 import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Dialect;
+import io.fireweed.cli.command.HeadStart;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.etcdctl.EtcdCtl;
 import io.fireweed.cli.etcdutl.EtcdUtl;
@@ -14,6 +15,7 @@ final class ToolTraining {
   private ToolTraining() {}
 
   static void main(String[] calls) {
+    HeadStart.forClient();
     for (String call : calls) {
       String[] words = call.split(" ", -1);
       int code = tool(words[0]).run(Arrays.copyOfRange(words, 1, words.length));

@@ -1,0 +1,13 @@
+package io.fireweed.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import org.junit.jupiter.api.Test;
+
+class HeadStartTest {
+  /// Its thread tells nobody of a failure.
+  @Test
+  void theClassesThatItNamesExist() {
+    assertThatCode(HeadStart::memberSteps).doesNotThrowAnyException();
+  }
+}
