@@ -48,10 +48,17 @@ public final class RowLedger implements AutoCloseable {
 
   private final KeyValueView view = new KeyValueView();
   private final CRC32C checksum = new CRC32C();
+  private final CrcJoiner joiner = new CrcJoiner();
   private Arena arena = Arena.ofConfined();
   private MemorySegment entries = arena.allocate(1024 * ENTRY_BYTES, Long.BYTES);
   private int count;
   private long compactRevision;
+
+  /// The last answer of [#living], and of how many rows: a restore asks four times for its
+  // revision.
+  private BitSet lastLiving = new BitSet();
+
+  private int lastLivingEnd;
 
   /// Takes all rows of a sound db; the ledger is empty before.
   public void addAll(ReadTx tx) {
@@ -106,7 +113,7 @@ public final class RowLedger implements AutoCloseable {
     int crc = Crc32c.of(EtcdBucket.KEY.bytes().segment());
     for (int i = 0, end = countUpTo(revision); i < end; i++) {
       if (longAt(i, MAIN) > compacted || counted.get(i)) {
-        crc = Crc32c.combine(crc, intAt(i, CRC), Math.abs(intAt(i, LENGTH)));
+        crc = joiner.join(crc, intAt(i, CRC), Math.abs(intAt(i, LENGTH)));
       }
     }
     return OptionalInt.of(crc);
@@ -145,6 +152,9 @@ public final class RowLedger implements AutoCloseable {
             entries, (long) i * ENTRY_BYTES, entries, (long) kept++ * ENTRY_BYTES, ENTRY_BYTES);
       }
     }
+    lastLivingEnd = living.cardinality();
+    lastLiving = new BitSet();
+    lastLiving.set(0, lastLivingEnd);
     count = kept;
     compactRevision = revision;
   }
@@ -162,6 +172,14 @@ public final class RowLedger implements AutoCloseable {
   /// {@return the places of the rows that a read at `revision` gives}
   private BitSet living(long revision) {
     int end = countUpTo(revision);
+    if (end != lastLivingEnd) {
+      lastLiving = livingAmong(end);
+      lastLivingEnd = end;
+    }
+    return lastLiving;
+  }
+
+  private BitSet livingAmong(int end) {
     BitSet living = new BitSet(end);
     int bits = Long.SIZE - Long.numberOfLeadingZeros(2L * end + 1);
     try (Arena passing = Arena.ofConfined()) {
