@@ -74,9 +74,8 @@ final class KitVerb {
               .name("bytes")
               .value(Files.size(output))
               .name("notes")
-              .beginArray();
-      notes.forEach(json::value);
-      out.println(json.end().end());
+              .values(notes);
+      out.println(json.end());
       return ExitCode.DONE;
     }
     out.println(

@@ -3,6 +3,7 @@ package io.fireweed.it.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.fixtures.StoreServer;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.packages.Unit;
@@ -31,8 +32,7 @@ class BackupPageIT {
     operator = new Operator(folder);
     operator.install(Kind.GO_3_4, Kind.GO_3_4);
     operator.found(1);
-    operator.type("etcdctl put greeting hello");
-    operator.install(Kind.GO_3_4, Kind.OURS);
+    put("hello");
     operator.type("export STATE_DIRECTORY=" + folder.resolve("state"));
     page =
         new Page(
@@ -44,7 +44,7 @@ class BackupPageIT {
                 .replace("--max-age 2m", "--max-age 2h")
                 .replace("systemctl enable", "#")
                 .replace("./install", "./install --root machine")
-                .replaceAll("(?m)^fireweed (init|backup|kit)", "$0 -c fireweed.yaml")
+                .replaceAll("(?m)^fireweed (init|backup|kit|points|expire)", "$0 -c fireweed.yaml")
                 .replace(
                     "\nfireweed kit",
                     "\nFIREWEED_ARCHIVE=off FIREWEED_JAVA_HOME=$JDK checkout/bin/fireweed kit"));
@@ -82,11 +82,32 @@ class BackupPageIT {
             operator.type(
                 "FIREWEED_JAVA_HOME= FIREWEED_JAVA_OPTS=-XshowSettings:properties machine/usr/local/bin/fireweed version 2>&1 | grep java.home"))
         .contains("machine/usr/local/lib/fireweed/runtime");
-    operator.type("etcdctl put greeting again");
+    put("again");
     operator.type(
         new Unit(folder.resolve("machine/etc/systemd/system/fireweed-backup.service"))
             .script(folder + "/machine"));
     assertThat(greetingIn("far/etcd")).contains("again");
+  }
+
+  @Test
+  @Slow
+  void s3TakesItsCredentialsFromTheFile() throws Exception {
+    try (StoreServer s3 = StoreServer.s3Proxy(Files.createDirectory(folder.resolve("s3")))) {
+      operator.type("export AWS_EC2_METADATA_DISABLED=true");
+      start(
+          listing("S3")
+              .replace("s3://backups/etcd", s3.location("etcd"))
+              .replace("your-key-id", s3.environment().get("AWS_ACCESS_KEY_ID"))
+              .replace("your-secret", s3.environment().get("AWS_SECRET_ACCESS_KEY")));
+      assertThat(greetingIn("s3/data/backups/etcd")).contains("hello");
+    }
+  }
+
+  /// By Go's tool, which starts faster.
+  private void put(String greeting) throws Exception {
+    operator.install(Kind.GO_3_4, Kind.GO_3_4);
+    operator.type("etcdctl put greeting " + greeting);
+    operator.install(Kind.GO_3_4, Kind.OURS);
   }
 
   private String listing(String heading) {

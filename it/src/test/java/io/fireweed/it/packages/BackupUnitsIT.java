@@ -102,9 +102,10 @@ class BackupUnitsIT {
   @Test
   void theServiceBacksUpByItsOwnCommandLine() throws IOException {
     run("mkdir -p machine/usr/local/bin machine/etc/fireweed");
-    Files.createSymbolicLink(
-        folder.resolve("machine/usr/local/bin/fireweed"),
-        Kind.OURS.programs().etcd().resolveSibling("fireweed"));
+    run(
+        "cp '"
+            + Kind.OURS.programs().etcd().resolveSibling("fireweed")
+            + "' machine/usr/local/bin");
     try (RealEtcd etcd = RealEtcd.start(EtcdPrograms.assume("3.4"), folder.resolve("etcd"))) {
       Files.writeString(
           folder.resolve("machine/etc/fireweed/fireweed.yaml"),
