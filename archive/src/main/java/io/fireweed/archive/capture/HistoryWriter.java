@@ -248,9 +248,19 @@ final class HistoryWriter {
         begun.map(record -> Head.begin(record.id(), record.clusterId())).orElseGet(this::head);
     String path = machinePath + before.history() + "/";
     if (begun.isPresent()) {
-      ObjectName _ = repository.put(path, begun.get().label());
+      ObjectName _ =
+          repository.put(
+              path,
+              begun
+                  .get()
+                  .label()
+                  .withAll(
+                      "parent-newest", head.stream().map(last -> last.newest().text()).toList()));
     }
-    Label label = unnumbered.with("serial", begun.isPresent() ? 1 : nextSerial());
+    Label label =
+        unnumbered
+            .with("history", before.history())
+            .with("serial", begun.isPresent() ? 1 : nextSerial());
     try (InputStream body = Files.newInputStream(snapshot)) {
       ObjectName name = put(path, label, body);
       repository.readBack(path, name);
@@ -260,7 +270,7 @@ final class HistoryWriter {
 
   /// Stores a witness of the head's revision.
   void saveWitness(Hearing hearing) throws IOException {
-    ObjectName _ =
+    ObjectName name =
         put(
             path(),
             hearing
@@ -271,6 +281,7 @@ final class HistoryWriter {
                     head().newest().serial(),
                     clock.instant()),
             InputStream.nullInputStream());
+    change(last -> last.withWitness(name));
   }
 
   private ObjectName put(String path, Label label, InputStream body) throws IOException {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Where one machine's backup stands. Immutable: each step of a run makes the next one.
 public final class Head {
@@ -27,8 +28,7 @@ public final class Head {
             head.history(),
             head.clusterId(),
             head.position(),
-            head.newest(),
-            head.base(),
+            head.named(),
             head.seenRevision(),
             head.reached());
     return head;
@@ -68,6 +68,7 @@ public final class Head {
                 .with("base-member", stored.number("member"))
                 .with("accounts", stored.text("accounts"))
                 .with("base-tried", 0)
+                .withAll("witness", List.of())
                 .withAll("base-wanted", List.of()));
   }
 
@@ -98,6 +99,10 @@ public final class Head {
 
   public Head withSurroundings(Bytes digest) {
     return new Head(label.with("surroundings", digest));
+  }
+
+  public Head withWitness(ObjectName name) {
+    return new Head(label.with("witness", name.text()));
   }
 
   public Head witnessedAt(Instant time) {
@@ -149,6 +154,15 @@ public final class Head {
 
   public ObjectName base() {
     return label.name("base");
+  }
+
+  /// {@return its base, its newest segment, and the newest witness since that base}
+  public List<ObjectName> named() {
+    return Stream.concat(
+            Stream.of(base(), newest()),
+            label.find("witness").stream().map(_ -> label.name("witness")))
+        .distinct()
+        .toList();
   }
 
   public long baseMember() {
