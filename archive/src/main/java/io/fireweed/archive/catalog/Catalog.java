@@ -44,7 +44,7 @@ public record Catalog(Repository repository, List<Folder> folders, List<String> 
     List<ObjectStore.Entry> entries = repository.store().list(below);
     SortedMap<String, NavigableMap<ObjectName, Long>> objects = new TreeMap<>();
     sort(entries, objects);
-    Repository opened = withLinkKey(repository, objects);
+    Repository opened = confirmed(withLinkKey(repository, objects), entries);
     List<String> damage = new ArrayList<>();
     Map<String, Head> heads = new TreeMap<>();
     for (ObjectStore.Entry entry : entries) {
@@ -110,7 +110,7 @@ public record Catalog(Repository repository, List<Folder> folders, List<String> 
       Head head,
       Map<String, NavigableMap<ObjectName, Long>> objects)
       throws IOException {
-    for (ObjectName name : List.of(head.newest(), head.base())) {
+    for (ObjectName name : head.named()) {
       Map<ObjectName, Long> listed = objects.get(path);
       if ((listed == null || !listed.containsKey(name)) && store.exists(path + name)) {
         sort(List.of(new ObjectStore.Entry(path + name, 0)), objects);
@@ -145,29 +145,53 @@ public record Catalog(Repository repository, List<Folder> folders, List<String> 
     return repository;
   }
 
+  /// One label that the keys fit tells a foreign object from a wrong key. The mark is tried first,
+  /// since it has the format of the whole.
+  private static Repository confirmed(Repository repository, List<ObjectStore.Entry> entries)
+      throws IOException {
+    for (String kind : List.of(Repository.MARK, Head.NAME, ObjectKind.HISTORY.word())) {
+      for (ObjectStore.Entry entry : entries) {
+        try {
+          if (Folder.lastName(entry.name()).startsWith(kind)
+              && repository.findLabel(entry.name(), kind).isPresent()) {
+            return new Repository(repository.store(), repository.keys().confirmed());
+          }
+        } catch (CorruptException | RefusedException unfit) {
+          // Told where that label is needed.
+        }
+      }
+    }
+    return repository;
+  }
+
   private static Optional<HistoryRecord> findRecord(
       Repository repository, String path, Set<ObjectName> names, List<String> damage)
       throws IOException {
-    List<ObjectName> records =
+    List<ObjectName> listed =
         names.stream().filter(name -> name.kind() == ObjectKind.HISTORY).toList();
-    if (records.size() > 1) {
-      throw new RefusedException(
-          repository.where(path)
-              + ": expected one history in a folder, found "
-              + records.size()
-              + " mixed",
-          "copy the repository again, keeping its folders apart");
+    String told =
+        repository.where(path)
+            + ": expected one record of how this history began, found "
+            + listed.size();
+    if (listed.size() != 1) {
+      damage.add(told);
     }
-    try {
-      if (!records.isEmpty()) {
-        return Optional.of(HistoryRecord.of(repository.label(path, records.getFirst())));
+    List<HistoryRecord> records = new ArrayList<>();
+    for (ObjectName name : listed) {
+      try {
+        records.add(HistoryRecord.of(repository.label(path, name)));
+      } catch (CorruptException | NotFoundException damaged) {
+        damage.add(String.valueOf(damaged.getMessage()));
       }
-      damage.add(
-          repository.where(path) + ": expected a record of how this history began, found none");
-    } catch (CorruptException | NotFoundException damaged) {
-      damage.add(String.valueOf(damaged.getMessage()));
     }
-    return Optional.empty();
+    Optional<HistoryRecord> own =
+        records.stream()
+            .filter(record -> records.size() == 1 || record.id().equals(Folder.lastName(path)))
+            .findFirst();
+    if (own.isEmpty() && !records.isEmpty()) {
+      throw new RefusedException(told, "copy the repository again, keeping its folders apart");
+    }
+    return own;
   }
 
   /// {@return this, which has backups}
@@ -178,6 +202,13 @@ public record Catalog(Repository repository, List<Folder> folders, List<String> 
           "check the location; to make the first: fireweed backup -c FILE");
     }
     return this;
+  }
+
+  /// {@return whether a later history began by contradicting that one, which so had a base}
+  public boolean isContradicted(Folder folder) {
+    return folders.stream()
+        .flatMap(other -> other.record().stream())
+        .anyMatch(record -> record.contradicts().containsKey(folder.id()));
   }
 
   public List<String> clusters() {
@@ -217,7 +248,16 @@ public record Catalog(Repository repository, List<Folder> folders, List<String> 
     return new Catalog(
         repository,
         folders.stream().filter(folder -> fitting.contains(folder.cluster())).toList(),
-        damage);
+        damage.stream()
+            .filter(
+                text ->
+                    all.stream()
+                        .noneMatch(
+                            other ->
+                                !fitting.getFirst().startsWith(other + "/")
+                                    && !fitting.contains(other)
+                                    && text.startsWith(repository.where(other + "/"))))
+            .toList());
   }
 
   /// {@return the restores that were recorded, the oldest first; damaged records are left out}

@@ -2,8 +2,11 @@ package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.wire.Bytes;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,7 +15,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// One history of one machine.
 ///
@@ -103,10 +105,18 @@ public record Folder(
   /// {@return what its head names and the list lacks}
   public List<ObjectName> gone() {
     return head.stream()
-        .flatMap(named -> Stream.of(named.base(), named.newest()))
-        .distinct()
+        .flatMap(one -> one.named().stream())
         .filter(name -> !objects.containsKey(name))
         .toList();
+  }
+
+  /// Refuses a base that was saved in another history: no link would tell.
+  public void requireOwn(Label base, String where) {
+    Optional<String> other = base.find("history").filter(found -> !found.equals(history()));
+    if (other.isPresent() && (record.isPresent() || head.isPresent())) {
+      throw new CorruptException(
+          where + ": history expected " + history() + ", found " + Bytes.ofUtf8(other.get()));
+    }
   }
 
   public long sizeBytes() {

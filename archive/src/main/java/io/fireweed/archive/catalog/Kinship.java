@@ -11,6 +11,8 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,6 +29,9 @@ import java.util.stream.Stream;
 final class Kinship {
   /// Of the loose ends in a folder, the newest are looked at: older ones are those of killed runs.
   private static final int MAX_LOOSE_ENDS = 4;
+
+  /// What the clocks of two machines may differ by.
+  private static final Duration CLOCK_SLACK = Duration.ofMinutes(1);
 
   /// What is known of two folders.
   enum Verdict {
@@ -92,7 +97,21 @@ final class Kinship {
                 .keySet()
                 .equals(other.record().get().contradicts().keySet());
     boolean isVouched = vouches(one, other) || vouches(other, one);
-    return verdict == Verdict.UNKNOWN && (isBlank || isVouched) ? Verdict.SAME : verdict;
+    if (verdict != Verdict.UNKNOWN) {
+      return verdict;
+    }
+    return isBlank || isVouched
+        ? Verdict.SAME
+        : wentBack(one, other) ? Verdict.CONTRADICTING : Verdict.UNKNOWN;
+  }
+
+  /// {@return whether one cluster stood at a lower revision long after the other had a higher}
+  private static boolean wentBack(Folder lower, Folder higher) {
+    long revision = lower.knownRevision();
+    Instant before = lower.reached().minus(CLOCK_SLACK);
+    return higher.data().stream()
+        .anyMatch(
+            name -> name.to() > revision && name.timeMillis() != 0 && name.time().isBefore(before));
   }
 
   /// A history that began by finding another's head to be true, and tells of the same past.

@@ -32,7 +32,7 @@ public record Line(List<Folder> folders, long knownRevision) {
   }
 
   /// {@return the record that says which history it was restored from}
-  Optional<HistoryRecord> findContinuation() {
+  public Optional<HistoryRecord> findContinuation() {
     return folders.stream()
         .flatMap(folder -> folder.record().stream())
         .filter(record -> record.restore().isPresent())

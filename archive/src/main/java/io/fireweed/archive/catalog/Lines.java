@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -36,7 +38,9 @@ public final class Lines {
     this.catalog = catalog;
     this.kinship = new Kinship(catalog);
     for (Folder folder : catalog.folders()) {
-      if (folder.head().isPresent() || folder.findNewest().isPresent()) {
+      if (folder.head().isPresent()
+          || folder.findNewest().isPresent()
+          || catalog.isContradicted(folder)) {
         folders.addAll(kinship.branches(folder));
       }
     }
@@ -48,7 +52,10 @@ public final class Lines {
 
   /// {@return the lines that no restore has left behind; more than one contradict each other}
   public List<Line> current() throws IOException {
-    return group(folders.stream().filter(folder -> !isReplaced(folder)).toList());
+    List<Folder> standing = folders.stream().filter(folder -> !isReplaced(folder)).toList();
+    return !standing.isEmpty() && isPeaceful(standing)
+        ? List.of(lineOf(standing))
+        : group(standing);
   }
 
   /// {@return whether a restored cluster has taken the place of that folder's}
@@ -89,7 +96,58 @@ public final class Lines {
     if (holders.size() != 1) {
       throw contradiction(current);
     }
-    return holders.values().iterator().next();
+    Line chosen = holders.values().iterator().next();
+    if (moment instanceof Moment.AtTime(Instant time) && !current.contains(chosen)) {
+      requireNoneBetween(chosen, time);
+    }
+    return chosen;
+  }
+
+  /// Between the history that was restored and its continuation, other clusters may have lived.
+  private void requireNoneBetween(Line ancestor, Instant time) throws IOException {
+    for (Folder folder : folders) {
+      if (folder
+          .record()
+          .filter(
+              record ->
+                  !record.time().isAfter(time)
+                      && ancestor.folders().stream()
+                          .anyMatch(one -> record.contradicts().containsKey(one.history())))
+          .isPresent()) {
+        throw contradiction(List.of(ancestor, around(folder)));
+      }
+    }
+  }
+
+  /// {@return what speaks for another line than the one that was taken without being named}
+  public List<String> doubts(Line chosen) throws IOException {
+    SequencedSet<String> doubts = new LinkedHashSet<>();
+    List<String> current = current().stream().map(Line::id).toList();
+    if (current.size() > 1) {
+      doubts.add(
+          "the histories "
+              + String.join(", ", current)
+              + " contradict each other; only this one holds that point");
+    }
+    for (HistoryRecord record :
+        chosen.folders().stream().flatMap(folder -> folder.record().stream()).toList()) {
+      record
+          .contradicts()
+          .forEach(
+              (id, revision) -> {
+                if (revision > chosen.knownRevision()
+                    && !record.replaces().containsKey(id)
+                    && folders.stream().noneMatch(folder -> folder.history().equals(id))) {
+                  doubts.add(
+                      "this cluster contradicted history "
+                          + Bytes.ofUtf8(id)
+                          + ", which reached revision "
+                          + revision
+                          + " and is not here");
+                }
+              });
+    }
+    return List.copyOf(doubts);
   }
 
   private static boolean couldHold(Line line, Moment moment) {
@@ -154,15 +212,19 @@ public final class Lines {
         .getFirst();
   }
 
-  /// Where nothing contradicts anything, all is one line. Else a folder belongs only where it is
-  /// known to.
-  private List<Line> group(List<Folder> all) throws IOException {
+  /// Where nothing contradicts anything, all is one line.
+  private boolean isPeaceful(List<Folder> all) throws IOException {
     boolean isPeaceful =
         all.stream()
             .allMatch(folder -> folder.record().isPresent() || folder.findNewest().isEmpty());
     for (int i = 0; i < all.size() && isPeaceful; i++) {
       isPeaceful = !verdicts(all.get(i), all.subList(0, i)).contains(Kinship.Verdict.CONTRADICTING);
     }
+    return isPeaceful;
+  }
+
+  /// A folder belongs only where it is known to.
+  private List<Line> group(List<Folder> all) throws IOException {
     List<Line> lines = new ArrayList<>();
     for (List<Folder> left = new ArrayList<>(all); !left.isEmpty(); ) {
       List<Folder> line = new ArrayList<>(List.of(left.removeFirst()));
@@ -170,9 +232,7 @@ public final class Lines {
       while (next < left.size()) {
         Set<Kinship.Verdict> known = verdicts(left.get(next), line);
         if (!known.contains(Kinship.Verdict.CONTRADICTING)
-            && (isPeaceful
-                || known.contains(Kinship.Verdict.SAME)
-                || left.get(next).findNewest().isEmpty())) {
+            && (known.contains(Kinship.Verdict.SAME) || left.get(next).findNewest().isEmpty())) {
           line.add(left.remove(next));
           next = 0;
         } else {

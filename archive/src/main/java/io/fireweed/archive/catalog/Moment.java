@@ -41,7 +41,7 @@ public sealed interface Moment {
           ? Optional.of(new Proven())
           : ago(word)
               .map(now.toInstant()::minus)
-              .or(() -> date(word, now.getZone()))
+              .or(() -> date(usual(word), now.getZone()))
               .map(AtTime::new);
     } catch (NumberFormatException | DateTimeException e) {
       return Optional.empty();
@@ -68,6 +68,14 @@ public sealed interface Moment {
                           default -> 604_800;
                         }))
         .reduce(Duration::plus);
+  }
+
+  /// Respells a time as names of objects have it, as Go prints it, or with an hour of one digit.
+  private static String usual(String word) {
+    return word.replaceFirst(
+            "^(\\d{4})(\\d\\d)(\\d\\d)t(\\d\\d)(\\d\\d)(\\d\\d)", "$1-$2-$3t$4:$5:$6")
+        .replaceFirst("( [+-]\\d{4}) [a-z]{3,5}$", "$1")
+        .replaceFirst("(?<=[t _])(\\d:)", "0$1");
   }
 
   private static Optional<Instant> date(String word, ZoneId local) {

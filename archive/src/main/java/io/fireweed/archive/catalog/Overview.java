@@ -122,11 +122,7 @@ public record Overview(
         .isPresent()) {
       return State.CURRENT;
     }
-    return catalog.folders().stream()
-            .flatMap(other -> other.record().stream())
-            .anyMatch(record -> record.contradicts().containsKey(folder.id()))
-        ? State.ENDED
-        : State.ABANDONED;
+    return catalog.isContradicted(folder) ? State.ENDED : State.ABANDONED;
   }
 
   /// A fresh head is worth nothing if what it names is gone.

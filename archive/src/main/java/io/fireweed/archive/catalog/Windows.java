@@ -46,7 +46,7 @@ public record Windows(List<Span> complete, List<Span> proven, List<Hole> holes) 
       explain(new Span(next, span.first() - 1), known, holes);
       next = Math.max(next, span.last() + 1);
     }
-    if (folder.head().isPresent() || !folder.data().isEmpty()) {
+    if (folder.head().isPresent() || !folder.data().isEmpty() || catalog.isContradicted(folder)) {
       explain(new Span(next, folder.knownRevision()), known, holes);
     }
     return new Windows(complete, proven(folder, reach), holes);

@@ -31,6 +31,7 @@ final class Envelope {
 
   /// Writes the object into an existing, empty file. {@return its name}
   static ObjectName pack(Label label, InputStream body, Keys keys, Path target) throws IOException {
+    ZstdLibrary.load();
     MessageDigest digest = Sha256Trailer.digest();
     Bytes text =
         (keys.hasRecipient() ? label.with("link-key", keys.linkKey()) : label).encode(keys);

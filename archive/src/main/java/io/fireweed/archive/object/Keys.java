@@ -21,7 +21,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// What a repository is encrypted, sealed and opened with.
 public final class Keys {
   /// For a repository without encryption.
-  public static final Keys NONE = new Keys(List.of(), List.of(), Bytes.EMPTY);
+  public static final Keys NONE = new Keys(List.of(), List.of(), Bytes.EMPTY, false);
 
   private static final int LINK_KEY_BYTES = 32;
   private static final String LINK_KEY_PREFIX = "FIREWEED-LINK-KEY-";
@@ -31,6 +31,7 @@ public final class Keys {
   private final List<RecipientStanzaWriter> recipients;
   private final List<RecipientStanzaReader> identities;
   private final Bytes linkKey;
+  private final boolean isConfirmed;
 
   /// An age identity and its public key, as `age-keygen` prints them.
   public record Pair(String identity, String recipient) {
@@ -43,10 +44,12 @@ public final class Keys {
   private Keys(
       List<RecipientStanzaWriter> recipients,
       List<RecipientStanzaReader> identities,
-      Bytes linkKey) {
+      Bytes linkKey,
+      boolean isConfirmed) {
     this.recipients = List.copyOf(recipients);
     this.identities = List.copyOf(identities);
     this.linkKey = linkKey;
+    this.isConfirmed = isConfirmed;
   }
 
   public static Pair newPair() {
@@ -80,7 +83,7 @@ public final class Keys {
               + ": expected a public key of age (age1...), found something else or a typing error",
           "print it with: age-keygen -y KEYFILE");
     }
-    return new Keys(more, identities, linkKey);
+    return new Keys(more, identities, linkKey, isConfirmed);
   }
 
   /// {@return these keys, with the age identities and the link key that stand anywhere in a text}
@@ -104,14 +107,14 @@ public final class Keys {
             where + ": expected AGE-SECRET-KEY-1... or " + LINK_KEY_PREFIX + "..., found neither",
             hint);
       }
-      return new Keys(recipients, more, linkKey);
+      return new Keys(recipients, more, linkKey, isConfirmed);
     }
     if (!link.group(1).matches("\\p{XDigit}{64}")) {
       throw new RefusedException(
           where + ": expected 64 hexadecimal digits after " + LINK_KEY_PREFIX + ", found others",
           hint);
     }
-    return new Keys(recipients, more, Bytes.fromHex(link.group(1)));
+    return new Keys(recipients, more, Bytes.fromHex(link.group(1)), false);
   }
 
   public boolean hasRecipient() {
@@ -150,7 +153,16 @@ public final class Keys {
   }
 
   Keys withLinkKey(Bytes key) {
-    return new Keys(recipients, identities, key);
+    return new Keys(recipients, identities, key, false);
+  }
+
+  /// {@return these keys, known to be the repository's: a seal that does not fit is then damage}
+  public Keys confirmed() {
+    return new Keys(recipients, identities, linkKey, true);
+  }
+
+  boolean isConfirmed() {
+    return isConfirmed;
   }
 
   Bytes linkKey() {

@@ -90,6 +90,12 @@ public final class Label {
   }
 
   private static void requireSeal(Matcher last, Bytes digest, Keys keys, String where) {
+    if (keys.isConfirmed() && !keys.id().equals(last.group(2))) {
+      throw new CorruptException(
+          where
+              + ": expected the seal of this repository, found "
+              + (last.group(2) == null ? "none" : "another"));
+    }
     if (last.group(2) == null) {
       throw new RefusedException(
           where + ": expected the seal of an encrypted repository, found none",

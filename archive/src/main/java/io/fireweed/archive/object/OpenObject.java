@@ -35,6 +35,7 @@ public final class OpenObject extends InputStream {
     this.name = name;
     this.where = where;
     try {
+      ZstdLibrary.load();
       InputStream plain = Channels.newInputStream(name.isEncrypted() ? decrypting(keys) : stored);
       ByteBuffer frame =
           ByteBuffer.wrap(plain.readNBytes(2 * Integer.BYTES)).order(ByteOrder.LITTLE_ENDIAN);

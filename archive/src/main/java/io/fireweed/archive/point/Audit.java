@@ -7,6 +7,7 @@ import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.catalog.Windows;
+import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -131,6 +132,11 @@ public final class Audit {
             name ->
                 tally.findings.add(
                     where(folder, name) + ": its machine's head names it, but it is gone"));
+    findLostEnd(folder)
+        .ifPresent(
+            name ->
+                tally.findings.add(
+                    where(folder, name) + ": the next history's record names it, but it is gone"));
     Windows windows = Windows.of(catalog, folder.without(tally.damaged::contains));
     windows.holes().stream()
         .filter(hole -> hole.kind() == Windows.Kind.LOST)
@@ -157,6 +163,27 @@ public final class Audit {
         List.copyOf(tally.findings));
   }
 
+  /// A history that has ended has no head: the record of the next says how far it was saved.
+  private Optional<ObjectName> findLostEnd(Folder folder) throws IOException {
+    for (Folder next : catalog.folders()) {
+      if (next.record().flatMap(HistoryRecord::parent).equals(Optional.of(folder.id()))) {
+        Optional<ObjectName> lost =
+            catalog
+                .findLabel(next, next.all(ObjectKind.HISTORY).getFirst())
+                .flatMap(label -> label.find("parent-newest"))
+                .flatMap(ObjectName::parse)
+                .filter(
+                    end ->
+                        folder.data().stream()
+                            .allMatch(name -> ObjectName.ORDER.compare(name, end) < 0));
+        if (lost.isPresent()) {
+          return lost;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
   /// An object is missed even where a later base holds its revisions too.
   private List<Span> missingSerials(Folder folder) throws IOException {
     List<Span> known = new ArrayList<>(List.of(new Span(0, 0)));
@@ -180,6 +207,7 @@ public final class Audit {
     if (name.kind().isRecord()) {
       Label _ = repository.label(folder.path(), name);
     } else if (name.kind() == ObjectKind.BASE) {
+      folder.requireOwn(repository.label(folder.path(), name), where(folder, name));
       scratch.disk().delete(UnpackedBase.of(repository, folder, name, scratch, 0, progress).file());
     } else {
       try (OpenObject object = repository.open(folder.path(), name)) {

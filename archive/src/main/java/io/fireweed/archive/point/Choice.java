@@ -33,14 +33,21 @@ final class Choice {
   /// Two machines that read at the same time note their revisions in either order.
   private static final Duration CLOCK_SLACK = Duration.ofSeconds(5);
 
+  /// A few runs: a point that is further from the time that was asked for is worth a word.
+  private static final Duration USUAL_GAP = Duration.ofMinutes(2);
+
   /// Of two folders with one revision, that with the newer leases and users.
   private static final Comparator<Route> FURTHER =
       Comparator.comparingLong(Route::revision)
           .thenComparingLong(route -> route.folder().head().map(Head::appliedIndex).orElse(0L))
           .thenComparingLong(Choice::provenByNames);
 
+  private static final String POINTS_HINT =
+      "see what this and other histories hold with: fireweed points REPO";
+
   private final Catalog catalog;
   private final Line line;
+  private final Moment asked;
   private final Moment moment;
 
   /// Without what was left aside.
@@ -51,6 +58,7 @@ final class Choice {
   Choice(Catalog catalog, Line line, Moment moment) {
     this.catalog = catalog;
     this.line = line;
+    this.asked = moment;
     this.folders = new ArrayList<>(line.folders());
     boolean isAfterAll =
         moment instanceof Moment.AtTime(Instant time)
@@ -159,8 +167,7 @@ final class Choice {
                 .collect(Collectors.joining());
     if (findings.isEmpty()
         && holes.stream().allMatch(hole -> hole.kind() == Windows.Kind.EXPIRED)) {
-      throw new NotFoundException(
-          place() + ": " + text, "see what there is with: fireweed points REPO");
+      throw new NotFoundException(place() + ": " + text, POINTS_HINT);
     }
     throw damaged(text);
   }
@@ -236,7 +243,9 @@ final class Choice {
                         one.revision() == revision
                             && one.newest().serial() >= route.needed().getLast().serial());
         lacksAccounts |=
-            head.filter(one -> !one.accountsSeen().equals(replay.baseAccounts())).isPresent();
+            othersSawOtherAccounts(replay)
+                || head.filter(one -> !one.accountsSeen().equals(replay.baseAccounts()))
+                    .isPresent();
         if (losses.isEmpty()
             && head.filter(
                     one ->
@@ -248,7 +257,10 @@ final class Choice {
       }
       case Moment.Proven _ ->
           line.folders().stream()
-              .flatMap(folder -> folder.all(ObjectKind.WITNESS).stream())
+              .flatMap(
+                  folder ->
+                      Stream.concat(
+                          folder.all(ObjectKind.WITNESS).stream(), folder.gone().stream()))
               .filter(name -> name.has(Witness.Verdict.EQUAL) && name.to() > revision)
               .max(ObjectName.ORDER)
               .ifPresent(
@@ -260,7 +272,7 @@ final class Choice {
                               + revision
                               + " is now"));
       case Moment.AtTime(Instant time) -> {
-        if (line.knownRevision() > revision && !isFollowed(revision, time)) {
+        if (line.knownRevision() > revision && findNext(revision, time).isEmpty()) {
           losses.add(
               "the revisions after "
                   + revision
@@ -280,14 +292,56 @@ final class Choice {
     return losses;
   }
 
-  /// {@return whether a segment shows what came next, or that nothing had by then}
-  private boolean isFollowed(long revision, Instant time) {
-    return line.data()
+  /// {@return the first object after a time, if segments lead there from a revision}
+  private Optional<ObjectName> findNext(long revision, Instant time) {
+    long reached = revision;
+    for (ObjectName name : line.data().sorted(ObjectName.ORDER).toList()) {
+      if (name.to() >= revision
+          && (name.kind() == ObjectKind.SEGMENT ? name.from() : name.to()) <= reached) {
+        if (name.time().isAfter(time)) {
+          return Optional.of(name);
+        }
+        reached = name.to();
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// {@return why the cluster may have been well past a revision at the time that was asked for}
+  Optional<String> findVagueness(long revision) {
+    if (!(asked instanceof Moment.AtTime(Instant time))) {
+      return Optional.empty();
+    }
+    Instant recently = time.minus(USUAL_GAP);
+    if (moment instanceof Moment.Latest) {
+      return Optional.of("the backups end at " + line.reached() + ", before that time")
+          .filter(_ -> line.reached().isBefore(recently));
+    }
+    return findNext(revision, time)
+        .filter(
+            next ->
+                next.to() > revision
+                    && line.data()
+                        .noneMatch(name -> name.to() == revision && name.time().isAfter(recently)))
+        .map(
+            next ->
+                "the revisions "
+                    + new Span(revision + 1, next.to())
+                    + " were first seen at "
+                    + next.time()
+                    + ", and may be older than that time");
+  }
+
+  /// {@return whether another machine later saw other users or roles at the same revision}
+  private boolean othersSawOtherAccounts(Replay replay) {
+    long index = replay.route().folder().head().map(Head::appliedIndex).orElse(Long.MAX_VALUE);
+    return line.folders().stream()
+        .flatMap(folder -> folder.head().stream())
         .anyMatch(
-            name ->
-                name.kind() == ObjectKind.SEGMENT
-                    && name.from() <= revision
-                    && (revision < name.to() || name.time().isAfter(time)));
+            head ->
+                head.revision() == replay.route().revision()
+                    && head.appliedIndex() > index
+                    && !head.accountsSeen().equals(replay.baseAccounts()));
   }
 
   String gone(Folder folder, ObjectName name) {
@@ -301,7 +355,9 @@ final class Choice {
             + ": "
             + text
             + findings.stream().map(finding -> "\n  " + finding).collect(Collectors.joining()),
-        "see what holds with: fireweed verify REPO; restore takes revisions that a witness speaks against with --accept-damage");
+        findings.isEmpty()
+            ? POINTS_HINT
+            : "see what holds with: fireweed verify REPO; restore takes revisions that a witness speaks against with --accept-damage");
   }
 
   private String place() {

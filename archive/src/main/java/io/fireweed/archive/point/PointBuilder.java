@@ -8,6 +8,7 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
@@ -57,6 +58,9 @@ public final class PointBuilder {
       try (Replay replay = new Replay(catalog.repository(), route, scratch, progress)) {
         replay.run(request.shape(), progress);
         Optional<String> dissent = judge(replay);
+        if (dissent.isEmpty() && request.history().isEmpty()) {
+          requireDescent(line, replay);
+        }
         Optional<Folder> stranger =
             dissent.isPresent() ? Optional.empty() : findStranger(line, replay);
         if (stranger.isPresent()) {
@@ -94,36 +98,55 @@ public final class PointBuilder {
         dissent.get().getValue());
   }
 
+  /// Under an old token any cluster has the id of the restored one. Only that has its rows.
+  private void requireDescent(Line line, Replay replay) throws IOException {
+    Optional<HistoryRecord> record = line.findContinuation();
+    for (Folder parent : catalog.folders()) {
+      if (record.flatMap(HistoryRecord::continues).equals(Optional.of(parent.id()))
+          && sawOtherKeys(
+              parent,
+              Math.min(
+                  replay.route().revision(),
+                  record.flatMap(HistoryRecord::restore).orElseThrow().from()),
+              replay.ledger())) {
+        throw lines.contradiction(List.of(lines.lineOf(List.of(parent)), line));
+      }
+    }
+  }
+
   /// Two clusters can have one row in common. The hashes that other machines took cover all keys.
   private Optional<Folder> findStranger(Line line, Replay replay) throws IOException {
     Route route = replay.route();
-    RowLedger ledger = replay.ledger();
     for (Folder other : line.folders()) {
-      List<ObjectName> witnesses = other.all(ObjectKind.WITNESS);
-      if (other.path().equals(route.folder().path())
-          || witnesses.stream().anyMatch(name -> name.has(Witness.Verdict.DIFFERS))) {
-        continue;
-      }
-      Optional<ObjectName> last =
-          witnesses.reversed().stream()
-              .filter(name -> name.to() <= route.revision() && !name.has(Witness.Verdict.OPEN))
-              .findFirst();
-      boolean agrees =
-          last.isEmpty()
-              || catalog
-                  .findLabel(other, last.get())
-                  .map(Witness::of)
-                  .flatMap(ledger::agreesWith)
-                  .orElse(true);
-      if (!agrees
-          || other
-              .head()
-              .filter(head -> head.revision() <= route.revision() && hasOtherKeys(head, ledger))
-              .isPresent()) {
+      if (!other.path().equals(route.folder().path())
+          && sawOtherKeys(other, route.revision(), replay.ledger())) {
         return Optional.of(other);
       }
     }
     return Optional.empty();
+  }
+
+  private boolean sawOtherKeys(Folder folder, long upTo, RowLedger ledger) throws IOException {
+    List<ObjectName> witnesses = folder.all(ObjectKind.WITNESS);
+    if (witnesses.stream().anyMatch(name -> name.has(Witness.Verdict.DIFFERS))) {
+      return false;
+    }
+    Optional<ObjectName> last =
+        witnesses.reversed().stream()
+            .filter(name -> name.to() <= upTo && !name.has(Witness.Verdict.OPEN))
+            .findFirst();
+    boolean agrees =
+        last.isEmpty()
+            || catalog
+                .findLabel(folder, last.get())
+                .map(Witness::of)
+                .flatMap(ledger::agreesWith)
+                .orElse(true);
+    return !agrees
+        || folder
+            .head()
+            .filter(head -> head.revision() <= upTo && hasOtherKeys(head, ledger))
+            .isPresent();
   }
 
   private boolean hasOtherKeys(Head head, RowLedger ledger) {
@@ -195,8 +218,13 @@ public final class PointBuilder {
         warnings);
   }
 
-  private List<String> warnings(Line line, Choice choice, Replay replay, PointDb db) {
+  private List<String> warnings(Line line, Choice choice, Replay replay, PointDb db)
+      throws IOException {
     List<String> warnings = new ArrayList<>(catalog.damage());
+    if (request.history().isEmpty()) {
+      warnings.addAll(lines.doubts(line));
+    }
+    choice.findVagueness(replay.route().revision()).ifPresent(warnings::add);
     warnings.addAll(choice.findings());
     warnings.addAll(replay.damagedWitnesses());
     line.folders()

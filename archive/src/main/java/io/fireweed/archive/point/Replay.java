@@ -68,6 +68,9 @@ final class Replay implements AutoCloseable {
               scratch,
               route.folder().sizeBytes(small),
               progress);
+      route
+          .folder()
+          .requireOwn(base.label(), repository.where(route.folder().path() + route.base()));
       this.link = base.label().bytes("link");
       this.accounts = base.label().text("accounts");
       this.testimony = new Testimony(base.label().number("member"));

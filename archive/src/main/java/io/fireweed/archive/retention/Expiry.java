@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -172,7 +174,8 @@ public final class Expiry {
         }
       }
       if (marked.size() > markedBefore) {
-        newMarks.add(stretch.mark(now));
+        // A clock that is behind must not shorten the day.
+        newMarks.add(stretch.mark(Collections.max(List.of(now, folder.reached()))));
       }
     }
     marks.forEach(
@@ -187,18 +190,27 @@ public final class Expiry {
 
   private Set<ObjectName> staying(Folder folder, Reach reach) {
     List<Route> routes = new ArrayList<>(reach.findFurthest().stream().toList());
-    folder.head().flatMap(head -> reach.find(head.newest().end())).ifPresent(routes::add);
+    Set<ObjectName> staying = new HashSet<>(folder.head().map(Head::named).orElse(List.of()));
+    staying.stream().filter(reach.objects()::contains).map(reach::routeTo).forEach(routes::add);
     // While members disagree, the newest chain does not restore: the last undisputed one stays.
     folder.all(ObjectKind.WITNESS).reversed().stream()
-        .filter(name -> !name.has(Witness.Verdict.DIFFERS))
+        .filter(name -> name.has(Witness.Verdict.EQUAL) || name.has(Witness.Verdict.ALONE))
         .findFirst()
-        .flatMap(name -> reach.find(name.end()))
-        .ifPresent(routes::add);
-    Set<ObjectName> staying = new HashSet<>();
+        .ifPresent(
+            name -> {
+              staying.add(name);
+              reach.objects().stream()
+                  .filter(seen -> Place.of(seen).equals(Place.of(name)))
+                  .map(reach::routeTo)
+                  .forEach(routes::add);
+            });
     routes.forEach(
         route -> {
           staying.addAll(route.needed());
-          staying.addAll(route.witnesses());
+          // All chains of an idle cluster meet at one revision.
+          route.witnesses().stream()
+              .filter(name -> name.serial() >= route.base().serial())
+              .forEach(staying::add);
         });
     for (ObjectName name : folder.objects().descendingKeySet()) {
       if (planned.contains(name.text()) && staying.add(name) && reach.objects().contains(name)) {

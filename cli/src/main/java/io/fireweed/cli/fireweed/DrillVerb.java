@@ -87,24 +87,35 @@ final class DrillVerb implements Action {
     Optional<RepositoryPoint.Name> name =
         call.arguments().isEmpty() ? Optional.empty() : RepositoryPoint.findName(call, 0);
     if (name.isEmpty()) {
-      return run(call, format, plan(call, source(call)));
+      return tell(call, format, drill(call, source(call)));
     }
     try (RepositoryPoint point =
         RepositoryPoint.build(
             call, name.get(), PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
+      DrillReport report = drill(call, new DrillPlan.Source.Given(point.built().file()));
       return point.exitCode(
-          run(
+          tell(
               call,
               format,
-              plan(call, new DrillPlan.Source.Given(point.built().file(), Optional.empty()))));
+              new DrillReport(
+                  call.arguments().getFirst(),
+                  report.facts(),
+                  report.etcd(),
+                  report.steps(),
+                  report.adjusted(),
+                  report.kept(),
+                  report.took())));
     }
   }
 
-  private ExitCode run(Invocation call, WriteOut format, DrillPlan plan) throws IOException {
-    DrillReport report;
+  private DrillReport drill(Invocation call, DrillPlan.Source source) throws IOException {
+    DrillPlan plan = plan(call, source);
     try (DrillProgress progress = new DrillProgress(call.terminal())) {
-      report = new Drill(disk, progress).run(plan);
+      return new Drill(disk, progress).run(plan);
     }
+  }
+
+  private static ExitCode tell(Invocation call, WriteOut format, DrillReport report) {
     new DrillPrinter(call.terminal().out(), format).print(report);
     return switch (report.verdict()) {
       case PROVEN, PROVEN_ON_FILES -> ExitCode.DONE;

@@ -85,6 +85,11 @@ record PastPoint(History history, long revision, Closeable owned, ExitCode exitC
             name.moment() instanceof Moment.AtRevision(long named)
                 ? OptionalLong.of(named)
                 : OptionalLong.empty());
+    if (wanted.isPresent()
+        && (name.moment() instanceof Moment.Proven || name.moment() instanceof Moment.AtTime)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--rev expected REPO@latest, found a point that names another revision");
+    }
     boolean isTrusting = call.isOn(SKIP_HASH_CHECK);
     RepositoryPoint point =
         RepositoryPoint.build(

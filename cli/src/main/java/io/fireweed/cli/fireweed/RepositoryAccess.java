@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.Room;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
@@ -23,6 +24,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -90,7 +93,18 @@ record RepositoryAccess(Repository repository, Optional<String> cluster) impleme
     if (call.arguments().contains("")) {
       throw new CommandFailure(ExitCode.USAGE, "REPO expected a location, found an empty text");
     }
-    return open(call, call.arguments().stream().findFirst());
+    Optional<String> location = call.arguments().stream().findFirst();
+    Optional<String> moment =
+        location
+            .filter(word -> word.contains("@"))
+            .map(word -> word.substring(word.lastIndexOf('@') + 1))
+            .filter(text -> Moment.parse(text, ZonedDateTime.now(ZoneOffset.UTC)).isPresent());
+    if (moment.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "REPO expected a location, found a point\nhint: leave out @" + moment.get());
+    }
+    return open(call, location);
   }
 
   static RepositoryAccess open(Invocation call, Optional<String> location) throws IOException {

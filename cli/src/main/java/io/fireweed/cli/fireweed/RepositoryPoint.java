@@ -149,7 +149,7 @@ record RepositoryPoint(RepositoryAccess access, Catalog catalog, Scratch scratch
             + (hasHead
                 ? ""
                 : "; no head names this history, so a loss of its newest objects might not show"));
-    if (catalog.repository().keys().hasLinkKey() && !access.repository().keys().hasLinkKey()) {
+    if (access.repository().keys().hasIdentity() && !access.repository().keys().hasLinkKey()) {
       err.println(
           "warning: without the link key of the recovery kit, forged objects would not be noticed");
     }

@@ -11,6 +11,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Table;
+import io.fireweed.format.fault.NotFoundException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.security.SecureRandom;
@@ -19,6 +20,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// `fireweed verify REPO [--subset 5%]`.
 final class RepositoryVerification {
@@ -44,6 +47,13 @@ final class RepositoryVerification {
           findings.addAll(results.getLast().findings());
         }
       }
+      warnOfLostHeads(catalog, call.terminal().err());
+    }
+    if (results.isEmpty()) {
+      throw new NotFoundException(
+          "--history expected one of the repository, found "
+              + PointsPrinter.shown(call.text("history")),
+          "see them with: fireweed points REPO");
     }
     if (results.stream().allMatch(result -> result.windows().complete().isEmpty())) {
       findings.add("expected something to restore, found no base");
@@ -53,6 +63,22 @@ final class RepositoryVerification {
       case JSON -> call.terminal().out().println(json(results, findings));
     }
     return findings.isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
+  }
+
+  /// No finding: a copy of one folder, and a machine whose last history was removed, have none.
+  private static void warnOfLostHeads(Catalog catalog, PrintStream err) {
+    SortedSet<String> paths =
+        new TreeSet<>(catalog.folders().stream().map(Folder::headPath).toList());
+    catalog.folders().stream()
+        .filter(folder -> folder.head().isPresent())
+        .map(Folder::headPath)
+        .forEach(paths::remove);
+    paths.forEach(
+        path ->
+            err.println(
+                "warning: no head at "
+                    + catalog.repository().where(path)
+                    + ", so a loss of that machine's newest objects might not show"));
   }
 
   private static double share(String text) {

@@ -1,0 +1,55 @@
+package io.fireweed.archive.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MomentTest {
+  private static final ZonedDateTime NOW =
+      ZonedDateTime.parse("2026-12-25T05:30+01:00[Europe/Berlin]");
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2026-12-24T03:00:00Z",
+        "2026-12-24t03:00z",
+        "2026-12-24 03:00:00 UTC",
+        "2026-12-24T04:00:00+01:00",
+        "2026-12-23 22:00 -0500",
+        "2026-12-24 04:00",
+        "2026-12-24 4:00",
+        "2026-12-24_04:00:00,000",
+        "2026-12-24 04:00:00 +0100 CET",
+        "20261224t030000.000z",
+        "1 day 90 minutes ago",
+        "25h30m ago"
+      })
+  void oneTimeHasManySpellings(String text) {
+    assertThat(Moment.parse(text, NOW))
+        .contains(new Moment.AtTime(Instant.parse("2026-12-24T03:00:00Z")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "1766545200",
+        "03:00",
+        "12/11/2026",
+        "2026-02-30",
+        "2026-12-24 25:00",
+        "2026-12-24 3:00 pm",
+        "2026-12-24 03:00 CST",
+        "1 month ago",
+        "500ms ago",
+        "5m",
+        "rev:1e3",
+        "rev:9223372036854775808"
+      })
+  void nothingIsGuessed(String text) {
+    assertThat(Moment.parse(text, NOW)).isEmpty();
+  }
+}
