@@ -119,6 +119,10 @@ final class PointDb {
       rows.put(MetaKey.SCHEDULED_COMPACT.bytes(), MetaRows.encodeCompact(compactRevision));
       rows.put(MetaKey.FINISHED_COMPACT.bytes(), MetaRows.encodeCompact(compactRevision));
     }
+    if (name.equals(EtcdBucket.META.bytes()) && revision > 1) {
+      // The base of a cluster that was never written to has none yet. A restore sets its own.
+      rows.putIfAbsent(MetaKey.CONSISTENT_INDEX.bytes(), MetaRows.encodeNumber(1));
+    }
     for (Map.Entry<Bytes, Bytes> row : rows.entrySet()) {
       writer.add(row.getKey().segment(), row.getValue().segment());
     }
