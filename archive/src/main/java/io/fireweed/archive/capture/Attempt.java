@@ -9,6 +9,7 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// One try to save all that a cluster has now, from one of its members.
 final class Attempt {
@@ -35,8 +37,11 @@ final class Attempt {
   private final LiveCluster cluster;
   private final Reading now;
   private final Continuity continuity;
-  private final Surroundings surroundings;
+
   private final String accounts;
+
+  /// As they were surveyed, or as a later base has them.
+  private Surroundings surroundings;
 
   /// Why a new history begins, if one does.
   private Optional<String> beginning;
@@ -52,6 +57,11 @@ final class Attempt {
             .findHead()
             .map(continuity::findContradiction)
             .orElse(Optional.of("it was this machine's first backup"));
+    if (cluster.wasBeyond(now.revision())) {
+      run.doubt(cluster, member, member + " lacks revisions that the others have");
+    } else if (beginning.isPresent() && writer.findHead().isPresent()) {
+      run.doubt(cluster, member, beginning.get() + " at " + member);
+    }
     Optional<Bytes> known =
         beginning.isEmpty() ? run.workspace().find(SURROUNDINGS) : Optional.empty();
     this.surroundings =
@@ -73,7 +83,7 @@ final class Attempt {
       if (writer.head().findBaseWanted().isEmpty()) {
         reached();
       }
-      if (findBaseReason().isEmpty() && isWitnessDue()) {
+      if (isWitnessDue() && (findBaseReason().isEmpty() || !hasRoomForSnapshot())) {
         writer.publish("");
         witness();
       }
@@ -87,7 +97,7 @@ final class Attempt {
         .filter(print -> print.compactRevision() == now.compactRevision())
         .isEmpty()) {
       continuity
-          .findFingerprint(writer.head().revision())
+          .findFingerprint(cluster, writer.head().revision())
           .ifPresent(print -> writer.change(head -> head.withFingerprint(print)));
     }
     run.workspace().keep(SURROUNDINGS, surroundings.encode());
@@ -100,11 +110,10 @@ final class Attempt {
       if (now.compactRevision() > saved) {
         throw Overtaken.by(now.compactRevision(), saved);
       }
-      if (now.revision() - saved > MAX_WATCHED_REVISIONS
-          && Room.fits(run.workspace().scratch(), roomForSnapshot())) {
+      if (now.revision() - saved > MAX_WATCHED_REVISIONS && hasRoomForSnapshot()) {
         throw new Overtaken("the backup was " + (now.revision() - saved) + " revisions behind");
       }
-      try (WatchRows rows = new WatchRows(now, saved)) {
+      try (WatchRows rows = new WatchRows(now, writer.head().position())) {
         if (!continuity.hasRowsOf(writer.head(), rows).orElse(true)) {
           readsDifferently();
           return Optional.empty();
@@ -149,7 +158,8 @@ final class Attempt {
         full.minus(full.dividedBy(1024).multipliedBy(head.base().text().hashCode() & 0xff));
     boolean isOld =
         hasPassed(due, head.base().time())
-            && hasPassed(Collections.min(List.of(full, BASE_RETRY)), head.baseTried());
+            && (run.hasTriedBase()
+                || hasPassed(Collections.min(List.of(full, BASE_RETRY)), head.baseTried()));
     return head.findBaseWanted()
         .or(
             () ->
@@ -182,6 +192,7 @@ final class Attempt {
           Hearing.hold(
               cluster,
               head.baseMember(),
+              head.sources(),
               head.revision(),
               isKept ? ledger::agreesWith : _ -> Optional.empty());
       if (hearing.filter(held -> held.verdict() == Witness.Verdict.DIFFERS).isPresent()) {
@@ -215,6 +226,10 @@ final class Attempt {
     }
   }
 
+  private boolean hasRoomForSnapshot() throws IOException {
+    return Room.fits(run.workspace().scratch(), roomForSnapshot());
+  }
+
   /// The snapshot, and the object that is made of it.
   private long roomForSnapshot() {
     return 2 * now.status().getDbSize();
@@ -223,20 +238,27 @@ final class Attempt {
   /// @param gap why the watch did not reach "now"
   private void snapshot(Optional<String> gap) throws IOException {
     Optional<String> reason = beginning.or(this::findBaseReason);
-    if (beginning.isEmpty()) {
-      writer.publish("");
-    }
+
     Room.require(
         run.workspace().scratch(),
         roomForSnapshot(),
         "a snapshot and its packed copy",
         "free some, or name another disk as backup.work-dir");
+    if (beginning.isEmpty()) {
+      run.tryBase(now.asked());
+      writer.publish("");
+    }
     Path file = run.workspace().scratch().resolve("snapshot.db");
     run.workspace().disk().delete(file);
     LiveSnapshot live;
     try (Turn turn = run.turn(now.status().getDbSize())) {
       turn.await();
       live = GuardedSnapshot.take(now.member(), run.workspace().disk(), file, run.progress());
+    } catch (MemberFailure failure) {
+      if (failure.fault() instanceof CorruptException) {
+        run.problem("the snapshot of " + now.member() + " was damaged");
+      }
+      throw failure;
     }
     try (TakenSnapshot taken =
         new TakenSnapshot(live, run.workspace().disk(), run.clock().instant().plusMillis(1))) {
@@ -250,7 +272,8 @@ final class Attempt {
                 + taken.revision());
       }
       Optional<Hearing> hearing =
-          Hearing.hold(cluster, now.member().id(), taken.revision(), taken.ledger()::agreesWith);
+          Hearing.hold(
+              cluster, now.member().id(), Set.of(), taken.revision(), taken.ledger()::agreesWith);
       if (hearing.filter(held -> held.verdict() == Witness.Verdict.DIFFERS).isPresent()) {
         run.doubt(
             cluster,
@@ -285,12 +308,12 @@ final class Attempt {
   private Optional<String> bridge(TakenSnapshot taken) throws IOException {
     long saved = writer.head().revision();
     try {
-      if (taken.compactRevision() > saved) {
-        throw Overtaken.by(taken.compactRevision(), saved);
-      }
-      if (!taken.tip(run.keys(), saved).hasRowsOf(writer.head().position()).orElse(true)) {
+      if (!hasSavedRows(taken)) {
         readsDifferently();
         return Optional.empty();
+      }
+      if (taken.compactRevision() > saved) {
+        throw Overtaken.by(taken.compactRevision(), saved);
       }
       if (saved < now.revision()) {
         writer.saveSegments(
@@ -316,6 +339,19 @@ final class Attempt {
     }
   }
 
+  /// By the last saved revision; if a compaction took that, by the older rows that it has left.
+  private boolean hasSavedRows(TakenSnapshot taken) throws IOException {
+    Head head = writer.head();
+    Optional<Boolean> hasTip = taken.tip(run.keys(), head.revision()).hasRowsOf(head.position());
+    if (hasTip.isPresent()) {
+      return hasTip.get();
+    }
+    try (RowLedger saved = new RowLedger()) {
+      return !run.workspace().loadLedger(saved, head.position().link())
+          || saved.hasSurvivorsOf(taken.ledger(), head.revision());
+    }
+  }
+
   /// @param isLinked whether segments lead up to it
   private void base(TakenSnapshot taken, Optional<Hearing> hearing, boolean isLinked)
       throws IOException {
@@ -325,12 +361,14 @@ final class Attempt {
       begun =
           Optional.of(
               new Lineage(
-                      others, new Continuity(run.keys(), Reading.take(now.member(), run.clock())))
-                  .record(writer.findHead(), beginning.get(), taken.revision(), now.answered()));
+                      others,
+                      new Continuity(run.keys(), Reading.take(now.member(), run.clock())),
+                      taken)
+                  .record(writer.findHead(), beginning.get(), now.answered()));
       run.began(begun.get());
     }
     Position position = isLinked ? writer.head().position() : taken.start(run.keys());
-    writer.change(head -> head.withBaseTriedAt(now.asked()));
+
     writer.saveBase(
         taken
             .label(position)
@@ -340,6 +378,14 @@ final class Attempt {
         taken.file(),
         begun);
     see();
+    Surroundings stored = taken.surroundings();
+    surroundings =
+        new Surroundings(
+            stored.leases(),
+            stored.alarms(),
+            stored.members(),
+            surroundings.versions(),
+            stored.compactRevision());
     writer.change(head -> head.withSurroundings(surroundings.digest()));
     run.workspace().keepLedger(taken.ledger(), position.link());
     keep(hearing);

@@ -2,6 +2,7 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.format.schema.ClusterId;
 import java.io.IOException;
@@ -34,18 +35,36 @@ record Continuity(Keys keys, Reading now) {
   boolean hashesDifferently(Head head) {
     return head.findFingerprint()
         .filter(then -> then.compactRevision() == now.compactRevision())
-        .flatMap(then -> findFingerprint(head.revision()).filter(then::contradicts))
+        .flatMap(then -> findHash(head.revision()).map(this::fingerprint).filter(then::contradicts))
         .isPresent();
   }
 
-  /// {@return a digest of all keys at a revision, where that is cheap and stays the same}
-  Optional<Head.Fingerprint> findFingerprint(long revision) {
+  /// {@return a digest of all keys at a revision, unless the next member that answers has another}
+  ///
+  /// That of a damaged member would later make the sound ones look like another cluster.
+  Optional<Head.Fingerprint> findFingerprint(LiveCluster cluster, long revision) {
+    return findHash(revision)
+        .map(this::fingerprint)
+        .filter(
+            own ->
+                cluster.voters().stream()
+                    .filter(other -> other.id() != now.member().id())
+                    .flatMap(other -> Hearing.ask(other, revision).stream())
+                    .limit(1)
+                    .map(this::fingerprint)
+                    .allMatch(own::equals));
+  }
+
+  /// Only where that is cheap, and stays the same.
+  private Optional<Witness> findHash(long revision) {
     LiveMember member = now.member();
     return member.isSmall() && member.findKeyCount(revision).orElse(0L) > 0
-        ? member
-            .findHash(revision)
-            .map(hash -> Head.Fingerprint.of(keys, hash.compactRevision(), hash.hash()))
+        ? member.findHash(revision)
         : Optional.empty();
+  }
+
+  private Head.Fingerprint fingerprint(Witness hash) {
+    return Head.Fingerprint.of(keys, hash.compactRevision(), hash.hash());
   }
 
   /// {@return whether the head's last revision reads as it did; nothing if it cannot be read}
@@ -54,12 +73,17 @@ record Continuity(Keys keys, Reading now) {
         .hasRowsOf(head.position());
   }
 
-  /// {@return the same by all there is to ask, with a watch of its own}
-  Optional<Boolean> continues(Head head) throws IOException {
+  /// {@return the same by all there is to ask}
+  ///
+  /// @param taken spares the member a watch from far behind
+  Optional<Boolean> continues(Head head, TakenSnapshot taken) throws IOException {
     if (findContradiction(head).isPresent() || hashesDifferently(head)) {
       return Optional.of(false);
     }
-    try (WatchRows rows = new WatchRows(now, head.revision())) {
+    if (head.revision() <= taken.revision()) {
+      return taken.tip(keys, head.revision()).hasRowsOf(head.position());
+    }
+    try (WatchRows rows = new WatchRows(now, head.position())) {
       return hasRowsOf(head, rows);
     } catch (Overtaken unknown) {
       return Optional.empty();

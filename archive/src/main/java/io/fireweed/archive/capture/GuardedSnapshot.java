@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,7 +46,10 @@ public final class GuardedSnapshot {
         Room.require(
             part, member.first().getDbSize(), "the snapshot", "name a file on another disk");
         try {
-          long _ = member.revision();
+          if (cluster.wasBeyond(member.revision())) {
+            throw new MemberFailure(
+                new CorruptException(member + " lacks revisions that the others have"));
+          }
           LiveSnapshot snapshot = take(member, disk, part, progress);
           AtomicFile.publish(disk, part, target);
           return snapshot;
@@ -103,15 +107,22 @@ public final class GuardedSnapshot {
       return snapshot;
     } catch (Fault fault) {
       throw isStalled.get() && fault instanceof UnavailableException
-          ? new MemberFailure(
-              "snapshot of "
-                  + member
-                  + ": stalled for "
-                  + STALL_LIMIT.toSeconds()
-                  + " s and was broken off, so that the member's db does not grow")
+          ? stalled(member)
           : LiveMember.translated(fault);
+    } catch (RejectedExecutionException closed) {
+      // The disk was at fault, and its reader has come back to a connection that is gone.
+      throw stalled(member);
     } finally {
       watchdog.shutdownNow();
     }
+  }
+
+  private static MemberFailure stalled(LiveMember member) {
+    return new MemberFailure(
+        "snapshot of "
+            + member
+            + ": stalled for "
+            + STALL_LIMIT.toSeconds()
+            + " s and was broken off, so that the member's db does not grow");
   }
 }

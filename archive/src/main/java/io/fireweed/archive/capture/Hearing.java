@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /// What the members say to the saved rows at one revision.
@@ -12,44 +13,58 @@ import java.util.function.Function;
 /// @param witness the one to store
 /// @param dissenters members whose HashKV is another
 record Hearing(Witness witness, Witness.Verdict verdict, List<LiveMember> dissenters) {
-  /// Asks one member after another until one agrees; that of the base only if no other answers.
+  /// Asks one member after another, until one agrees that gave none of the rows, or two do.
   ///
+  /// @param sources the members that gave segments: alone, one would only confirm its own damage
   /// @param comparison with the saved rows; nothing where it cannot tell
   /// @return nothing if no member has that revision any more
   static Optional<Hearing> hold(
       LiveCluster cluster,
       long baseMember,
+      Set<Long> sources,
       long revision,
       Function<Witness, Optional<Boolean>> comparison) {
     List<LiveMember> dissenters = new ArrayList<>();
     Optional<Witness> dissent = Optional.empty();
+    Optional<Witness> assent = Optional.empty();
     for (LiveMember member :
         cluster.voters().stream()
-            .sorted(Comparator.comparing(one -> one.id() == baseMember))
+            .sorted(
+                Comparator.comparing((LiveMember one) -> one.id() == baseMember)
+                    .thenComparing(one -> sources.contains(one.id())))
             .toList()) {
-      boolean isOwn = member.id() == baseMember;
-      Optional<Witness> witness =
-          isOwn && dissent.isPresent() ? Optional.empty() : ask(member, revision);
+      Optional<Witness> witness = ask(member, revision);
       if (witness.isEmpty()) {
         continue;
       }
       Optional<Boolean> agrees = comparison.apply(witness.get());
-      if (agrees.orElse(true)) {
+      if (agrees.isEmpty()) {
+        if (dissent.isEmpty()) {
+          return Optional.of(new Hearing(witness.get(), Witness.Verdict.OPEN, dissenters));
+        }
+      } else if (!agrees.get()) {
+        dissenters.add(member);
+        dissent = dissent.or(() -> witness);
+      } else if (assent.isPresent()
+          || (member.id() != baseMember && !sources.contains(member.id()))) {
         return Optional.of(
-            new Hearing(
-                witness.get(),
-                agrees.isEmpty()
-                    ? Witness.Verdict.OPEN
-                    : isOwn ? Witness.Verdict.ALONE : Witness.Verdict.EQUAL,
-                dissenters));
+            new Hearing(assent.orElse(witness.get()), Witness.Verdict.EQUAL, dissenters));
+      } else {
+        assent = witness;
       }
-      dissenters.add(member);
-      dissent = witness;
     }
-    return dissent.map(witness -> new Hearing(witness, Witness.Verdict.DIFFERS, dissenters));
+    return dissent.isPresent()
+        ? Optional.of(new Hearing(dissent.get(), Witness.Verdict.DIFFERS, dissenters))
+        : assent.map(
+            witness ->
+                new Hearing(
+                    witness,
+                    witness.member() == baseMember ? Witness.Verdict.ALONE : Witness.Verdict.EQUAL,
+                    dissenters));
   }
 
-  private static Optional<Witness> ask(LiveMember member, long revision) {
+  /// {@return a member's HashKV, if it answers and has that revision}
+  static Optional<Witness> ask(LiveMember member, long revision) {
     try {
       return member.revision() < revision ? Optional.empty() : member.findHash(revision);
     } catch (MemberFailure silent) {

@@ -20,19 +20,21 @@ import java.util.Optional;
 final class Lineage {
   private final Catalog catalog;
   private final Continuity continuity;
+  private final TakenSnapshot taken;
   private final List<String> agrees = new ArrayList<>();
   private final Map<String, Long> contradicts = new HashMap<>();
 
   /// @param continuity with a reading that was taken after the catalog
-  Lineage(Catalog catalog, Continuity continuity) {
+  /// @param taken the first base
+  Lineage(Catalog catalog, Continuity continuity, TakenSnapshot taken) {
+    this.taken = taken;
     this.catalog = catalog;
     this.continuity = continuity;
   }
 
   /// @param parent the head that the cluster has contradicted
-  /// @param revision that of the first base
-  HistoryRecord record(Optional<Head> parent, String cause, long revision, Instant time)
-      throws IOException {
+  HistoryRecord record(Optional<Head> parent, String cause, Instant time) throws IOException {
+    long revision = taken.revision();
     parent.ifPresent(head -> contradicts.put(head.history(), head.seenRevision()));
     for (Folder folder : catalog.folders()) {
       if (folder.head().isPresent() || folder.findNewest().isPresent()) {
@@ -80,7 +82,7 @@ final class Lineage {
         isOther
             ? Optional.of(false)
             : folder.head().isPresent()
-                ? continuity.continues(folder.head().get())
+                ? continuity.continues(folder.head().get(), taken)
                 : Optional.empty();
     if (isSame.orElse(false)) {
       agrees.add(folder.id());

@@ -152,6 +152,16 @@ final class LiveCluster implements AutoCloseable {
     return answered;
   }
 
+  /// {@return whether most voters had a higher revision when they first answered}
+  ///
+  /// A member that gives it for a later linearizable read has then lost writes.
+  boolean wasBeyond(long revision) {
+    return voters().stream()
+            .filter(member -> member.first().getHeader().getRevision() > revision)
+            .count()
+        > voters().size() / 2;
+  }
+
   ClientOptions options() {
     return options;
   }

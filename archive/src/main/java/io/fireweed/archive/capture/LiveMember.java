@@ -97,11 +97,20 @@ record LiveMember(EtcdClient client, Endpoint endpoint, StatusResponse first) {
 
   /// {@return the cluster's revision by a linearizable read, which this member has then reached}
   long revision() {
-    ResponseHeader header =
-        ask(Rpc.RANGE, RangeRequest.newBuilder().setKey(LOWEST_KEY).setCountOnly(true).build())
-            .getHeader();
-    requireSame(header);
-    return header.getRevision();
+    try {
+      ResponseHeader header =
+          ask(Rpc.RANGE, RangeRequest.newBuilder().setKey(LOWEST_KEY).setCountOnly(true).build())
+              .getHeader();
+      requireSame(header);
+      return header.getRevision();
+    } catch (MemberFailure failure) {
+      throw first.getLeader() != 0
+          ? failure
+          : new MemberFailure(
+              new UnavailableException(
+                  this + " knows no leader: " + failure.getMessage(),
+                  "a backup needs a quorum; to keep what this member has: etcdctl snapshot save FILE"));
+    }
   }
 
   /// {@return how many keys lived at a revision; nothing if that is compacted}

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.hash.StatusHash;
 import java.io.IOException;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,6 +31,7 @@ final class Run {
   private final SequencedMap<Long, String> doubts = new LinkedHashMap<>();
 
   private Optional<StatusHash> base = Optional.empty();
+  private boolean hasTriedBase;
 
   Run(BackupJob job, Workspace workspace, InstantSource clock, Progress progress) {
     this.job = job;
@@ -72,9 +74,20 @@ final class Run {
     return job.scope() == BackupJob.Scope.WITH_BASE && base.isEmpty();
   }
 
+  /// Notes in the head that a snapshot is asked for, before it can fail or this process be killed.
+  void tryBase(Instant time) {
+    hasTriedBase = true;
+    writer.change(head -> head.withBaseTriedAt(time));
+  }
+
+  boolean hasTriedBase() {
+    return hasTriedBase;
+  }
+
   /// Ends the attempt at a member whose data differs, unless most members have been found so.
   void doubt(LiveCluster cluster, LiveMember member, String why) {
-    if (doubts.put(member.id(), why) == null && doubts.size() <= cluster.voters().size() / 2) {
+    doubts.put(member.id(), why);
+    if (doubts.size() <= cluster.voters().size() / 2) {
       throw new MemberFailure(new CorruptException(why));
     }
     doubts.clear();

@@ -3,6 +3,7 @@ package io.fireweed.archive.capture;
 import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.Event;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.client.MemberWatch;
@@ -27,11 +28,18 @@ final class WatchRows implements RowSource, AutoCloseable {
 
   private final Reading now;
   private final long from;
+
+  /// A compaction may leave no event of `from`, and no later one would show that.
+  private final boolean mayStaySilent;
+
   private final MemberWatch watch;
   private final Deque<Event> events = new ArrayDeque<>();
   private boolean isFragment;
 
-  WatchRows(Reading now, long from) {
+  /// @param saved whose revision is told again, as far as a compaction has left it
+  WatchRows(Reading now, Position saved) {
+    this.from = saved.revision();
+    this.mayStaySilent = from == now.revision() && saved.tipPuts().isEmpty();
     LiveMember member = now.member();
     WatchCreateRequest request =
         WatchCreateRequest.newBuilder()
@@ -41,20 +49,18 @@ final class WatchRows implements RowSource, AutoCloseable {
             .setFragment(true)
             .build();
     this.now = now;
-    this.from = from;
+
     this.watch = member.guarded(() -> member.client().watchAt(member.endpoint(), request));
   }
 
   /// @throws Overtaken if the watch ends at a compaction, or tells nothing
   @Override
   public void read(long revision, Sink sink) throws IOException {
-    if (revision == now.revision()
-        && revision <= Math.max(1, now.compactRevision())
-        && revision == from) {
-      return; // It may have no event, and no later one would show that.
-    }
     for (long sub = 0; sub == 0 || isFragment || !events.isEmpty(); sub++) {
-      long told = first(revision).getKv().getModRevision();
+      if (!awaitEvent(revision)) {
+        return;
+      }
+      long told = events.element().getKv().getModRevision();
       if (told > revision) {
         return;
       }
@@ -80,19 +86,27 @@ final class WatchRows implements RowSource, AutoCloseable {
         : Row.of(RevisionKey.put(revision), event.getKv().toByteArray());
   }
 
-  private Event first(long awaited) {
+  /// {@return false if none is to come}
+  private boolean awaitEvent(long awaited) {
+    long compacted = now.compactRevision();
     for (int silent = 0; events.isEmpty(); silent++) {
+      if (mayStaySilent && !isFragment && Math.max(1, compacted) == from) {
+        return false;
+      }
+      if (compacted >= awaited && compacted > from) {
+        throw Overtaken.by(compacted, from);
+      }
       Optional<WatchResponse> response = now.member().guarded(() -> watch.next(LOOK_AGAIN));
       if (response.isPresent()) {
         take(response.get());
-      } else if (now.compactRevision() < awaited && now.compactRevisionNow() >= awaited) {
-        throw Overtaken.by(now.compactRevisionNow(), from);
+      } else {
+        compacted = now.compactRevisionNow();
       }
       if (silent > MAX_SILENT_SECONDS) {
         throw new Overtaken("the watch did not tell revision " + awaited);
       }
     }
-    return events.element();
+    return true;
   }
 
   private void take(WatchResponse response) {

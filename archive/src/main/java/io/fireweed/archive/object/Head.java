@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Where one machine's backup stands. Immutable: each step of a run makes the next one.
@@ -63,8 +65,13 @@ public final class Head {
             .withAll("fingerprint", List.of());
     return new Head(
         name.kind() == ObjectKind.SEGMENT
-            ? next
+            ? next.withAll(
+                "source",
+                Stream.concat(label.all("source").stream(), stored.all("member").stream())
+                    .distinct()
+                    .toList())
             : next.with("base", name.text())
+                .withAll("source", List.of())
                 .with("base-member", stored.number("member"))
                 .with("accounts", stored.text("accounts"))
                 .with("base-tried", 0)
@@ -167,6 +174,13 @@ public final class Head {
 
   public long baseMember() {
     return label.number("base-member");
+  }
+
+  /// {@return the members that gave the segments since the base}
+  public Set<Long> sources() {
+    return label.all("source").stream()
+        .map(id -> label.with("source", id).number("source"))
+        .collect(Collectors.toSet());
   }
 
   /// {@return what stands for the users and roles in the base}

@@ -131,6 +131,24 @@ public final class RowLedger implements AutoCloseable {
     return isOpen ? Optional.empty() : Optional.of(false);
   }
 
+  /// {@return whether this has every row up to a revision that still lives in another}
+  ///
+  /// That is all that can be compared when the other was compacted beyond the revision.
+  public boolean hasSurvivorsOf(RowLedger later, long revision) {
+    BitSet living = later.living(Math.max(revision, later.compactRevision));
+    int end = later.countUpTo(revision);
+    int own = 0;
+    for (int i = living.nextSetBit(0); i >= 0 && i < end; i = living.nextSetBit(i + 1)) {
+      while (own < count && !holdsAt(own, later.longAt(i, MAIN), later.intAt(i, SUB))) {
+        own++;
+      }
+      if (own == count || intAt(own, CRC) != later.intAt(i, CRC)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// {@return the leases that keys hang on at a revision}
   public Set<Long> leases(long revision) {
     return living(revision).stream()

@@ -243,6 +243,11 @@ final class SaveVerb {
 
   private static UserLogin login(Invocation call, String user) {
     String[] parts = user.split(":", 2);
+    if (parts.length == 2 && call.isGiven("user")) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--user expected a name, found a password too, which every user of this machine can read\nhint: put it into ETCDCTL_PASSWORD");
+    }
     return new UserLogin(
         parts[0],
         parts.length == 2
