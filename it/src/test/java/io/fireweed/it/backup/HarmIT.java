@@ -1,0 +1,162 @@
+package io.fireweed.it.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.capture.GuardedSnapshot;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.cluster.Member;
+import io.fireweed.it.fault.SmallDisk;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the backup spares the cluster.
+class HarmIT {
+  @TempDir Path folder;
+  @AutoClose private Site site;
+  @AutoClose private Relay relay;
+  private Saver saver;
+
+  @BeforeEach
+  void start() throws IOException {
+    site = new Site(folder, Kind.GO_3_4, 1);
+    relay = new Relay(site);
+    saver = new Saver(folder, relay.urls());
+  }
+
+  @Test
+  void snapshotThatTheDiskDoesNotTakeIsBrokenOffAtTheMember() {
+    IntStream.range(0, 30).forEach(i -> site.client().put("k" + i, "v".repeat(1 << 20)));
+    Path file = folder.resolve("stalled.db");
+
+    assertThatThrownBy(
+            () ->
+                GuardedSnapshot.save(
+                    ClientOptions.of(site.urls().getFirst()),
+                    new LocalDisk(),
+                    file,
+                    (_, _, _, _) ->
+                        Eventually.within(
+                            Member.PATIENCE, site.member(0)::lastWords, this::hasEndedASnapshot)))
+        .hasMessageContaining("was broken off");
+
+    assertThat(folder).isDirectoryNotContaining("glob:**stalled*");
+  }
+
+  private boolean hasEndedASnapshot() throws Exception {
+    Thread.sleep(100); // Metrics are too dear to be polled faster.
+    try (InputStream in =
+        URI.create(site.member(0).place().metricsUrl() + "/metrics").toURL().openStream()) {
+      return new String(in.readAllBytes(), UTF_8)
+          .lines()
+          .anyMatch(
+              line ->
+                  line.startsWith("grpc_server_handled_total")
+                      && line.contains("\"Snapshot\"")
+                      && line.endsWith(" 1"));
+    }
+  }
+
+  @Test
+  void baseThatIsOnlyOldAndFailsIsNotAskedForInEveryRun() throws IOException {
+    saver.backup();
+    relay.broken.add("Snapshot");
+    assertThatThrownBy(saver.whenBaseIsDue()::backup).hasMessageContaining("broken by the test");
+    relay.broken.clear();
+
+    assertThat(saver.backup().base()).isEmpty();
+
+    saver.ahead = saver.ahead.plusMinutes(10);
+    assertThat(saver.backup().base()).isPresent();
+  }
+
+  @Test
+  void machineWaitsWhileAnotherTakesItsSnapshot() throws Exception {
+    Saver other = new Saver(folder, relay.urls());
+    other.id = "two";
+    // So that the turn cannot run out, however slow this machine is.
+    saver.clock = InstantSource.fixed(Instant.now());
+    other.clock = saver.clock;
+    AtomicInteger looks = new AtomicInteger();
+    other.store =
+        real ->
+            new HookedStore(
+                real, _ -> {}, name -> looks.addAndGet(name.contains("/turns/") ? 1 : 0) >= 0);
+    FutureTask<BackupReport> second = new FutureTask<>(other::backup);
+    AtomicInteger together = new AtomicInteger();
+    relay.beforeNext(
+        "Snapshot",
+        () -> {
+          Thread.ofPlatform().start(second);
+          Eventually.within(
+              Member.PATIENCE, () -> "three looks at the turn", () -> looks.get() >= 3);
+          together.set(relay.count("Snapshot"));
+        });
+
+    saver.backup();
+
+    assertThat(second.get().base()).isPresent();
+    assertThat(together).hasValue(1);
+  }
+
+  @Test
+  void withoutRoomNoSnapshotIsAskedForWhileSegmentsAndWitnessesGoOn() throws IOException {
+    try (SmallDisk _ = SmallDisk.assume(saver.workDir, "66m")) {
+      saver.backup();
+      Files.write(saver.workDir.resolve("filler"), new byte[3 << 20]);
+      site.client().put("a", "1");
+
+      assertThatThrownBy(saver.whenBaseIsDue()::backup)
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContainingAll("not enough space", "saved up to revision 2");
+
+      assertThat(relay.count("Snapshot")).isOne();
+      assertThat(saver.current().all(ObjectKind.WITNESS).getLast().to()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void storeThatIsDownCostsNoSnapshotAndLetsNothingPileUp() throws IOException {
+    saver.backup();
+    saver.store =
+        HookedStore.calling(
+            _ -> {
+              throw new UnavailableException("down");
+            });
+    Set<Long> fileCounts = new HashSet<>();
+    for (int i = 0; i < 3; i++) {
+      site.client().put("a", "v" + i);
+      assertThatThrownBy(saver.whenBaseIsDue()::backup)
+          .hasMessageContaining("down; saved up to revision 1 of");
+      try (Stream<Path> files = Files.walk(saver.workDir)) {
+        fileCounts.add(files.count());
+      }
+    }
+
+    assertThat(fileCounts).hasSize(1);
+    assertThat(relay.count("Snapshot")).isOne();
+  }
+}

@@ -1,0 +1,114 @@
+package io.fireweed.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.served.Ask;
+import io.fireweed.it.served.WatchStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// A history ends when the cluster contradicts it, and only then.
+class HistoriesIT {
+  @TempDir Path folder;
+
+  @Test
+  void restartOfTheMemberAndALostWorkDirectoryGoOnWithoutABase() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      site.client().put("a", "1");
+      saver.backup();
+      site.close();
+      site.start();
+      assertThat(saver.backup().base()).isEmpty();
+      new LocalDisk().deleteTree(saver.workDir);
+      site.client().put("b", "1");
+
+      BackupReport report = saver.whenWitnessIsDue().backup();
+
+      assertThat(report.base()).isEmpty();
+      assertThat(report.stored().getLast().name().has(Witness.Verdict.OPEN)).isTrue();
+      assertThat(saver.contents("@latest").pairs()).containsExactly("a=1", "b=1");
+    }
+  }
+
+  /// A letter puts that key, `.` only lengthens the log, and `!` compacts.
+  @ParameterizedTest
+  @CsvSource({
+    "ab, '', the revision went back from 3 to 1",
+    "ab........., ab, the raft index went back",
+    "ab!, axc...., revision 3 read differently",
+    "ab, xb...., revision 3 read differently",
+    "ab, xycd!...., revision 3 read differently",
+    "ab, xy!...., revision 3 read differently"
+  })
+  void clusterThatBeganAgainStartsAHistoryWhichNamesItsParent(
+      String before, String after, String cause) throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      write(site, before);
+      String parent = saver.backup().history();
+      site.lose();
+      site.start();
+      write(site, after);
+
+      saver.backup();
+
+      HistoryRecord record = saver.current().record().orElseThrow();
+      assertThat(record.cause()).contains(cause);
+      assertThat(record.parent()).contains(parent);
+      assertThat(saver.backup().history()).isEqualTo(record.id());
+    }
+  }
+
+  private static void write(Site site, String steps) {
+    for (char step : steps.toCharArray()) {
+      switch (step) {
+        case '.' -> site.client().delete(Ask.delete("none"));
+        case '!' -> site.client().compact(site.client().revision());
+        default -> site.client().put(String.valueOf(step), "1");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  void cyclesOfRestoreAndBackupContinueEachOtherAndTellOldWatchers(Kind kind) throws IOException {
+    try (Site site = new Site(folder, kind, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      List<String> pairs = new ArrayList<>();
+      saver.backup();
+      for (int cycle = 0; cycle < (Boolean.getBoolean("slow") ? 10 : 2); cycle++) {
+        site.client().put("k" + cycle, "v");
+        pairs.add("k" + cycle + "=v");
+        BackupReport last = saver.whenWitnessIsDue().backup();
+        assertThat(last.base()).as("%s", last).isEmpty();
+
+        site.restore(saver, "@latest", "auto");
+
+        try (WatchStream watch = site.client().watch()) {
+          watch.created(Ask.watchPrefix("k").setStartRevision(last.revision() + 1));
+          assertThat(watch.next().getCompactRevision()).isGreaterThan(last.revision());
+        }
+        assertThat(saver.backup().problems()).isEmpty();
+        assertThat(saver.current().record().orElseThrow().continues()).contains(last.history());
+        assertThat(saver.backup().base()).as("a watch tells nothing after a bump").isEmpty();
+      }
+      site.client().delete(Ask.delete("k0"));
+      saver.backup();
+      assertThat(saver.contents("@latest").pairs()).isEqualTo(pairs.subList(1, pairs.size()));
+      assertThat(saver.surroundings().members()).hasSize(1);
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.fireweed.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.RevisionKey;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.served.Client;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Three members, of which the last leads and the first is asked first; some are not well.
+class MembersIT {
+  @TempDir Path folder;
+  private Site site;
+  private Saver saver;
+
+  @BeforeEach
+  void start() throws IOException {
+    site = new Site(folder, Kind.GO_3_4, 3);
+    saver = new Saver(folder, site.urls());
+    put("a");
+    put("b");
+  }
+
+  @AfterEach
+  void end() {
+    Optional.ofNullable(site).ifPresent(Site::close);
+  }
+
+  private long put(String key) {
+    try (Client client = site.leader().connect()) {
+      return client.put(key, "good");
+    }
+  }
+
+  private BackupReport backupWithLeader(int leader) throws IOException {
+    site.lead(leader);
+    return saver.backup();
+  }
+
+  private void spoil(int member, String key, long revision) throws IOException {
+    site.lead(2);
+    site.change(
+        member,
+        rows ->
+            rows.put(
+                RevisionKey.put(Revision.of(revision)).encode(),
+                new KeyValue(Bytes.ofUtf8(key), revision, revision, 1, Bytes.ofUtf8("evil"), 0)
+                    .encode()));
+  }
+
+  private void requireBlame(BackupReport report, int member) {
+    assertThat(report.problems())
+        .anyMatch(problem -> problem.contains(site.member(member).place().clientAddress()));
+  }
+
+  @Test
+  void followerIsPreferredAndAFrozenOneIsPassedOver() throws IOException {
+    assertThat(backupWithLeader(0).isProven()).isTrue();
+    assertThat(saver.head().baseMember()).isEqualTo(site.id(1));
+
+    site.member(1).freeze();
+    put("c");
+    assertThat(saver.whenBaseIsDue().backup().isProven()).isTrue();
+  }
+
+  @Test
+  @EnabledIfSystemProperty(
+      named = "slow",
+      matches = "true",
+      disabledReason = "the backup waits 20 s for an election")
+  void lostQuorumIsToldAndLetsTheBackupAge() throws IOException {
+    saver.backup();
+    Instant reached = saver.head().reached();
+    site.member(1).kill();
+    site.member(2).kill();
+    assertThatThrownBy(saver::backup)
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContainingAll("no leader", "saved up to revision 3");
+    assertThat(saver.head().reached()).isEqualTo(reached);
+    assertThat(saver.head().findFailure()).isPresent();
+  }
+
+  @Test
+  void corruptMemberGivesNoBaseAndIsOutvotedAsAWitness() throws IOException {
+    spoil(0, "a", 2);
+
+    requireBlame(backupWithLeader(2), 0);
+
+    assertThat(saver.contents("@proven").pairs()).containsExactly("a=good", "b=good");
+    saver.client = ClientOptions.of(site.urls().get(1), site.urls().get(0));
+    put("c");
+    BackupReport next = saver.whenWitnessIsDue().backup();
+    requireBlame(next, 0);
+    assertThat(next.isProven()).isTrue();
+    assertThat(next.base()).isEmpty();
+  }
+
+  @Test
+  void memberWithADamagedDbIsNamed() throws IOException {
+    site.change(0, rows -> rows.delete(RevisionKey.put(Revision.of(2)).encode()));
+
+    assertThat(backupWithLeader(2).problems())
+        .first()
+        .asString()
+        .endsWith(site.urls().getFirst() + " was damaged");
+
+    assertThat(saver.contents("@proven").pairs()).containsExactly("a=good", "b=good");
+  }
+
+  @Test
+  void memberDoesNotProveTheRowsThatItGave() throws IOException {
+    String history = backupWithLeader(0).history();
+    put("c");
+    put("d");
+    spoil(0, "c", 4);
+    saver.whenWitnessIsDue();
+
+    BackupReport report = backupWithLeader(2);
+
+    assertThat(saver.contents("@proven").pairs())
+        .containsExactly("a=good", "b=good", "c=good", "d=good");
+    requireBlame(report, 0);
+    assertThat(report.history()).isEqualTo(history);
+    assertThat(saver.contents("@rev:4").pairs()).contains("c=good");
+  }
+
+  @Test
+  void hashOfOneCorruptMemberIsNotHeldAgainstTheOthers() throws IOException {
+    put("c");
+    String history = backupWithLeader(2).history();
+    site.client().compact(3);
+    spoil(0, "a", 2);
+    backupWithLeader(2);
+
+    assertThat(backupWithLeader(0).history()).isEqualTo(history);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void memberThatLostItsLastWriteIsNeitherANewHistoryNorNow(boolean wasSaved) throws IOException {
+    String history = backupWithLeader(2).history();
+    long last = wasSaved ? 3 : put("c");
+    site.change(0, rows -> rows.delete(RevisionKey.put(Revision.of(last)).encode()));
+
+    BackupReport report = backupWithLeader(2);
+
+    assertThat(report.history()).isEqualTo(history);
+    assertThat(report.revision()).isEqualTo(last);
+    assertThat(
+            saver
+                .fireweed("save", folder.resolve("one.db").toString(), "-c", saver.configuration())
+                .out())
+        .contains("revision " + last);
+    requireBlame(report, 0);
+  }
+}

@@ -1,0 +1,93 @@
+package io.fireweed.it.backup;
+
+import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.StoreServer;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.it.cluster.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// 20 seeded rounds against three members of Go's etcd; 300 with `-Dslow=true`.
+class RoundsIT {
+  private static final boolean IS_SLOW = Boolean.getBoolean("slow");
+
+  @TempDir static Path folder;
+  private static @Nullable Site site;
+  private static @Nullable Model model;
+  private static @Nullable StoreServer s3;
+
+  @ParameterizedTest
+  @EnumSource
+  void onEtcd34EveryPointIsTheModelOrRefusedForACause(Trouble trouble) throws IOException {
+    play(Kind.GO_3_4, trouble);
+  }
+
+  @ParameterizedTest
+  @MethodSource
+  void onEtcd35Too(Trouble trouble) throws IOException {
+    play(Kind.GO_3_5, trouble);
+  }
+
+  /// Every check has those in which the release matters.
+  static Set<Trouble> onEtcd35Too() {
+    return IS_SLOW
+        ? EnumSet.allOf(Trouble.class)
+        : EnumSet.range(Trouble.LEADERS_CHANGE, Trouble.EQUAL_IDS);
+  }
+
+  private static void play(Kind kind, Trouble trouble) throws IOException {
+    if (site == null || site.member(0).kind() != kind) {
+      endSite();
+      site = new Site(folder, kind, 3, "--heartbeat-interval=50", "--election-timeout=500");
+      model = new Model(site);
+    }
+    if (trouble.needsS3() && s3 == null) {
+      s3 = StoreServer.s3Proxy(folder.resolve("s3"));
+    }
+    Map<String, Integer> tally = new ConcurrentSkipListMap<>();
+    SeededRandom.check(
+        IS_SLOW ? 10 : 1,
+        seeds -> {
+          Path own = Files.createTempDirectory(folder, "round");
+          Random random = new Random(seeds.nextLong() * (kind + " " + trouble).hashCode());
+          Round round =
+              new Round(
+                  site, model, own, trouble, random, what -> tally.merge(what, 1, Integer::sum));
+          if (trouble.needsS3()) {
+            round.playOn(s3);
+          } else {
+            round.play();
+          }
+          new LocalDisk().deleteTree(own);
+        });
+    System.out.println(kind + " " + trouble + " " + tally);
+  }
+
+  private static void endSite() {
+    if (site != null) {
+      model.close();
+      site.close();
+      site = null;
+    }
+  }
+
+  @AfterAll
+  static void end() throws IOException {
+    endSite();
+    if (s3 != null) {
+      s3.close();
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.fireweed.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.conformance.Authority;
+import io.fireweed.it.served.Ask;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `fireweed save FILE|REPO`.
+class SaveIT {
+  @TempDir Path folder;
+
+  @Test
+  void oneLineTellsWhatWasSavedAndOnlyTheOwnerCanReadIt() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Path all = Files.createDirectory(folder.resolve("all"));
+      Saver saver = new Saver(all, site.urls());
+      site.client().put("a", "1");
+      site.client().put("b", "1");
+      site.client().compact(site.client().delete(Ask.delete("b")).getHeader().getRevision());
+      Path file = all.resolve("one.db");
+
+      for (String target : List.of(file.toString(), saver.location, saver.location)) {
+        assertThat(
+                saver.fireweed("save", target, "-c", saver.configuration()).requireSuccess().out())
+            .matches("saved and verified: revision 4, 1 key, .*B, hash [0-9a-f]+, [0-9.]+ s\n");
+      }
+
+      try (Stream<Path> files = Files.walk(all)) {
+        assertThat(files.filter(one -> Files.isRegularFile(one) && !one.endsWith("fireweed.yaml")))
+            .allSatisfy(
+                one ->
+                    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(one)))
+                        .isEqualTo("rw-------"));
+      }
+      assertThat(saver.current().all(ObjectKind.BASE)).hasSize(2);
+      assertThat(DbContents.of(file)).isEqualTo(saver.contents("@latest"));
+      assertThat(saver.fireweed("save", file.toString(), "-c", saver.configuration()).exitCode())
+          .isEqualTo(4);
+    }
+  }
+
+  @Test
+  void flagsReachAClusterWithTlsAndUsersAndTakeNoPassword() throws IOException {
+    Authority authority = Authority.create(folder, "ca");
+    Authority.Identity own = authority.issue("root");
+    ClusterPlan plan =
+        new ClusterPlan("tls", List.of(ClusterPlan.of(1).members().getFirst().withTlsClients()));
+    try (RealEtcd etcd =
+        RealEtcd.start(
+            Kind.GO_3_5.programs(),
+            plan,
+            folder.resolve("m"),
+            "--client-cert-auth",
+            "--bcrypt-cost=4",
+            "--trusted-ca-file=" + authority.certificateFile(),
+            "--cert-file=" + own.certificateFile(),
+            "--key-file=" + own.keyFile())) {
+      Function<String, String[]> secure =
+          words ->
+              Stream.concat(
+                      Stream.of(words.split(" ")),
+                      Stream.of(
+                          "--cacert=" + authority.certificateFile(),
+                          "--cert=" + own.certificateFile(),
+                          "--key=" + own.keyFile()))
+                  .toArray(String[]::new);
+      Stream.of("user add root:sesame", "auth enable", "put a 1")
+          .forEach(words -> etcd.etcdctl(secure.apply(words)).requireSuccess());
+      Saver saver = new Saver(folder, List.of(etcd.clientUrl()));
+      String save =
+          "save "
+              + saver.location
+              + " --cluster prod --machine-id one --endpoints "
+              + etcd.clientAddress();
+
+      saver.fireweed(secure.apply(save)).requireSuccess();
+      etcd.etcdctl(secure.apply("put b 1")).requireSuccess();
+      saver.environment = Map.of("ETCDCTL_PASSWORD", "sesame");
+      saver.fireweed(secure.apply(save + " --user root")).requireSuccess();
+
+      assertThat(saver.contents("@latest").pairs()).containsExactly("a=1", "b=1");
+      ProgramRun careless = saver.fireweed(secure.apply(save + " --user root:sesame"));
+      assertThat(careless.exitCode()).isEqualTo(2);
+      assertThat(careless.err()).contains("ETCDCTL_PASSWORD").doesNotContain("sesame");
+    }
+  }
+}

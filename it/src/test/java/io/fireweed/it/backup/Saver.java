@@ -1,0 +1,179 @@
+package io.fireweed.it.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.capture.Backup;
+import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.OpenObject;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.rows.SegmentReader;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.cli.command.CommandLine;
+import io.fireweed.cli.command.Dialect;
+import io.fireweed.cli.command.Terminal;
+import io.fireweed.cli.fireweed.Fireweed;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.format.disk.LocalDisk;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// A machine that backs up, inside this process. Tests change its fields between runs.
+final class Saver {
+  private final Path folder;
+  String id = "one";
+  String location;
+  Path workDir;
+  ClientOptions client;
+  Map<String, String> environment = Map.of();
+  UnaryOperator<ObjectStore> store = UnaryOperator.identity();
+  InstantSource clock = InstantSource.system();
+  volatile Duration ahead = Duration.ZERO;
+
+  /// Those of one folder share a repository.
+  Saver(Path folder, List<String> urls) throws IOException {
+    this.folder = Files.createTempDirectory(folder, "machine");
+    this.location = "file:" + folder.resolve("repo");
+    this.workDir = this.folder.resolve("work");
+    this.client = ClientOptions.of(urls.toArray(String[]::new));
+  }
+
+  BackupReport backup() throws IOException {
+    try (ObjectStore opened = Stores.open(location, environment)) {
+      return Backup.run(
+          new BackupJob(
+              new Repository(store.apply(opened), Keys.NONE),
+              new Settings.Cluster("prod", client),
+              id,
+              workDir,
+              Settings.Schedule.USUAL,
+              Optional.empty(),
+              BackupJob.Scope.WHAT_IS_DUE),
+          () -> clock.instant().plus(ahead),
+          Progress.NONE);
+    }
+  }
+
+  Saver whenWitnessIsDue() {
+    ahead = ahead.plus(Settings.Schedule.USUAL.witness());
+    return this;
+  }
+
+  Saver whenBaseIsDue() {
+    ahead = ahead.plus(Settings.Schedule.USUAL.full());
+    return this;
+  }
+
+  /// {@return the name of a configuration file with these settings}
+  String configuration() throws IOException {
+    return Files.writeString(
+            folder.resolve("fireweed.yaml"),
+            """
+        repository: '%s'
+        machine-id: %s
+        cluster: {name: prod, endpoints: [%s]}
+        backup: {work-dir: '%s'}
+        """
+                .formatted(
+                    location,
+                    id,
+                    client.endpoints().stream()
+                        .map(one -> "'" + one + "'")
+                        .collect(Collectors.joining(", ")),
+                    workDir))
+        .toString();
+  }
+
+  ProgramRun fireweed(String... words) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    Map<String, String> variables = new HashMap<>(environment);
+    variables.putAll(Map.of("TMPDIR", folder.toString(), "STATE_DIRECTORY", workDir.toString()));
+    Terminal terminal =
+        new Terminal(
+            new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8), false, variables);
+    int exit = new CommandLine(Fireweed.program(), Dialect.FIREWEED, terminal).run(words);
+    return new ProgramRun(List.of(words), exit, out.toString(UTF_8), err.toString(UTF_8));
+  }
+
+  /// Runs a verb on the repository, at a moment such as `@latest` or at none.
+  ProgramRun read(String verb, String moment, String... more) throws IOException {
+    return fireweed(
+        Stream.concat(Stream.of(verb, location + moment, "-c", configuration()), Stream.of(more))
+            .toArray(String[]::new));
+  }
+
+  /// Restores one member, whose db is then [#restored].
+  ProgramRun restore(String moment) throws IOException {
+    Path target = folder.resolve("restored");
+    new LocalDisk().deleteTree(target);
+    return read(
+        "restore",
+        moment,
+        "--bump",
+        "none",
+        "--members",
+        "m=http://127.0.0.1:1",
+        "--output-dir",
+        target.toString());
+  }
+
+  DbContents restored() throws IOException {
+    return DbContents.of(folder.resolve("restored/m/member/snap/db"));
+  }
+
+  DbContents contents(String moment) throws IOException {
+    restore(moment).requireSuccess();
+    return restored();
+  }
+
+  List<Folder> folders() throws IOException {
+    try (ObjectStore opened = Stores.open(location, environment)) {
+      return Catalog.read(new Repository(opened, Keys.NONE), "").folders();
+    }
+  }
+
+  /// {@return the folder that the head names}
+  Folder current() throws IOException {
+    return folders().stream()
+        .filter(one -> one.machine().equals(id) && one.head().isPresent())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  Head head() throws IOException {
+    return current().head().orElseThrow();
+  }
+
+  /// {@return what the newest segment has beside its rows}
+  Surroundings surroundings() throws IOException {
+    try (ObjectStore opened = Stores.open(location, environment);
+        OpenObject segment =
+            new Repository(opened, Keys.NONE)
+                .open(current().path(), current().all(ObjectKind.SEGMENT).getLast())) {
+      return new SegmentReader(segment, Keys.NONE).surroundings();
+    }
+  }
+}
