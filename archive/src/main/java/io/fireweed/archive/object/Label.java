@@ -198,7 +198,7 @@ public final class Label {
     return Instant.ofEpochMilli(number(field));
   }
 
-  ObjectName name(String field) {
+  public ObjectName name(String field) {
     return parsed(
         field,
         "the name of an object",

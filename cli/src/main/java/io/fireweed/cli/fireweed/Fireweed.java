@@ -61,6 +61,8 @@ public final class Fireweed {
                 DoctorVerb.command(),
                 InspectVerb.command(),
                 RestoreVerb.command(),
+                RecoverVerb.command(),
+                NodeVerbs.command(),
                 SalvageVerb.command(),
                 VerifyVerb.command(),
                 VersionVerb.command(),

@@ -112,6 +112,11 @@ record RepositoryAccess(Repository repository, Optional<String> cluster) impleme
         location.isEmpty() || call.isGiven(Configuration.FLAG)
             ? Optional.of(Configuration.read(call))
             : usualSettings(call, location.get());
+    return open(call, location, settings);
+  }
+
+  static RepositoryAccess open(
+      Invocation call, Optional<String> location, Optional<Settings> settings) throws IOException {
     Map<String, String> environment =
         settings.map(Settings::environment).orElse(call.terminal().environment());
     Keys keys = settings.map(Settings::keys).orElse(Keys.NONE);

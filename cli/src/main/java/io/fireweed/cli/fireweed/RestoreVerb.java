@@ -249,6 +249,12 @@ final class RestoreVerb implements Action {
   }
 
   private static MembersFile members(Invocation call) throws IOException {
+    MembersFile members = listedMembers(call);
+    return call.text("token").isEmpty() ? members : members.withToken(call.text("token"));
+  }
+
+  /// {@return what `--members` says}
+  static MembersFile listedMembers(Invocation call) throws IOException {
     String text = call.text("members");
     MembersFile members;
     if (text.contains("=")) {
@@ -260,7 +266,7 @@ final class RestoreVerb implements Action {
           MembersFile.ofYaml(
               HumanText.decode(Files.readAllBytes(call.pathFlag("members")), text), text);
     }
-    return call.text("token").isEmpty() ? members : members.withToken(call.text("token"));
+    return members;
   }
 
   private Bump bump(Invocation call, RestoreSource source) throws IOException {

@@ -98,6 +98,7 @@ class ModulesTest {
                 "storage.apply..",
                 "archive.capture..",
                 "recovery.salvage..",
+                "recovery.node..",
                 "recovery.inspect..",
                 "recovery.drill..",
                 "cli.etcdctl..",

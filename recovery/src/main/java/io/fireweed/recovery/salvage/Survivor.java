@@ -145,7 +145,7 @@ public record Survivor(
   /// missing. So does a log that ends before an entry which this member's own files call committed:
   /// it lost its end without a trace, and nobody knows how much of it. A member of ours leaves a
   /// trace, its mark; if that is damaged, nobody knows either.
-  boolean isWitness() {
+  public boolean isWitness() {
     return log instanceof LogEvidence.Present present
         && mark instanceof MarkEvidence.NoObjection
         && present.survey().findings().stream().allMatch(Survivor::isHarmless)

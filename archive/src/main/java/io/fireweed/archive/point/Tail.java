@@ -1,0 +1,220 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.DbRows;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.archive.rows.RowSource;
+import io.fireweed.archive.rows.SegmentReader;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.verify.Examination;
+import io.fireweed.format.bbolt.Bucket;
+import io.fireweed.format.bbolt.Cursor;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.schema.MetaRows;
+import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.RevisionKey;
+import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.format.schema.hash.StatusHash;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.BiConsumer;
+
+/// A salvaged snapshot beside the newest point of a repository: is it of that history, and what
+/// does it hold beyond?
+public final class Tail implements AutoCloseable {
+  /// How the snapshot stands to the point.
+  public enum Relation {
+    BEHIND,
+    /// It has the point's rows, and perhaps more.
+    CONTINUES,
+    CONTRADICTS,
+    /// It is further, and a compaction has taken every row that both would have.
+    UNCOMPARED
+  }
+
+  private final BuiltPoint point;
+  private final SnapshotImage pointImage;
+  private final ReadTx pointTx;
+  private final SnapshotImage image;
+  private final ReadTx tx;
+  private final long revision;
+  private final long compactRevision;
+
+  /// @param snapshot sound, with its digest
+  public Tail(Disk disk, BuiltPoint point, Path snapshot) throws IOException {
+    this.point = point;
+    this.pointImage = SnapshotImage.open(disk, point.file());
+    this.pointTx = pointImage.db().read();
+    this.image = SnapshotImage.open(disk, snapshot);
+    this.tx = image.db().read();
+    this.revision = HashKv.currentRevision(tx);
+    this.compactRevision = Math.max(0, MetaRows.of(tx).compactMain());
+  }
+
+  public long revision() {
+    return revision;
+  }
+
+  public Relation relation() {
+    if (revision < point.revision()) {
+      return Relation.BEHIND;
+    }
+    if (compactRevision <= point.revision()) {
+      return livingHash(tx).equals(livingHash(pointTx)) ? Relation.CONTINUES : Relation.CONTRADICTS;
+    }
+    Bucket saved = pointTx.requireBucket(EtcdBucket.KEY.bytes());
+    Relation relation = Relation.UNCOMPARED;
+    for (Cursor row = keys();
+        row.next() && RevisionKey.mainAt(row.key(), 0) <= point.revision(); ) {
+      Optional<MemorySegment> value = saved.find(row.key());
+      if (value.isPresent() && value.get().mismatch(row.value()) >= 0) {
+        return Relation.CONTRADICTS;
+      }
+      relation = value.isPresent() ? Relation.CONTINUES : relation;
+    }
+    return relation;
+  }
+
+  /// {@return the hash of the keys that lived at the point's revision}
+  private OptionalInt livingHash(ReadTx db) {
+    try (RowLedger ledger = new RowLedger()) {
+      ledger.addAll(db);
+      return ledger.hash(point.revision(), point.revision());
+    }
+  }
+
+  /// Hands over each change after a revision, with the key that it is about.
+  public void forEachAfter(long after, BiConsumer<RevisionKey, Bytes> changes) {
+    Origin where = new Origin(tx.file().toString(), 0);
+    Cursor row = keys();
+    for (boolean found = row.seek(RevisionKey.put(Revision.of(after + 1)).encode().segment());
+        found;
+        found = row.next()) {
+      changes.accept(
+          RevisionKey.decode(row.key(), where), KeyValue.decode(row.value(), where).key());
+    }
+  }
+
+  private Cursor keys() {
+    return tx.requireBucket(EtcdBucket.KEY.bytes()).cursor();
+  }
+
+  /// Stores what is beyond a point that it does not contradict: a segment, or a base where no
+  /// segment could say it.
+  ///
+  /// @param prefix what stands before the object's name in the store
+  /// @param member whose directory it was
+  /// @return nothing if nothing is beyond
+  public Optional<ObjectName> store(
+      Repository repository, String prefix, long member, Scratch scratch, Instant now)
+      throws IOException {
+    ObjectName last = point.route().needed().getLast();
+    Path folder = Files.createDirectory(scratch.fresh("tail"));
+    if (compactRevision > point.revision() || !accounts(tx).equals(accounts(pointTx))) {
+      return Optional.of(
+          storeBase(
+              repository,
+              prefix,
+              Label.of(
+                      ObjectKind.BASE,
+                      Math.max(1, compactRevision),
+                      revision,
+                      last.serial() + 1,
+                      now)
+                  .with("member", member),
+              folder));
+    }
+    Surroundings around = Surroundings.of(tx);
+    if (revision == point.revision() && around.leases().equals(point.surroundings().leases())) {
+      return Optional.empty();
+    }
+    Label before = repository.label(point.route().folder().path(), last);
+    Chain chain = new Chain(repository.keys(), last.to(), before.bytes("link"));
+    Path rows = folder.resolve("rows");
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(rows))) {
+      for (RowSource source = new DbRows(tx); chain.revision() < revision; ) {
+        if (!chain.extend(source, row -> row.writeTo(out))) {
+          throw new CorruptException(
+              tx.file() + ": expected revision " + (chain.revision() + 1) + ", found none");
+        }
+      }
+    }
+    Label label =
+        (revision == last.to() ? Position.of(before) : chain.position())
+            .into(
+                Label.of(ObjectKind.SEGMENT, last.to(), revision, last.serial() + 1, Instant.EPOCH)
+                    .with("link-before", before.bytes("link")))
+            .with("member", member)
+            .with("accounts", before.text("accounts"))
+            .with("content", around.digest())
+            .with("bytes", Files.size(rows));
+    try (InputStream body = SegmentReader.body(around, Files.newInputStream(rows))) {
+      return Optional.of(repository.put(prefix, label, body, folder).name());
+    }
+  }
+
+  private ObjectName storeBase(Repository repository, String prefix, Label start, Path folder)
+      throws IOException {
+    StatusHash status = Examination.of(tx).requireSound().status();
+    Bytes content = Sha256Trailer.of(image.db().image());
+    Keys keys = repository.keys();
+    Label label =
+        Chain.tip(keys, new DbRows(tx), revision, () -> compactRevision)
+            .withLink(keys.digest("base", content))
+            .into(start)
+            .with("keys", status.userKeyCount())
+            .with("bytes", Files.size(tx.file()))
+            .with("content", content)
+            .with("version", point.version())
+            .with("accounts", "salvaged");
+    try (InputStream body = Files.newInputStream(tx.file())) {
+      return repository.put(prefix, label, body, folder).name();
+    }
+  }
+
+  /// Whether it is on, and its revision. The users' rows differ: 3.4 salts on each member anew.
+  private static List<Bytes> accounts(ReadTx db) {
+    List<Bytes> rows = new ArrayList<>();
+    db.findBucket(EtcdBucket.AUTH.bytes())
+        .map(Bucket::cursor)
+        .ifPresent(
+            row -> {
+              while (row.next()) {
+                rows.add(Bytes.of(row.key()).plus(Bytes.of(row.value())));
+              }
+            });
+    return rows;
+  }
+
+  @Override
+  public void close() {
+    tx.close();
+    image.close();
+    pointTx.close();
+    pointImage.close();
+  }
+}

@@ -1,0 +1,288 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.cli.command.ArgumentCount;
+import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.CommandFailure;
+import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Failures;
+import io.fireweed.cli.command.Flag;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.command.ProgressLine;
+import io.fireweed.cli.print.Json;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.recovery.node.Agreement;
+import io.fireweed.recovery.node.Backups;
+import io.fireweed.recovery.node.Door;
+import io.fireweed.recovery.node.Machine;
+import io.fireweed.recovery.node.NodeRecovery;
+import io.fireweed.recovery.node.Orders;
+import io.fireweed.recovery.node.Outcome;
+import io.fireweed.recovery.node.Patience;
+import io.fireweed.recovery.plan.Plans;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// `fireweed node recover|restore|join|wait`: this machine's part in a recovery.
+final class NodeVerbs {
+  private static final String TIMEOUT = "timeout";
+  private static final String SHARED =
+      """
+
+      The part member: of the configuration says which member this is, where its directories are, and
+      how it is stopped and started. The old directory is kept under another name. After an
+      interruption, run the same command again.
+
+      Exit codes: 0 the member is in and has caught up; 3 it is, but writes are known to be missing,
+      or members differ; 4 a quorum may live, room is lacking, or the plan is finished, expired or
+      foreign; 6 --timeout is over, or the member did not start.
+      """;
+  private static final String RECOVER =
+      """
+      Brings back a cluster whose quorum is lost for good. Run it on each machine, in any order, at
+      once or hours apart. The first writes a plan into the repository. Nothing is stopped while a
+      quorum may live: a silent member counts as alive until its machine reports, or --lost names it.
+      Each disk adds what it has beyond the backups; when all have reported, or are left out with
+      --without, each machine builds its member and starts it.
+      """;
+  private static final String RESTORE =
+      """
+      As fireweed node recover, but this member starts alone, and the others come by fireweed node
+      join. If member.founder is set, only that member may run it. Members that --lost names are not
+      waited for.
+      """;
+  private static final String JOIN =
+      """
+      Makes this machine a member of the cluster that runs, or that a founder is restoring: a learner,
+      promoted when it has caught up. A former member of this name is removed first. During a plan the
+      data comes from the repository, else from the leader. The flags of etcd need no change.
+      """;
+  private static final String WAIT =
+      """
+      Returns when this machine's member votes and has caught up; with --all, when every member of
+      the cluster and of its plan does, and their HashKV is equal. Run it before whatever lets clients in.
+
+      Exit codes: 0 they are in; 3 members differ; 6 --timeout is over.
+      """;
+
+  private NodeVerbs() {}
+
+  static Command command() {
+    return Command.group(
+        "node",
+        "Does this machine's part in bringing its cluster back",
+        List.of(
+            verb(
+                "recover",
+                "Recovers the cluster together with the other machines",
+                RECOVER,
+                Orders.Role.RECOVER),
+            verb(
+                "restore",
+                "Restores the cluster on its founding member",
+                RESTORE,
+                Orders.Role.RESTORE),
+            verb("join", "Joins the cluster as a new member", JOIN, Orders.Role.JOIN),
+            new Command(
+                "wait",
+                "[--all]",
+                "Waits until members are in and equal",
+                WAIT,
+                RepositoryAccess.flags(
+                    Flag.onOff("all", "wait for every member"),
+                    timeoutFlag(),
+                    ThisMachine.idFlag()),
+                new Command.Body.Leaf(ArgumentCount.exactly(0), NodeVerbs::await)),
+            new Command(
+                "status",
+                "",
+                "Shows every machine of the newest plan",
+                "As fireweed recover status, for the configured repository.\n",
+                RepositoryAccess.flags(),
+                new Command.Body.Leaf(
+                    ArgumentCount.exactly(0), call -> RecoverVerb.status(call, ""))),
+            GuardVerb.command()));
+  }
+
+  private static Command verb(String name, String summary, String details, Orders.Role role) {
+    Stream<Flag> own =
+        Stream.of(
+            Flag.string("plan", "", "the `id` of a plan, or its file"),
+            Flag.string(
+                "from",
+                "",
+                "a `directory` with a copy of the repository, where the store is out of reach"),
+            Flag.string(
+                "directory",
+                "ask",
+                "a data directory that cannot be compared with the backups: `ask|use|ignore`"),
+            Flag.strings(
+                "peer-urls", "", "of a joining member that neither cluster nor plan knows"),
+            timeoutFlag(),
+            ThisMachine.idFlag());
+    return new Command(
+        name,
+        "[-c FILE]",
+        summary,
+        details + SHARED,
+        RepositoryPoint.flags(Stream.concat(RecoverVerb.decisionFlags(), own).toArray(Flag[]::new)),
+        new Command.Body.Leaf(ArgumentCount.exactly(0), call -> run(call, role)));
+  }
+
+  private static Flag timeoutFlag() {
+    return Flag.duration(TIMEOUT, "24h", "how long to wait for other machines");
+  }
+
+  static Machine machine(Invocation call, Settings settings) throws IOException {
+    List<Settings.Cluster> clusters = BackupVerb.clusters(call, settings);
+    if (clusters.size() > 1) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--cluster expected, since the configuration has several, found none");
+    }
+    return new Machine(
+        ThisMachine.id(call, settings),
+        clusters.getFirst(),
+        settings.member().orElseThrow(() -> incomplete(call)),
+        ThisMachine.workDir(settings),
+        call.terminal().environment());
+  }
+
+  private static CommandFailure incomplete(Invocation call) {
+    return new CommandFailure(
+        ExitCode.USAGE,
+        call.text(Configuration.FLAG)
+            + ": expected member: with name, data-dir, start and stop, found less");
+  }
+
+  private static Patience patience(Invocation call) {
+    return new Patience(call.duration(TIMEOUT), call.terminal().err()::println);
+  }
+
+  private static ExitCode run(Invocation call, Orders.Role role) throws IOException {
+    WriteOut format = WriteOut.of(call);
+    Patience patience = patience(call);
+    Machine machine = machine(call, Configuration.read(call));
+    if (machine.member().start().isEmpty() || machine.member().stop().isEmpty()) {
+      throw incomplete(call);
+    }
+    Optional<String> copy = RecoverVerb.given(call, "from");
+    Orders orders =
+        new Orders(
+            role,
+            RecoverVerb.given(call, "plan"),
+            RecoverVerb.given(call, "history"),
+            RecoverVerb.decisions(call),
+            RecoverVerb.choice(call, "directory", List.of(Orders.Directory.values())),
+            call.list("peer-urls").stream().map(url -> PeerUrl.parse(url).text()).toList(),
+            copy.isPresent() ? Orders.Access.COPY : Orders.Access.SHARED);
+    Outcome outcome;
+    try (RepositoryAccess access =
+            RepositoryAccess.open(call, copy, Optional.of(Configuration.read(call)));
+        Scratch scratch = RepositoryAccess.scratch(call);
+        ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
+      outcome =
+          new NodeRecovery(
+                  machine,
+                  orders,
+                  new Backups(access.catalog(), machine.cluster().name(), scratch, progress),
+                  patience,
+                  InstantSource.system())
+              .carryOut();
+    }
+    print(machine, outcome, format, call.terminal().out());
+    return outcome.verdict().filter(verdict -> !verdict.offer().losses().isEmpty()).isPresent()
+        ? ExitCode.DAMAGED
+        : ExitCode.DONE;
+  }
+
+  private static void print(Machine machine, Outcome outcome, WriteOut format, PrintStream out) {
+    switch (format) {
+      case TABLE -> {
+        outcome.verdict().ifPresent(verdict -> PlanPrinter.print(verdict, out));
+        outcome.kept().forEach(path -> out.println("kept      " + path));
+        out.println(
+            outcome
+                .agreement()
+                .map(
+                    agreement ->
+                        "in        "
+                            + line(agreement)
+                            + "\nnext      before clients come in: fireweed node wait --all")
+                .orElse(
+                    "stopped   "
+                        + machine.member().name()
+                        + " is not a member of the new cluster; keep its etcd from starting"));
+      }
+      case JSON -> {
+        Json json =
+            new Json()
+                .beginObject()
+                .name("member")
+                .value(machine.member().name())
+                .name("plan")
+                .value(outcome.plan().orElse(""));
+        outcome.verdict().ifPresent(verdict -> PlanPrinter.describe(json, verdict));
+        outcome.agreement().ifPresent(agreement -> describe(json, agreement));
+        out.println(
+            json.name("kept").values(outcome.kept().stream().map(Path::toString).toList()).end());
+      }
+    }
+  }
+
+  private static ExitCode await(Invocation call) throws IOException {
+    WriteOut format = WriteOut.of(call);
+    Machine machine = machine(call, Configuration.read(call));
+    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+      Optional<Plans> plans = Optional.empty();
+      try {
+        plans = Optional.of(new Plans(access.repository(), machine.cluster().name()));
+      } catch (Fault | IOException unreachable) {
+        PastPoint.note(
+            call,
+            "going by the members and this directory alone: " + Failures.message(unreachable));
+      }
+      Agreement agreement =
+          Door.await(
+              machine,
+              plans,
+              call.isOn("all") ? Door.Scope.ALL : Door.Scope.THIS_MEMBER,
+              patience(call),
+              InstantSource.system());
+      call.terminal()
+          .out()
+          .println(
+              format == WriteOut.JSON
+                  ? describe(new Json().beginObject(), agreement).end().toString()
+                  : "in        " + line(agreement));
+    }
+    return ExitCode.DONE;
+  }
+
+  private static String line(Agreement agreement) {
+    return PointsPrinter.shown(String.join(", ", agreement.names()))
+        + " of cluster "
+        + agreement.cluster()
+        + ", with HashKV "
+        + agreement.hash()
+        + " at revision "
+        + agreement.revision();
+  }
+
+  private static Json describe(Json json, Agreement agreement) {
+    return json.name("cluster_id")
+        .value(agreement.cluster().toString())
+        .name("in")
+        .values(agreement.names())
+        .name("hash_kv")
+        .value(agreement.hash())
+        .name("hash_revision")
+        .value(agreement.revision());
+  }
+}

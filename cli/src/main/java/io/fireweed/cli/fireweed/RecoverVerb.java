@@ -1,0 +1,284 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.cli.command.ArgumentCount;
+import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.CommandFailure;
+import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Flag;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.command.ProgressLine;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.recovery.node.Backups;
+import io.fireweed.recovery.node.Decisions;
+import io.fireweed.recovery.node.Drafting;
+import io.fireweed.recovery.plan.ConditionalWrite;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.restore.MembersFile;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// `fireweed recover [status|cancel] REPO`: writes and shows plans, and touches no machine.
+final class RecoverVerb {
+  private static final String ID = "id";
+  private static final String DETAILS =
+      """
+      Writes a recovery plan for other members or addresses (--members, as for restore), for another
+      point (--at rev:N, proven or a time), or with a founder. Then run fireweed node recover on each
+      machine. For the same members and the newest point, that command alone is enough.
+
+      With only --lost, --without or --uncommitted, it tells that to the plan that is open.
+
+        fireweed recover status REPO    shows every machine of the newest plan
+        fireweed recover cancel REPO    ends the open plan; members that run are not stopped
+
+      A plan ends when all its members are in, or after 24 hours.
+
+      Exit codes: 0 done; 3 the backups are damaged; 4 a plan is open, or histories contradict each
+      other; 5 no backups, or no plan.
+
+      Example: fireweed recover s3://backups/etcd --members members.yaml --lost m1,m2,m3
+      """;
+
+  private RecoverVerb() {}
+
+  static Command command() {
+    Stream<Flag> own =
+        Stream.of(
+            Flag.string(
+                "members",
+                "",
+                "members.yaml, or `name=url,...` (default those that the backup saw)"),
+            Flag.string(
+                "at",
+                "latest",
+                "the `point`; any other than latest leaves out what surviving disks hold"),
+            Flag.string("founder", "", "the `name` of the member that starts alone"),
+            Flag.onOff("plan", "say what would be planned, write nothing"),
+            Flag.string(ID, "", "the `plan` to show or to cancel"));
+    return new Command(
+        "recover",
+        "[status|cancel] REPO",
+        "Writes or shows the plan by which machines recover together",
+        DETAILS,
+        RepositoryPoint.flags(Stream.concat(own, decisionFlags()).toArray(Flag[]::new)),
+        new Command.Body.Leaf(new ArgumentCount.Between(0, 2), RecoverVerb::run));
+  }
+
+  static Stream<Flag> decisionFlags() {
+    return Stream.of(
+        Flag.strings("lost", "", "`names` of old members that do not run, and never will"),
+        Flag.strings(
+            "without",
+            "",
+            "`names` of machines that the plan does not wait for; they can join later"),
+        Flag.string(
+            "uncommitted",
+            "keep",
+            "writes that may or may not have been acknowledged: `keep|drop`"));
+  }
+
+  static Decisions decisions(Invocation call) {
+    return new Decisions(
+        call.list("lost"),
+        call.list("without"),
+        choice(call, "uncommitted", List.of(UncommittedTail.KEEP, UncommittedTail.DROP)));
+  }
+
+  static <T extends Enum<T>> T choice(Invocation call, String flag, List<T> choices) {
+    return choices.stream()
+        .filter(one -> one.name().equalsIgnoreCase(call.text(flag)))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.USAGE,
+                    "--"
+                        + flag
+                        + " expected one of "
+                        + choices.toString().toLowerCase(Locale.ROOT)
+                        + ", found "
+                        + call.text(flag)));
+  }
+
+  static Optional<String> given(Invocation call, String flag) {
+    return Optional.of(call.text(flag)).filter(text -> !text.isEmpty());
+  }
+
+  private static ExitCode run(Invocation call) throws IOException {
+    return switch (call.arguments().stream().findFirst().orElse("")) {
+      case "status" -> status(call.without(1), call.text(ID));
+      case "cancel" -> cancel(call.without(1));
+      default -> write(call);
+    };
+  }
+
+  private static Plans plans(RepositoryAccess access, Catalog catalog) throws IOException {
+    String cluster = catalog.ofCluster(access.cluster()).clusters().getFirst();
+    if (cluster.isEmpty() || cluster.contains("/")) {
+      throw new RefusedException(
+          access.repository().store().location()
+              + ": expected the top of a repository, found a folder in it or above it",
+          "name it as the machines' configuration does");
+    }
+    return new Plans(catalog.repository(), cluster);
+  }
+
+  /// @param id empty for the newest plan, or those that were opened at once
+  static ExitCode status(Invocation call, String id) throws IOException {
+    PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call));
+    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+      for (Plan plan : newest(plans(access, access.catalog()), id)) {
+        printer.print(plan);
+      }
+    }
+    return ExitCode.DONE;
+  }
+
+  private static List<Plan> newest(Plans plans, String id) {
+    if (plans.all().isEmpty()) {
+      throw new NotFoundException(
+          "expected a plan for the cluster " + plans.cluster() + ", found none",
+          "the first fireweed node recover writes one");
+    }
+    return id.isEmpty()
+        ? plans.all().stream()
+            .filter(plan -> plan.opening().number() == plans.nextNumber() - 1)
+            .toList()
+        : List.of(plans.require(id));
+  }
+
+  private static ExitCode cancel(Invocation call) throws IOException {
+    PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call));
+    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+      for (Plan plan : newest(plans(access, sealable(access)), call.text(ID))) {
+        if (call.isGiven(ID) || plan.state(Instant.now()) == Plan.State.OPEN) {
+          plan.note(Step.CANCELLED, "");
+        }
+        printer.print(plan);
+      }
+    }
+    return ExitCode.DONE;
+  }
+
+  /// The machines would refuse a step without the seal of an encrypted repository.
+  private static Catalog sealable(RepositoryAccess access) throws IOException {
+    Catalog catalog = access.catalog().ofCluster(access.cluster());
+    if (!catalog.repository().keys().hasLinkKey()
+        && catalog.folders().stream()
+            .flatMap(folder -> folder.findNewest().stream())
+            .anyMatch(ObjectName::isEncrypted)) {
+      throw new RefusedException(
+          access.repository().store().location() + " is encrypted; expected its keys, found none",
+          "name the recovery kit: --identity FILE");
+    }
+    return catalog;
+  }
+
+  private static ExitCode write(Invocation call) throws IOException {
+    if (call.arguments().size() > 1) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "expected status or cancel before REPO, found " + call.arguments().getFirst());
+    }
+    PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call));
+    Decisions decisions = decisions(call);
+    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+      Catalog catalog = sealable(access);
+      Plans plans = plans(access, catalog);
+      Optional<Plan> plan = plans.findOpen(Instant.now());
+      if (plan.isPresent()
+          && (decisions.isEmpty()
+              || Stream.of("members", "at", "founder", "history", "plan")
+                  .anyMatch(call::isGiven))) {
+        throw alreadyOpen(plan.get());
+      }
+      if (plan.isEmpty()) {
+        Drafting.Draft draft = draft(call, catalog, plans);
+        decisions.requireFit(draft.opening(), Peer.names(draft.opening().members()));
+        if (call.isOn("plan")) {
+          printer.print(draft);
+          return ExitCode.DONE;
+        }
+        plan =
+            Optional.of(
+                plans.open(
+                    draft.opening(),
+                    Optional.empty(),
+                    ConditionalWrite.tryOut(catalog.repository().store())));
+        if (!plan.get().id().equals(draft.opening().id())) {
+          throw alreadyOpen(plan.get());
+        }
+        plans.requireOpen(plan.get(), Instant.now());
+      }
+      decisions.record(plan.get());
+      printer.print(plan.get());
+    }
+    return ExitCode.DONE;
+  }
+
+  private static RefusedException alreadyOpen(Plan plan) {
+    return new RefusedException(
+        "expected no open plan, found " + plan.id(),
+        "see it with: fireweed recover status REPO; to write another, first: fireweed recover cancel REPO");
+  }
+
+  private static Drafting.Draft draft(Invocation call, Catalog catalog, Plans plans)
+      throws IOException {
+    String at = call.text("at");
+    Moment moment =
+        Moment.parse(
+                at.substring(at.lastIndexOf('@') + 1), ZonedDateTime.now(ZoneId.systemDefault()))
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.USAGE,
+                        "--at expected latest, proven, rev:N or a time, found " + at));
+    Optional<List<Peer>> members =
+        call.isGiven("members") ? Optional.of(members(call)) : Optional.empty();
+    try (Scratch scratch = RepositoryAccess.scratch(call);
+        ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
+      return new Drafting(new Backups(catalog, plans.cluster(), scratch, progress), plans)
+          .draft(moment, given(call, "history"), members, given(call, "founder"), Instant.now());
+    }
+  }
+
+  private static List<Peer> members(Invocation call) throws IOException {
+    try {
+      MembersFile file = RestoreVerb.listedMembers(call);
+      if (file.token().isPresent()
+          || file.members().stream()
+              .anyMatch(member -> member.dir().isPresent() || member.walDir().isPresent())) {
+        PastPoint.note(
+            call,
+            "the token is the plan's id, and directories are those of each machine's configuration");
+      }
+      return file.members().stream()
+          .map(
+              member ->
+                  new Peer(
+                      member.name(),
+                      0,
+                      member.peerUrls().stream().map(PeerUrl::text).toList(),
+                      List.of()))
+          .toList();
+    } catch (RefusedException mistake) {
+      throw Configuration.usage(mistake);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.api.rpc.HashKVRequest;
+import io.fireweed.api.rpc.HashKVResponse;
+import io.fireweed.api.rpc.Member;
+import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.ClusterId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+
+/// Members that have caught up, with one HashKV.
+///
+/// @param names of those that were compared
+public record Agreement(ClusterId cluster, List<String> names, long revision, long hash) {
+  private static final Duration HASH_LIMIT = Duration.ofMinutes(3);
+
+  public Agreement {
+    names = List.copyOf(names);
+  }
+
+  /// What is waited for. It is asked anew at each look, since plans go on meanwhile.
+  interface Demand {
+    /// {@return the names that must be among the voters}
+    Collection<String> names(List<Member> listed) throws IOException;
+  }
+
+  /// What a look has found.
+  sealed interface Look {
+    record Agreed(Agreement agreement) implements Look {}
+
+    record Pending(String what) implements Look {}
+  }
+
+  /// Compares the demanded members, and every other that is in.
+  ///
+  /// @throws CorruptException if they differ
+  static Look look(RollCall call, LongPredicate cluster, Demand demand) throws IOException {
+    Optional<RollCall.Voice> serving = call.findServing(cluster);
+    List<Member> listed = serving.map(RollCall.Voice::members).orElse(List.of());
+    Optional<Long> revision = serving.flatMap(RollCall.Voice::findRevision);
+    if (listed.isEmpty() || revision.isEmpty()) {
+      return new Look.Pending("for a quorum of the cluster to answer at cluster.endpoints");
+    }
+    SortedMap<String, RollCall.Voice> in = new TreeMap<>();
+    for (Member member : listed) {
+      // A linearizable read returns when the member has applied the leader's commit index.
+      call.find(member.getID())
+          .filter(voice -> !member.getIsLearner() && voice.findRevision().isPresent())
+          .ifPresent(voice -> in.put(nameOf(member), voice));
+    }
+    List<String> missing =
+        demand.names(listed).stream().filter(name -> !in.containsKey(name)).distinct().toList();
+    if (!missing.isEmpty() || in.isEmpty()) {
+      return new Look.Pending("for " + missing + " to vote, catch up and answer");
+    }
+    return compare(new ClusterId(serving.orElseThrow().clusterId()), in, revision.get());
+  }
+
+  static String nameOf(Member member) {
+    return member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
+  }
+
+  private static Look compare(
+      ClusterId cluster, SortedMap<String, RollCall.Voice> in, long revision) {
+    SortedMap<String, Long> hashes = new TreeMap<>();
+    Set<Long> compactions = new HashSet<>();
+    in.forEach(
+        (name, voice) ->
+            findHash(voice, revision)
+                .ifPresent(
+                    answer -> {
+                      hashes.put(name, Integer.toUnsignedLong(answer.getHash()));
+                      compactions.add(answer.getCompactRevision());
+                    }));
+    if (hashes.size() < in.size() || compactions.size() > 1) {
+      return new Look.Pending("for the members to give HashKV at one revision");
+    }
+    if (Set.copyOf(hashes.values()).size() > 1) {
+      throw new CorruptException(
+          "HashKV at revision " + revision + " expected equal, found " + hashes,
+          "keep clients out; stop the member that differs, move its directory away, and there: fireweed node join");
+    }
+    return new Look.Agreed(
+        new Agreement(cluster, List.copyOf(in.keySet()), revision, hashes.firstEntry().getValue()));
+  }
+
+  /// At a compacted revision, as after a bump, releases agree only when asked for "the newest".
+  private static Optional<HashKVResponse> findHash(RollCall.Voice voice, long revision) {
+    LongFunction<Optional<HashKVResponse>> at =
+        asked ->
+            RollCall.tried(
+                () ->
+                    voice
+                        .client()
+                        .askOnce(
+                            voice.endpoint(),
+                            Rpc.HASH_KV,
+                            HashKVRequest.newBuilder().setRevision(asked).build(),
+                            HASH_LIMIT));
+    BooleanSupplier stands = () -> voice.findRevision().equals(Optional.of(revision));
+    return (stands.getAsBoolean()
+            ? at.apply(0).filter(_ -> stands.getAsBoolean())
+            : Optional.<HashKVResponse>empty())
+        .or(() -> at.apply(revision));
+  }
+}

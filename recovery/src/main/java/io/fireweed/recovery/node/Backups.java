@@ -1,0 +1,250 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Reach;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.OpenObject;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.PointBuilder;
+import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.plan.Offer;
+import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.restore.ArchiveRestore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// One cluster's backups, as a recovery uses them. The last point that was built is kept.
+public final class Backups {
+  private static final Duration FRESH_SLACK = Duration.ofSeconds(2);
+
+  private final String cluster;
+  private final Scratch scratch;
+  private final Progress progress;
+  private Catalog catalog;
+  private Optional<BuiltPoint> built = Optional.empty();
+
+  /// @param catalog of one cluster, listed from the top of the repository
+  public Backups(Catalog catalog, String cluster, Scratch scratch, Progress progress) {
+    this.catalog = catalog;
+    this.cluster = cluster;
+    this.scratch = scratch;
+    this.progress = progress;
+  }
+
+  Catalog catalog() {
+    return catalog;
+  }
+
+  Repository repository() {
+    return catalog.repository();
+  }
+
+  Scratch scratch() {
+    return scratch;
+  }
+
+  Progress progress() {
+    return progress;
+  }
+
+  void refresh() throws IOException {
+    catalog = Catalog.read(repository(), "").ofCluster(Optional.of(cluster));
+  }
+
+  /// {@return how long the newest read of a backup still shows a quorum: until two runs are missed}
+  Optional<Duration> findFreshRead(Instant now) throws IOException {
+    List<Duration> left = new ArrayList<>();
+    for (Folder folder : catalog.folders()) {
+      if (folder.head().isPresent()) {
+        repository()
+            .findLabel(folder.headPath(), Head.NAME)
+            .map(Head::of)
+            .ifPresent(
+                head ->
+                    left.add(
+                        head.every()
+                            .multipliedBy(2)
+                            .plus(head.run())
+                            .plus(FRESH_SLACK)
+                            .minus(Duration.between(head.reached(), now).abs())));
+      }
+    }
+    return left.stream().filter(Duration::isPositive).max(Comparator.naturalOrder());
+  }
+
+  BuiltPoint build(Moment moment, Optional<String> history) throws IOException {
+    return build(catalog, moment, history);
+  }
+
+  private BuiltPoint build(Catalog from, Moment moment, Optional<String> history)
+      throws IOException {
+    if (built.isPresent()) {
+      scratch.disk().delete(built.get().file());
+      built = Optional.empty();
+    }
+    built =
+        Optional.of(
+            new PointBuilder(
+                    from,
+                    new PointRequest(
+                        moment,
+                        history,
+                        PointRequest.Shape.COMPACTED,
+                        PointRequest.Dissent.REFUSED),
+                    scratch,
+                    progress)
+                .build());
+    return built.get();
+  }
+
+  /// {@return what the repository alone has for a plan}
+  BuiltPoint build(Opening opening) throws IOException {
+    Moment moment = opening.at().<Moment>map(Moment.AtRevision::new).orElse(new Moment.Latest());
+    Line line = new Lines(catalog).choose(moment, Optional.of(opening.history()));
+    Optional<BuiltPoint> kept =
+        built.filter(
+            point ->
+                point.revision() == opening.at().orElse(line.knownRevision())
+                    && point
+                        .line()
+                        .data()
+                        .collect(Collectors.toSet())
+                        .equals(line.data().collect(Collectors.toSet())));
+    return kept.isPresent() ? kept.get() : build(moment, Optional.of(opening.history()));
+  }
+
+  /// {@return the fixed point of a plan, from exactly its objects}
+  ///
+  /// What a surviving disk has added becomes part of the history now that it was chosen.
+  BuiltPoint build(Plan plan, Offer offer) throws IOException {
+    Optional<BuiltPoint> kept =
+        built.filter(
+            point ->
+                point.revision() == offer.revision()
+                    && point.route().needed().getLast().equals(offer.tail().orElse(offer.last()))
+                    && (offer.tail().isPresent() || point.route().base().equals(offer.base())));
+    if (kept.isPresent()) {
+      return kept.get();
+    }
+    refresh();
+    if (offer.tail().filter(tail -> !folderOf(offer).objects().containsKey(tail)).isPresent()) {
+      adopt(plan, offer, offer.tail().orElseThrow());
+    }
+    Folder folder = folderOf(offer);
+    NavigableMap<ObjectName, Long> objects = new TreeMap<>(ObjectName.ORDER);
+    Stream.concat(objects(offer).stream(), folder.all(ObjectKind.WITNESS).stream())
+        .forEach(name -> objects.put(name, folder.sizeBytes(List.of(name))));
+    BuiltPoint point =
+        build(
+            new Catalog(
+                repository(),
+                List.of(
+                    new Folder(
+                        folder.path(), folder.id(), objects, folder.record(), Optional.empty())),
+                List.of()),
+            new Moment.AtRevision(offer.revision()),
+            Optional.empty());
+    if (!point.route().needed().getLast().equals(offer.tail().orElse(offer.last()))) {
+      throw lacking(offer.tail().orElse(offer.last()));
+    }
+    return point;
+  }
+
+  /// {@return the objects of an offer, from its base on}
+  List<ObjectName> objects(Offer offer) {
+    Reach reach =
+        new Reach(
+            folderOf(offer)
+                .without(name -> name.kind() == ObjectKind.BASE && !name.equals(offer.base())));
+    if (!reach.objects().contains(offer.last())) {
+      throw lacking(offer.last());
+    }
+    return Stream.concat(reach.routeTo(offer.last()).needed().stream(), offer.tail().stream())
+        .toList();
+  }
+
+  private Folder folderOf(Offer offer) {
+    return catalog.folders().stream()
+        .filter(folder -> folder.objects().containsKey(offer.base()))
+        .findFirst()
+        .orElseThrow(() -> lacking(offer.base()));
+  }
+
+  private CorruptException lacking(ObjectName name) {
+    return new CorruptException(
+        repository().store().location()
+            + ": expected "
+            + name
+            + " and what leads to it, as the plan says, found something missing or damaged",
+        "copy it there; or see fireweed verify REPO, then fireweed recover cancel REPO for a new plan");
+  }
+
+  private void adopt(Plan plan, Offer offer, ObjectName tail) throws IOException {
+    String folder = folderOf(offer).path();
+    repository().readBack(plan.tailPrefix(), tail);
+    if (tail.from() > offer.last().to()) {
+      ObjectName _ =
+          repository()
+              .put(
+                  folder,
+                  Label.of(
+                          ObjectKind.HOLE,
+                          offer.last().to(),
+                          tail.from(),
+                          offer.last().serial(),
+                          plan.opening().time())
+                      .with("cause", "the disk that survived had compacted them"));
+    }
+    Path copy = scratch.fresh("adopted");
+    try (InputStream in = repository().store().open(plan.tailPrefix() + tail)) {
+      Files.copy(in, copy);
+    }
+    repository().store().put(folder + tail, copy);
+    Files.delete(copy);
+  }
+
+  /// {@return the base of a point as the snapshot that it was, to which a log can be joined}
+  Path unpackBase(BuiltPoint point) throws IOException {
+    Path file = scratch.fresh("older.db");
+    try (OpenObject object =
+        repository().open(point.route().folder().path(), point.route().base())) {
+      Files.copy(object, file);
+      object.finish();
+    }
+    return file;
+  }
+
+  /// Records the new cluster once, so that its backups continue this history.
+  void recordRestore(BuiltPoint point, ClusterId made, long startRevision, Instant time)
+      throws IOException {
+    if (catalog.restores().values().stream()
+        .noneMatch(record -> record.clusterId() == made.value())) {
+      new ArchiveRestore(catalog, point).record(made, startRevision, time);
+    }
+  }
+}

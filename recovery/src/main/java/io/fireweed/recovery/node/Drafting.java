@@ -1,0 +1,124 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.peers.NewCluster;
+import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.schema.MemberRow;
+import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.plan.Verdict;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+
+/// Makes the opening of a plan from what the backups saw. The point is built on the way, so that no
+/// plan is written for a repository that does not restore.
+public record Drafting(Backups backups, Plans plans) {
+  /// A plan that is not written yet.
+  ///
+  /// @param revision that the repository alone gives
+  public record Draft(Opening opening, long revision) {}
+
+  /// @param members nothing for those of the lost cluster
+  public Draft draft(
+      Moment moment,
+      Optional<String> history,
+      Optional<List<Peer>> members,
+      Optional<String> founder,
+      Instant now)
+      throws IOException {
+    BuiltPoint newest = backups.build(new Moment.Latest(), history);
+    BuiltPoint point = moment instanceof Moment.Latest ? newest : backups.build(moment, history);
+    List<MemberRow> voters =
+        newest.surroundings().members().stream()
+            .filter(row -> row.role() == MemberRow.Role.VOTER)
+            .toList();
+    List<Peer> old = voters.stream().map(Peer::of).toList();
+    List<Peer> usual = voters.stream().filter(row -> !row.name().isEmpty()).map(Peer::of).toList();
+    SequencedSet<Long> saved = new LinkedHashSet<>();
+    backups.catalog().folders().forEach(folder -> folder.findClusterId().ifPresent(saved::add));
+    SequencedSet<Long> clusters = new LinkedHashSet<>(saved);
+    // The cluster of an earlier plan may have lived, or live, without a backup.
+    for (Plan earlier : plans.all()) {
+      Optional<Long> made = earlier.findClusterId();
+      made.ifPresent(clusters::add);
+      if (made.filter(id -> !saved.contains(id)).isPresent()
+          && newest.line().folders().stream()
+              .anyMatch(folder -> folder.id().equals(earlier.opening().history()))) {
+        old = votersOf(earlier);
+        usual = earlier.opening().members();
+      }
+    }
+    List<Peer> wanted =
+        members.orElse(usual).stream()
+            .map(member -> new Peer(member.name(), 0, member.peerUrls(), member.clientUrls()))
+            .sorted(Comparator.comparing(Peer::name))
+            .toList();
+    Opening opening =
+        new Opening(
+            HistoryRecord.newId(),
+            plans.cluster(),
+            plans.nextNumber(),
+            now,
+            point.route().folder().id(),
+            moment instanceof Moment.Latest ? Optional.empty() : Optional.of(point.revision()),
+            List.copyOf(clusters),
+            old,
+            wanted,
+            founder);
+    require(opening);
+    return new Draft(opening, point.revision());
+  }
+
+  private static List<Peer> votersOf(Plan plan) throws IOException {
+    List<String> starters = plan.findVerdict().map(Verdict::voters).orElse(plan.starters());
+    List<Peer> voters = new ArrayList<>();
+    for (Peer member : plan.opening().members()) {
+      Optional<Long> joined =
+          plan.find(Step.IN, member.name()).map(label -> label.number("member"));
+      if (joined.isPresent() || starters.contains(member.name())) {
+        voters.add(
+            new Peer(
+                member.name(),
+                joined.orElse(MemberId.atBootstrap(member.peerUrls(), plan.id()).value()),
+                member.peerUrls(),
+                member.clientUrls()));
+      }
+    }
+    return voters;
+  }
+
+  private static void require(Opening opening) {
+    List<String> names = Peer.names(opening.members());
+    List<String> urls =
+        opening.members().stream().flatMap(member -> member.peerUrls().stream()).toList();
+    if (names.isEmpty()
+        || Set.copyOf(names).size() < names.size()
+        || Set.copyOf(urls).size() < urls.size()) {
+      throw new RefusedException(
+          "a plan expected members with names and peer URLs of their own, found "
+              + names
+              + " at "
+              + urls,
+          "name them: fireweed recover REPO --members members.yaml");
+    }
+    if (!names.containsAll(opening.founder().stream().toList())) {
+      throw new RefusedException(
+          "the founder expected among " + names + ", found " + opening.founder().orElseThrow(),
+          "correct member.founder or member.name; for other members: fireweed recover REPO --members members.yaml --founder NAME");
+    }
+    NewCluster _ = opening.clusterOf(names);
+  }
+}

@@ -1,0 +1,182 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.api.rpc.Member;
+import io.fireweed.api.rpc.MemberAddRequest;
+import io.fireweed.api.rpc.MemberPromoteRequest;
+import io.fireweed.api.rpc.MemberRemoveRequest;
+import io.fireweed.api.rpc.StatusRequest;
+import io.fireweed.client.CallWords;
+import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// Makes this machine a new member of a cluster that runs: a learner first, a voter when it has
+/// caught up. Each step follows from the cluster's members and the directory, so it can be
+/// repeated.
+///
+/// The directory gets a log with the new id before etcd starts. So etcd takes it for a restart, and
+/// its `--initial-cluster` flags need no change.
+final class Joining {
+  private final Machine machine;
+
+  private final MemberProcess process;
+  private final Patience patience;
+  private final long cluster;
+  private final List<String> peerUrls;
+
+  /// Puts a member with that id into the directories.
+  interface Installer {
+    void install(long member) throws IOException;
+  }
+
+  Joining(
+      Machine machine,
+      MemberProcess process,
+      Patience patience,
+      long cluster,
+      List<String> peerUrls) {
+    this.machine = machine;
+
+    this.process = process;
+    this.patience = patience;
+    this.cluster = cluster;
+    this.peerUrls = peerUrls;
+  }
+
+  /// {@return the id of this machine's member, which the cluster lists and the directory has}
+  ///
+  /// @param own the id in the directory, if that may be started
+  long carryOut(Optional<Long> own, Installer installer) throws IOException {
+    long member = enlist(own);
+    if (!own.equals(Optional.of(member))) {
+      installer.install(member);
+    }
+    return member;
+  }
+
+  private long enlist(Optional<Long> own) throws IOException {
+    boolean isStopped = false;
+    while (true) {
+      String awaited =
+          "for a quorum of the other members; if they cannot have one, see fireweed recover cancel";
+      try (RollCall call =
+          new RollCall(machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
+        Optional<RollCall.Voice> serving = call.findServing(id -> id == cluster);
+        List<Member> listed = serving.map(RollCall.Voice::members).orElse(List.of());
+        Optional<Member> former = listed.stream().filter(this::isOfThisMachine).findFirst();
+        if (own.isPresent() && (listed.isEmpty() || own.equals(former.map(Member::getID)))) {
+          return own.get();
+        }
+        if (!listed.isEmpty() && !isStopped) {
+          former.ifPresent(member -> requireSpare(member, listed, call));
+          process.stop();
+          isStopped = true;
+          continue;
+        }
+        if (!listed.isEmpty()) {
+          former.ifPresent(member -> requireSilent(member, call));
+          try {
+            return replace(serving.orElseThrow(), former);
+          } catch (Fault refused) {
+            RollCall.requireRights(refused);
+            awaited = "for the cluster to take a learner: " + CallWords.of(refused);
+          }
+        }
+      }
+      patience.pause(awaited);
+    }
+  }
+
+  private boolean isOfThisMachine(Member member) {
+    return member.getName().equals(machine.name())
+        || member.getPeerURLsList().stream().anyMatch(peerUrls::contains);
+  }
+
+  /// A member may run on a directory that is gone. Stopping it must not cost the quorum.
+  private void requireSpare(Member former, List<Member> listed, RollCall call) {
+    List<Member> voters = listed.stream().filter(member -> !member.getIsLearner()).toList();
+    long others =
+        voters.stream()
+            .filter(
+                member -> member.getID() != former.getID() && call.find(member.getID()).isPresent())
+            .count();
+    if (others <= voters.size() / 2 || !List.of("", machine.name()).contains(former.getName())) {
+      requireSilent(former, call);
+    }
+  }
+
+  private void requireSilent(Member former, RollCall call) {
+    call.find(former.getID())
+        .ifPresent(
+            voice -> {
+              throw new RefusedException(
+                  "member "
+                      + Agreement.nameOf(former)
+                      + " expected to be this machine's and stopped, found it running at "
+                      + voice.endpoint()
+                      + " on another directory",
+                  "if the configuration was copied from another machine, correct member.name and member.data-dir");
+            });
+  }
+
+  private long replace(RollCall.Voice serving, Optional<Member> former) {
+    if (former.isPresent()) {
+      var _ =
+          serving.ask(
+              Rpc.MEMBER_REMOVE,
+              MemberRemoveRequest.newBuilder().setID(former.get().getID()).build());
+      patience.say(
+          "removed the former member "
+              + Long.toHexString(former.get().getID())
+              + ", whose votes this machine no longer has");
+    }
+    long id =
+        serving
+            .ask(
+                Rpc.MEMBER_ADD,
+                MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(true).build())
+            .getMember()
+            .getID();
+    patience.say("added " + machine.name() + " as the learner " + Long.toHexString(id));
+    return id;
+  }
+
+  /// Promotes a member that is a learner and has caught up. {@return what it lacks, if anything}
+  static Optional<String> promote(RollCall call, long cluster, long id) {
+    Optional<RollCall.Voice> serving = call.findServing(one -> one == cluster);
+    Optional<Member> learner =
+        serving.stream()
+            .flatMap(voice -> voice.members().stream())
+            .filter(member -> member.getID() == id && member.getIsLearner())
+            .findFirst();
+    if (learner.isEmpty()) {
+      return Optional.empty();
+    }
+    // A learner lets nobody log in. Then only the leader knows how far it is, and refuses until it
+    // is.
+    long index = serving.orElseThrow().status().getRaftIndex();
+    boolean isBehind =
+        learner.get().getName().isEmpty()
+            || call.find(id)
+                .flatMap(
+                    voice ->
+                        RollCall.tried(
+                            () -> voice.ask(Rpc.STATUS, StatusRequest.getDefaultInstance())))
+                .filter(status -> status.getRaftAppliedIndex() < index)
+                .isPresent();
+    boolean isPromoted =
+        !isBehind
+            && RollCall.tried(
+                    () ->
+                        serving
+                            .get()
+                            .ask(
+                                Rpc.MEMBER_PROMOTE,
+                                MemberPromoteRequest.newBuilder().setID(id).build()))
+                .isPresent();
+    return isPromoted ? Optional.empty() : Optional.of("for the learner to catch up");
+  }
+}

@@ -1,0 +1,51 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.wire.Bytes;
+import java.nio.file.Path;
+import java.util.Map;
+
+/// The machine that a command runs on.
+///
+/// @param id as in the repository's folders
+/// @param workDir for the lock of a command, and the output of the member's start
+/// @param environment of the commands that start and stop the member
+public record Machine(
+    String id,
+    Settings.Cluster cluster,
+    Settings.Member member,
+    Path workDir,
+    Map<String, String> environment) {
+  public Machine {
+    environment = Map.copyOf(environment);
+  }
+
+  String name() {
+    return member.name();
+  }
+
+  MemberDir place() {
+    Path data = member.dataDir().toAbsolutePath().normalize();
+    return member
+        .walDir()
+        .map(wal -> MemberDir.of(data, wal.toAbsolutePath().normalize()))
+        .orElse(MemberDir.of(data));
+  }
+
+  /// {@return a file in the work directory that is this member's alone}
+  Path workFile(String ending) {
+    return workDir.resolve(
+        "node-"
+            + Sha256Trailer.of(Bytes.ofUtf8(place().dataDir().toString()).segment())
+                .slice(0, 6)
+                .toHex()
+            + ending);
+  }
+
+  @Override
+  public String toString() {
+    return name();
+  }
+}

@@ -1,0 +1,21 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.recovery.plan.Verdict;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// What a machine has done.
+///
+/// @param plan nothing if it joined a cluster that needed none
+/// @param agreement nothing if the machine is not one of the new members
+/// @param kept where its old directories are
+public record Outcome(
+    Optional<String> plan,
+    Optional<Verdict> verdict,
+    Optional<Agreement> agreement,
+    List<Path> kept) {
+  public Outcome {
+    kept = List.copyOf(kept);
+  }
+}

@@ -1,0 +1,58 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.format.disk.Disk;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+/// Gives new files the owner, group and modes of those that they replace.
+final class Ownership {
+  private Ownership() {}
+
+  /// Does it for a tree. Each entry is like the old one of its name, else like one with its ending;
+  /// without either it keeps its mode and belongs to whom the nearest directory does.
+  ///
+  /// @param old need not exist
+  static void copy(Disk disk, Path old, Path fresh) throws IOException {
+    if (Files.isDirectory(fresh, LinkOption.NOFOLLOW_LINKS)) {
+      List<Path> models = Files.isDirectory(old) ? disk.list(old) : List.of();
+      for (Path entry : disk.list(fresh)) {
+        copy(
+            disk,
+            models.stream()
+                .filter(model -> ending(model).equals(ending(entry)))
+                .findFirst()
+                .orElse(old.resolve(ending(entry))),
+            entry);
+      }
+    }
+    // A directory is given away last, so that its new owner cannot swap what is in it meanwhile.
+    Path model = old;
+    while (model.getParent() != null && !Files.exists(model)) {
+      model = model.getParent();
+    }
+    try (FileChannel opened =
+        FileChannel.open(fresh, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
+      if (model.equals(old) && Files.isDirectory(old) == Files.isDirectory(fresh)) {
+        Files.setAttribute(
+            fresh, "unix:mode", Files.getAttribute(old, "unix:mode"), LinkOption.NOFOLLOW_LINKS);
+      }
+      // Who is not root cannot give files away, and need not where nothing was there.
+      if (model.equals(old) || Files.getAttribute(fresh, "unix:uid").equals(0)) {
+        for (String id : List.of("unix:gid", "unix:uid")) {
+          Files.setAttribute(fresh, id, Files.getAttribute(model, id), LinkOption.NOFOLLOW_LINKS);
+        }
+      }
+      opened.force(true);
+    }
+  }
+
+  private static String ending(Path path) {
+    String name = String.valueOf(path.getFileName());
+    return name.substring(Math.max(0, name.indexOf('.')));
+  }
+}

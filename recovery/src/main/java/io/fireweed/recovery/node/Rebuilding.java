@@ -1,0 +1,364 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.api.rpc.Member;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.datadir.RecoveryMark;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.peers.NewCluster;
+import io.fireweed.format.peers.NewMember;
+import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.format.wal.RestoreRelease;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.format.wal.WalWriter;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.plan.Verdict;
+import io.fireweed.recovery.restore.Bump;
+import io.fireweed.recovery.restore.Placement;
+import io.fireweed.recovery.restore.Proof;
+import io.fireweed.recovery.restore.Restore;
+import io.fireweed.recovery.restore.RestoreOutcome;
+import io.fireweed.recovery.restore.RestorePlan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The second half on one machine: its member is built, started, and waited for.
+final class Rebuilding {
+  private final Node node;
+  private final Machine machine;
+  private final Directories directories;
+  private final Disk disk;
+  private final List<Path> kept = new ArrayList<>();
+
+  Rebuilding(Node node) {
+    this.node = node;
+    this.machine = node.machine();
+    this.directories = node.directories();
+    this.disk = directories.disk();
+  }
+
+  /// Takes the place that a plan with a fixed point has for this machine.
+  Outcome by(Plan plan) throws IOException {
+    Verdict verdict = plan.confirmVerdict();
+    Optional<Peer> member = plan.opening().findMember(machine.name());
+    if (member.isEmpty()) {
+      node.process().stop();
+      return new Outcome(Optional.of(plan.id()), Optional.of(verdict), Optional.empty(), kept);
+    }
+    NewCluster cluster = plan.opening().clusterOf(verdict.voters());
+    List<String> urls = member.get().peerUrls();
+    Optional<Long> own = findOwn(cluster.id().value());
+    long id;
+    if (own.isEmpty()
+        && verdict.voters().contains(machine.name())
+        && isUnbuilt(plan)
+        && found(plan, verdict, cluster)) {
+      id = cluster.requireMember(machine.name()).id().value();
+    } else {
+      // The cluster has room for one learner at a time, so the slow part comes before.
+      if (own.isEmpty()) {
+        requireOthers(plan, verdict);
+        node.requireRoom(
+            node.backups().build(plan, verdict.offer()).contents().status().sizeBytes());
+      }
+      id =
+          joining(cluster.id().value(), urls)
+              .carryOut(
+                  own,
+                  added -> {
+                    MemberDir stage =
+                        stage(
+                            plan,
+                            verdict,
+                            cluster,
+                            new NewMember(
+                                machine.name(),
+                                urls.stream().map(PeerUrl::parse).toList(),
+                                new MemberId(added)));
+                    install(stage, plan.id(), urls);
+                  });
+    }
+    directories.keep(new Directories.Note(plan.id(), "", urls));
+    awaitBuilt(plan, verdict);
+    Agreement agreement = startAndAwait(cluster.id().value(), id);
+    requireAsBuilt(plan, verdict, agreement);
+    Label _ =
+        plan.write(
+            Step.IN,
+            machine.name(),
+            Plan.blank()
+                .with("member", id)
+                .with("revision", agreement.revision())
+                .with("hash", agreement.hash()));
+    if (agreement.names().containsAll(plan.expected())) {
+      disk.delete(RecoveryMark.path(machine.place()));
+    }
+    directories.finish();
+    return new Outcome(Optional.of(plan.id()), Optional.of(verdict), Optional.of(agreement), kept);
+  }
+
+  /// Joins a cluster that needs no plan. Its leader sends all the data.
+  Outcome into(long cluster, List<String> urls, long dbBytes) throws IOException {
+    Optional<Long> own = findOwn(cluster);
+    if (own.isEmpty()) {
+      node.requireRoom(dbBytes);
+    }
+    if (directories.findNote().isEmpty()) {
+      directories.keep(new Directories.Note("", "", urls));
+    }
+    long id =
+        joining(cluster, urls)
+            .carryOut(
+                own,
+                added -> {
+                  MemberDir stage = directories.clearStage();
+                  disk.createDirectories(stage.snapDir());
+                  WalWriter.create(
+                          disk,
+                          stage.walDir(),
+                          new WalMetadata(added, cluster),
+                          RestoreRelease.V3_4.dialect())
+                      .close();
+                  install(stage, "", urls);
+                });
+    directories.keep(new Directories.Note("", "", urls));
+    Agreement agreement = startAndAwait(cluster, id);
+    directories.finish();
+    return new Outcome(Optional.empty(), Optional.empty(), Optional.of(agreement), kept);
+  }
+
+  private Joining joining(long cluster, List<String> urls) {
+    return new Joining(machine, node.process(), node.patience(), cluster, urls);
+  }
+
+  /// {@return the id of the member of that cluster that this machine has}
+  private Optional<Long> findOwn(long cluster) throws IOException {
+    return new Guard(machine).findCopied().isPresent()
+        ? Optional.empty()
+        : directories
+            .findWholeIdentity()
+            .filter(identity -> identity.clusterId() == cluster)
+            .map(WalMetadata::nodeId);
+  }
+
+  /// {@return whether no member with the planned id can ever have started}
+  private boolean isUnbuilt(Plan plan) throws IOException {
+    Optional<String> recorded =
+        plan.find(Step.BUILT, machine.name()).map(label -> label.text("build"));
+    boolean isOurs =
+        recorded.isEmpty()
+            || recorded.equals(directories.findNote().map(Directories.Note::unstarted));
+    // A copy does not show what an earlier call recorded, so only a new id is safe.
+    return isOurs
+        && !plan.has(Step.IN, machine.name())
+        && node.orders().access() == Orders.Access.SHARED;
+  }
+
+  private void requireOthers(Plan plan, Verdict verdict) {
+    List<String> voters =
+        Stream.concat(verdict.voters().stream(), plan.having(Step.IN).stream()).distinct().toList();
+    if (voters.contains(machine.name()) && voters.size() < 3) {
+      throw new RefusedException(
+          machine.name()
+              + " is built from plan "
+              + plan.id()
+              + " only once, and only where the repository records it; expected its directory here, or a quorum without it, found neither",
+          "on a copy of that machine, correct member.name and run: fireweed node join. If its disk is lost: fireweed recover cancel REPO, then a new plan");
+    }
+  }
+
+  /// Builds a member of the first hour. {@return whether the plan has recorded this build}
+  private boolean found(Plan plan, Verdict verdict, NewCluster cluster) throws IOException {
+    NewMember member = cluster.requireMember(machine.name());
+    MemberDir stage = stage(plan, verdict, cluster, member);
+    BuiltPoint point = node.backups().build(plan, verdict.offer());
+    node.backups()
+        .recordRestore(point, cluster.id(), verdict.startRevision(), plan.opening().time());
+    node.process().stop();
+    node.refresh(plan);
+    if (!plan.has(Step.BUILT, machine.name())) {
+      requireUnmoved(plan);
+    }
+    String build =
+        directories
+            .findNote()
+            .filter(note -> note.plan().equals(plan.id()))
+            .map(Directories.Note::unstarted)
+            .filter(token -> !token.isEmpty())
+            .orElse(HistoryRecord.newId());
+    directories.keep(new Directories.Note(plan.id(), build, member.peerUrlTexts()));
+    Label recorded =
+        plan.write(
+            Step.BUILT,
+            machine.name(),
+            Plan.blank()
+                .with("build", build)
+                .with("machine", machine.id())
+                .with("cluster-id", cluster.id().value())
+                .with("content", point.contents().status().unsignedHash())
+                .with("hash", startHash(stage)));
+    if (!recorded.text("build").equals(build)) {
+      return false;
+    }
+    replace(stage, plan.id());
+    return true;
+  }
+
+  /// An old member that was started again after its report may have acknowledged more.
+  private void requireUnmoved(Plan plan) throws IOException {
+    long reported = Objects.requireNonNull(plan.reports().get(machine.name())).logEnd();
+    long end = directories.logEnd();
+    if (reported > 0 && end > reported) {
+      throw new RefusedException(
+          machine.place().walDir()
+              + ": expected to end at entry "
+              + reported
+              + " as reported, found "
+              + end
+              + ": the old cluster has run since",
+          "to get those writes too: fireweed recover cancel REPO; stop every member; then this command on each machine");
+    }
+  }
+
+  private long startHash(MemberDir stage) throws IOException {
+    try (DbFile file = DbFile.open(disk, stage.db());
+        ReadTx tx = file.read()) {
+      return HashKv.computeCurrent(tx).unsignedHash();
+    }
+  }
+
+  /// {@return the directories as the cluster's first members have them, for any member}
+  private MemberDir stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member)
+      throws IOException {
+    BuiltPoint point = node.backups().build(plan, verdict.offer());
+    point.warnings().forEach(text -> node.patience().say("warning: " + text));
+    requireEqual(
+        plan,
+        "content",
+        point.contents().status().unsignedHash(),
+        "the db that this machine built");
+    node.patience()
+        .say(
+            "building "
+                + machine.name()
+                + " at revision "
+                + point.revision()
+                + (point.provenRevision() > 0
+                    ? " (proven up to " + point.provenRevision() + ")"
+                    : "")
+                + ", moved up to "
+                + verdict.startRevision()
+                + ", for etcd "
+                + verdict.release().label());
+    MemberDir stage = directories.clearStage();
+    RestorePlan restore =
+        new RestorePlan(
+            point.file(),
+            cluster,
+            List.of(new Placement(member, stage)),
+            Proof.DIGEST,
+            new Bump.To(verdict.startRevision()),
+            verdict.release(),
+            Optional.of(verdict.release()));
+    if (!(new Restore(disk, node.backups().progress()).execute(restore)
+        instanceof RestoreOutcome.Restored)) {
+      throw new CorruptException(
+          point.file() + ": expected as it was built, found changed",
+          "that disk may be failing; name another: TMPDIR=DIR fireweed ...");
+    }
+    new RecoveryMark(plan.id(), machine.name(), machine.id(), plan.expected()).write(disk, stage);
+    return stage;
+  }
+
+  private void install(MemberDir stage, String plan, List<String> urls) throws IOException {
+    directories.keep(new Directories.Note(plan, HistoryRecord.newId(), urls));
+    replace(stage, plan.isEmpty() ? "join" : plan);
+  }
+
+  private void replace(MemberDir stage, String tag) throws IOException {
+    if (directories.isInUse()) {
+      node.process().stop();
+    }
+    kept.addAll(directories.replace(stage, tag));
+    kept.forEach(path -> node.patience().say("the old directory is kept as " + path));
+  }
+
+  /// A member without a quorum never gets ready, and systemd would end it.
+  private void awaitBuilt(Plan plan, Verdict verdict) throws IOException {
+    while (node.orders().access() == Orders.Access.SHARED) {
+      node.refresh(plan);
+      if (plan.having(Step.BUILT).size() > verdict.voters().size() / 2) {
+        return;
+      }
+      node.patience().pause("for a quorum of " + verdict.voters() + " to be built");
+    }
+  }
+
+  private Agreement startAndAwait(long cluster, long id) throws IOException {
+    node.process().start();
+    for (int round = 0; ; round++) {
+      try (RollCall call =
+          node.rollCall(round % 4 == 3 ? RollCall.Haste.THOROUGH : RollCall.Haste.QUICK)) {
+        Optional<String> lacking = Joining.promote(call, cluster, id);
+        switch (lacking.isPresent()
+            ? new Agreement.Look.Pending(lacking.get())
+            : Agreement.look(call, one -> one == cluster, listed -> List.of(nameIn(listed, id)))) {
+          case Agreement.Look.Agreed(Agreement agreement) -> {
+            return agreement;
+          }
+          case Agreement.Look.Pending(String what) -> node.patience().pause(what);
+        }
+      }
+      node.process().requireAlive();
+    }
+  }
+
+  private String nameIn(List<Member> listed, long id) {
+    return listed.stream()
+        .filter(member -> member.getID() == id)
+        .findFirst()
+        .map(Agreement::nameOf)
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    "member "
+                        + Long.toHexString(id)
+                        + " expected in the cluster, found that it was removed",
+                    "bring this machine in again with: fireweed node join"));
+  }
+
+  /// As long as nobody has written, the living members must have the hash of what was built.
+  private static void requireAsBuilt(Plan plan, Verdict verdict, Agreement agreement)
+      throws IOException {
+    if (agreement.revision() == verdict.startRevision()) {
+      requireEqual(plan, "hash", agreement.hash(), "HashKV of the running members");
+    }
+  }
+
+  private static void requireEqual(Plan plan, String field, long found, String what)
+      throws IOException {
+    for (String other : plan.having(Step.BUILT)) {
+      long expected = plan.find(Step.BUILT, other).map(label -> label.number(field)).orElse(found);
+      if (expected != found) {
+        throw new CorruptException(
+            what + ": hash expected " + expected + ", as " + other + " built it, found " + found,
+            "keep clients out; use one release of fireweed everywhere, and a new plan: fireweed recover cancel REPO");
+      }
+    }
+  }
+}

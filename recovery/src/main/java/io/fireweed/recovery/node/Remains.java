@@ -1,0 +1,252 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.point.AutoBump;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.Tail;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.UnforcedDisk;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Offer;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.salvage.DbEvidence;
+import io.fireweed.recovery.salvage.Inquest;
+import io.fireweed.recovery.salvage.LogPosition;
+import io.fireweed.recovery.salvage.Loss;
+import io.fireweed.recovery.salvage.Salvage;
+import io.fireweed.recovery.salvage.SalvagePlan;
+import io.fireweed.recovery.salvage.SalvageReport;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import io.fireweed.storage.auth.BcryptHasher;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Salvages a stopped member's directory, and stores what it has beyond the repository.
+final class Remains {
+  private static final int MAX_LISTED = 1000;
+
+  private final Backups backups;
+  private final Plan plan;
+  private final BuiltPoint point;
+  private final Orders.Directory trust;
+  private final Patience patience;
+  private final Disk disk;
+  private final Salvage salvage;
+  private final List<String> doubts = new ArrayList<>();
+  private String told = "no data directory";
+  private Offer committed;
+  private Offer whole;
+  private Optional<String> witness = Optional.empty();
+  private long highestRevision;
+
+  /// @param point what the repository alone has
+  Remains(Backups backups, Plan plan, BuiltPoint point, Orders.Directory trust, Patience patience) {
+    this.backups = backups;
+    this.plan = plan;
+    this.point = point;
+    this.trust = trust;
+    this.patience = patience;
+    this.disk = backups.scratch().disk();
+    this.salvage =
+        new Salvage(
+            new UnforcedDisk(disk),
+            new BcryptHasher(new SecureRandom(), BcryptHasher.DEFAULT_COST),
+            backups.progress());
+    this.committed = Offer.of(point);
+    this.whole = committed;
+  }
+
+  Report report(Directories directories, Optional<String> stopped, EtcdRelease release, Instant now)
+      throws IOException {
+    Optional<MemberDir> place = directories.findRemains();
+    Optional<WalMetadata> identity =
+        place.isPresent() ? Directories.findIdentity(disk, place.get()) : Optional.empty();
+    if (place.isPresent()
+        && (trust == Orders.Directory.IGNORE || plan.opening().at().isPresent())) {
+      told = "its directory is not used, as asked";
+    } else if (identity
+            .filter(found -> !plan.opening().oldClusters().contains(found.clusterId()))
+            .isPresent()
+        && trust != Orders.Directory.USE) {
+      unused(
+          "its directory is of another cluster, "
+              + new ClusterId(identity.orElseThrow().clusterId()));
+    } else if (place.isPresent()) {
+      try {
+        examine(place.get(), identity.map(WalMetadata::nodeId).orElse(0L), now);
+      } catch (CorruptException | UnsupportedException damaged) {
+        patience.say(String.valueOf(damaged.getMessage()));
+        unused("its directory is too damaged to be read alone; see fireweed salvage");
+      }
+    }
+    return new Report(
+        stopped,
+        told,
+        directories.logEnd(),
+        committed,
+        whole,
+        witness,
+        doubts,
+        release,
+        AutoBump.of(backups.catalog(), highestRevision, now).revision());
+  }
+
+  private void unused(String why) {
+    told = why;
+    doubts.add(why + "; what it holds is not used");
+  }
+
+  private void examine(MemberDir place, long member, Instant now) throws IOException {
+    Inquest inquest = inquest(place);
+    SalvagePlan.Evidence evidence = inquest.evidence();
+    SalvagePlan all = SalvagePlan.decide(evidence, UncommittedTail.KEEP);
+    SalvagePlan certain = SalvagePlan.decide(evidence, UncommittedTail.DROP);
+    Found sure = salvaged(inquest, certain, member, Long.MAX_VALUE, now);
+    if (sure.relation() == Tail.Relation.CONTRADICTS) {
+      unused("its directory, at revision " + sure.revision() + ", contradicts the backups");
+      return;
+    }
+    committed = sure.offer();
+    whole = committed;
+    Found most =
+        all.limit() == certain.limit()
+            ? sure
+            : salvaged(inquest, all, member, committed.revision(), now);
+    // Uncommitted entries that contradict the backups are those of a leader that was replaced.
+    whole = most.offer().revision() >= committed.revision() ? most.offer() : committed;
+    told =
+        "its directory is at revision "
+            + sure.revision()
+            + (most.revision() > sure.revision()
+                ? ", with uncommitted entries at " + most.revision()
+                : "");
+    most.losses().stream()
+        .filter(loss -> !(loss instanceof Loss.Unproven || loss instanceof Loss.Forced))
+        .map(Loss::message)
+        .forEach(doubts::add);
+    if (!inquest.survivors().getFirst().isWitness()) {
+      doubts.add("its log is missing or damaged, and may have held more");
+    }
+    // A member that was wiped and started empty has the same id; one that is behind may be such.
+    if (doubts.isEmpty() && most.relation() == Tail.Relation.CONTINUES) {
+      witness =
+          plan.opening().oldVoters().stream()
+              .filter(voter -> voter.id() == member)
+              .map(Peer::name)
+              .findFirst();
+    }
+  }
+
+  /// Where the db is lost, the log goes on from the base of the backups.
+  private Inquest inquest(MemberDir place) throws IOException {
+    Inquest alone = salvage.inquest(List.of(place), Optional.empty());
+    if (alone.survivors().getFirst().dbs().stream().anyMatch(DbEvidence.Whole.class::isInstance)) {
+      return alone;
+    }
+    try {
+      Inquest helped = salvage.inquest(List.of(place), Optional.of(backups.unpackBase(point)));
+      SalvagePlan.Evidence _ = helped.evidence();
+      return helped;
+    } catch (RefusedException ofAnotherLife) {
+      return alone;
+    }
+  }
+
+  /// @param offer the repository's, where the directory adds nothing
+  private record Found(Tail.Relation relation, long revision, Offer offer, List<Loss> losses) {}
+
+  /// @param listedAfter the revision after which writes are told to the operator
+  private Found salvaged(
+      Inquest inquest, SalvagePlan how, long member, long listedAfter, Instant now)
+      throws IOException {
+    Path file = backups.scratch().fresh("salvaged.db");
+    SalvageReport report = salvage.carryOut(inquest, how, file);
+    try (Tail tail = new Tail(disk, point, file)) {
+      highestRevision = Math.max(highestRevision, tail.revision());
+      Tail.Relation relation = trusted(tail);
+      Offer offer = Offer.of(point);
+      long savedIndex = point.route().folder().head().map(Head::appliedIndex).orElse(0L);
+      if (relation == Tail.Relation.CONTINUES) {
+        // At one revision, a member that is behind has older leases and users than the backups.
+        boolean isNewer = tail.revision() > point.revision() || how.limit() >= savedIndex;
+        Optional<ObjectName> stored =
+            isNewer
+                ? tail.store(
+                    backups.repository(), plan.tailPrefix(), member, backups.scratch(), now)
+                : Optional.empty();
+        offer =
+            new Offer(
+                tail.revision(),
+                offer.base(),
+                offer.last(),
+                stored,
+                end(inquest, how),
+                isNewer && tail.revision() >= point.line().knownRevision()
+                    ? List.of()
+                    : offer.losses());
+        if (tail.revision() > listedAfter) {
+          list(tail, listedAfter);
+        }
+      }
+      return new Found(relation, tail.revision(), offer, report.plan().losses());
+    } finally {
+      disk.delete(file);
+    }
+  }
+
+  private Tail.Relation trusted(Tail tail) {
+    Tail.Relation relation = tail.relation();
+    if (relation == Tail.Relation.UNCOMPARED && trust != Orders.Directory.USE) {
+      throw new RefusedException(
+          "the data directory is at revision "
+              + tail.revision()
+              + ", the backups at "
+              + point.revision()
+              + "; expected a row that both have, found all compacted",
+          "look at it with fireweed ls DIR. If it is the cluster that you want, run the command again with --directory use, else with --directory ignore");
+    }
+    return relation == Tail.Relation.UNCOMPARED ? Tail.Relation.CONTINUES : relation;
+  }
+
+  private static LogPosition end(Inquest inquest, SalvagePlan how) throws IOException {
+    long term =
+        inquest.evidence().fragments().stream()
+            .flatMapToLong(fragment -> fragment.termAt(how.limit()).stream())
+            .max()
+            .orElse(how.base().term().orElse(0));
+    return new LogPosition(term, how.limit());
+  }
+
+  private void list(Tail tail, long after) {
+    AtomicLong count = new AtomicLong();
+    tail.forEachAfter(
+        after,
+        (change, key) -> {
+          if (count.incrementAndGet() <= MAX_LISTED) {
+            patience.say(
+                "may or may not have been acknowledged: revision "
+                    + change.revision().main()
+                    + (change.isTombstone() ? " delete " : " put ")
+                    + key);
+          }
+        });
+    if (count.get() > MAX_LISTED) {
+      patience.say("and " + (count.get() - MAX_LISTED) + " more such writes");
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.fireweed.recovery.plan;
+
+import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.peers.InitialCluster;
+import io.fireweed.format.peers.NewCluster;
+import io.fireweed.format.wire.Bytes;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What a plan is about.
+///
+/// @param id random; the token of the new cluster
+/// @param number counts the plans of a cluster, whatever clocks do
+/// @param history of the repository, which is brought back
+/// @param at the revision to go back to; nothing for the newest that anybody has
+/// @param oldClusters the ids of those that must not run again
+/// @param oldVoters of which no quorum may live
+/// @param founder who starts alone; nothing if all start together
+public record Opening(
+    String id,
+    String cluster,
+    long number,
+    Instant time,
+    String history,
+    Optional<Long> at,
+    List<Long> oldClusters,
+    List<Peer> oldVoters,
+    List<Peer> members,
+    Optional<String> founder) {
+  public Opening {
+    oldClusters = List.copyOf(oldClusters);
+    oldVoters = List.copyOf(oldVoters);
+    members = List.copyOf(members);
+  }
+
+  static Opening of(Label label) {
+    if (!label.text("plan").matches("[0-9a-f]{16}")
+        || !label.all("old-cluster").stream().allMatch(id -> id.matches("[0-9a-f]{1,16}"))) {
+      throw new CorruptException(
+          "a plan expected hexadecimal ids, found others in " + Bytes.ofUtf8(label.text("plan")));
+    }
+    return new Opening(
+        label.text("plan"),
+        label.text("cluster"),
+        label.number("number"),
+        label.time("opened"),
+        label.text("history"),
+        label.find("at").map(_ -> label.number("at")),
+        label.all("old-cluster").stream().map(id -> Long.parseUnsignedLong(id, 16)).toList(),
+        label.all("old").stream().map(Peer::parse).toList(),
+        label.all("member").stream().map(Peer::parse).toList(),
+        label.find("founder"));
+  }
+
+  Label label() {
+    return Plan.blank()
+        .with("plan", id)
+        .with("cluster", cluster)
+        .with("number", number)
+        .with("opened", time)
+        .with("history", history)
+        .withAll("at", at.stream().map(String::valueOf).toList())
+        .withAll("old-cluster", oldClusters.stream().map(Long::toHexString).toList())
+        .withAll("old", oldVoters.stream().map(Peer::text).toList())
+        .withAll("member", members.stream().map(Peer::text).toList())
+        .withAll("founder", founder.stream().toList());
+  }
+
+  public Optional<Peer> findMember(String name) {
+    return members.stream().filter(member -> member.name().equals(name)).findFirst();
+  }
+
+  /// {@return the names of the old voters and of the new members}
+  public List<String> names() {
+    return Stream.concat(members.stream(), oldVoters.stream())
+        .map(Peer::name)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /// {@return the cluster that some of the members make} Its token is this plan's id.
+  public NewCluster clusterOf(List<String> names) {
+    return NewCluster.of(
+        InitialCluster.parse(
+            members.stream()
+                .filter(member -> names.contains(member.name()))
+                .flatMap(member -> member.peerUrls().stream().map(url -> member.name() + "=" + url))
+                .collect(Collectors.joining(","))),
+        id);
+  }
+}

@@ -1,0 +1,48 @@
+package io.fireweed.recovery.plan;
+
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.wire.Bytes;
+import java.util.List;
+
+/// A member, as a plan names it.
+///
+/// @param id 0 for one that is still to be made
+public record Peer(String name, long id, List<String> peerUrls, List<String> clientUrls) {
+  public Peer {
+    peerUrls = peerUrls.stream().sorted().toList();
+    clientUrls = List.copyOf(clientUrls);
+  }
+
+  /// One that never started goes by its id.
+  public static Peer of(MemberRow row) {
+    return new Peer(
+        row.name().isEmpty() ? row.id().toString() : row.name(),
+        row.id().value(),
+        row.peerUrls(),
+        row.clientUrls());
+  }
+
+  /// {@return `id|peer URLs|client URLs|name`}
+  String text() {
+    return String.join(
+        "|", Long.toHexString(id), String.join(",", peerUrls), String.join(",", clientUrls), name);
+  }
+
+  static Peer parse(String text) {
+    String[] parts = text.split("\\|", 4);
+    if (parts.length < 4 || !parts[0].matches("[0-9a-f]{1,16}")) {
+      throw new CorruptException(
+          "a plan expected a member as id|peer URLs|client URLs|name, found " + Bytes.ofUtf8(text));
+    }
+    return new Peer(parts[3], Long.parseUnsignedLong(parts[0], 16), urls(parts[1]), urls(parts[2]));
+  }
+
+  private static List<String> urls(String text) {
+    return text.isEmpty() ? List.of() : List.of(text.split(","));
+  }
+
+  public static List<String> names(List<Peer> peers) {
+    return peers.stream().map(Peer::name).toList();
+  }
+}

@@ -1,0 +1,278 @@
+package io.fireweed.recovery.plan;
+
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.text.HumanText;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// The plans of one cluster's name, and the files under `plans/` that they are.
+public final class Plans {
+  static final String FOLDER = "plans/";
+  private static final int MAX_FILE_BYTES = 1 << 20;
+
+  private final Repository repository;
+  private final String cluster;
+  private final Set<String> listed = new TreeSet<>();
+
+  /// Files never change, so what was read once is kept.
+  private final Map<String, Label> labels = new HashMap<>();
+
+  /// What this process wrote is there, whatever a list says.
+  private final Set<String> written = new HashSet<>();
+
+  private final List<Plan> plans = new ArrayList<>();
+
+  public Plans(Repository repository, String cluster) throws IOException {
+    this.repository = repository;
+    this.cluster = cluster;
+    refresh();
+  }
+
+  public void refresh() throws IOException {
+    List<ObjectStore.Entry> entries = repository.store().list(FOLDER);
+    listed.retainAll(written);
+    entries.forEach(entry -> listed.add(entry.name()));
+    Map<String, Opening> openings = new TreeMap<>();
+    for (String path : listed) {
+      if (path.matches(FOLDER + "plan-[0-9a-f]{16}-open\\.txt")) {
+        find(path)
+            .map(Opening::of)
+            .filter(opening -> opening.cluster().equals(cluster))
+            .ifPresent(opening -> openings.put(opening.id(), opening));
+      }
+    }
+    plans.clear();
+    openings.values().stream()
+        .sorted(Comparator.comparingLong(Opening::number))
+        .forEach(opening -> plans.add(new Plan(this, opening)));
+  }
+
+  public String cluster() {
+    return cluster;
+  }
+
+  /// {@return the oldest first}
+  public List<Plan> all() {
+    return List.copyOf(plans);
+  }
+
+  private List<Plan> open(Instant now) {
+    // A later plan ends the earlier ones, so a clock that is set back opens none again.
+    return plans.stream()
+        .filter(
+            plan ->
+                plan.state(now) == Plan.State.OPEN && plan.opening().number() == nextNumber() - 1)
+        .toList();
+  }
+
+  /// @throws RefusedException if there are several
+  public Optional<Plan> findOpen(Instant now) {
+    List<Plan> open = open(now);
+    if (open.size() > 1) {
+      throw new RefusedException(
+          "expected one open plan, found "
+              + open.stream().map(Plan::id).toList()
+              + ": this store let two machines write at once",
+          "name the same one on every machine: --plan " + open.getFirst().id());
+    }
+    return open.stream().findFirst();
+  }
+
+  /// Refuses a plan that has ended, or is not the only open one.
+  public void requireOpen(Plan plan, Instant now) {
+    if (findOpen(now).filter(open -> open.id().equals(plan.id())).isEmpty()) {
+      throw ended(plan, now);
+    }
+  }
+
+  private static RefusedException ended(Plan plan, Instant now) {
+    return new RefusedException(
+        "plan "
+            + plan.id()
+            + " of "
+            + plan.opening().time()
+            + " expected open, found "
+            + (plan.state(now) == Plan.State.OPEN ? "a later one" : plan.state(now).word()),
+        "if the cluster runs: fireweed node join; if it is lost again, make a new plan: fireweed node recover, without --plan");
+  }
+
+  public Plan require(String id) {
+    return plans.stream()
+        .filter(plan -> plan.id().equals(id.strip().toLowerCase(Locale.ROOT)))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    "--plan expected a plan of the cluster "
+                        + cluster
+                        + ", found "
+                        + Bytes.ofUtf8(id),
+                    "see its plans with: fireweed recover status REPO"));
+  }
+
+  /// {@return the open plan with that id} The other open ones are cancelled.
+  public Plan choose(String id, Instant now) throws IOException {
+    Plan chosen = require(id);
+    List<Plan> others = new ArrayList<>(open(now));
+    if (!others.removeIf(plan -> plan.id().equals(chosen.id()))) {
+      throw ended(chosen, now);
+    }
+    for (Plan other : others) {
+      if (!other.having(Step.BUILT).isEmpty()) {
+        throw new RefusedException(
+            "plan " + other.id() + " expected unused, found members built from it",
+            "name that one: --plan " + other.id());
+      }
+      other.note(Step.CANCELLED, "");
+    }
+    return chosen;
+  }
+
+  /// Takes in the `open` or `point` file of a plan that was brought by hand. {@return its id}
+  public String adopt(Path file) throws IOException {
+    Label label;
+    try (InputStream in = Files.newInputStream(file)) {
+      // It may have come through an editor or a terminal.
+      String text =
+          HumanText.decode(in.readNBytes(2 * MAX_FILE_BYTES), file.toString())
+              .lines()
+              .filter(line -> !line.isBlank())
+              .collect(Collectors.joining("\n", "", "\n"));
+      label = Label.decode(Bytes.ofUtf8(text), Plan.KIND, repository.keys(), file.toString());
+    }
+    Plan plan = new Plan(this, Opening.of(label));
+    if (!plan.opening().cluster().equals(cluster)) {
+      throw new RefusedException(
+          file
+              + ": expected a plan of the cluster "
+              + cluster
+              + ", found one of "
+              + Bytes.ofUtf8(plan.opening().cluster()),
+          "see its plans with: fireweed recover status REPO");
+    }
+    remember(plan.path(Step.OPEN, ""), label);
+    label.find("revision").ifPresent(_ -> remember(plan.path(Step.POINT, ""), label));
+    refresh();
+    return plan.id();
+  }
+
+  public long nextNumber() {
+    return plans.isEmpty() ? 1 : plans.getLast().opening().number() + 1;
+  }
+
+  /// Opens a plan. {@return it, or the one that another machine opened in its place}
+  ///
+  /// @param by the member whose machine opens it; nothing for an operator
+  public Plan open(Opening wanted, Optional<String> by, ConditionalWrite.Worth lock)
+      throws IOException {
+    Label label = wanted.label().withAll("by", by.stream().toList());
+    if (lock == ConditionalWrite.Worth.HOLDS) {
+      // The slot of a plan that was deleted is in the way for a day only.
+      label =
+          write(
+              FOLDER
+                  + "slot-"
+                  + cluster
+                  + "-"
+                  + wanted.number()
+                  + "-"
+                  + LocalDate.ofInstant(wanted.time(), ZoneOffset.UTC)
+                  + ".txt",
+              label);
+    }
+    Plan plan = new Plan(this, Opening.of(label));
+    Label _ = plan.write(Step.OPEN, "", label);
+    refresh();
+    return plan;
+  }
+
+  boolean has(String path) {
+    return listed.contains(path);
+  }
+
+  long count(String prefix) {
+    return listed.stream().filter(path -> path.startsWith(prefix) && path.endsWith(".txt")).count();
+  }
+
+  Optional<Label> find(String path) throws IOException {
+    if (has(path) && !labels.containsKey(path)) {
+      read(path).ifPresent(label -> labels.put(path, label));
+    }
+    return Optional.ofNullable(labels.get(path)).filter(_ -> has(path));
+  }
+
+  private Optional<Label> read(String path) throws IOException {
+    try {
+      Optional<Label> label = repository.findLabel(path, Plan.KIND);
+      if (label.filter(read -> !path.equals(FOLDER + read.text("step"))).isPresent()) {
+        throw new CorruptException(
+            repository.where(path) + ": expected the step that its name says, found another");
+      }
+      return label;
+    } catch (CorruptException damaged) {
+      throw new CorruptException(
+          String.valueOf(damaged.getMessage()),
+          "move the files of that plan out of " + FOLDER + ", and make a new plan");
+    }
+  }
+
+  Label write(String path, Label content) throws IOException {
+    Optional<Label> known = find(path);
+    if (known.isPresent()) {
+      return known.get();
+    }
+    Label label = content.with("step", path.substring(FOLDER.length()));
+    // A store that takes the condition and ignores it would replace what is there.
+    boolean isOurs =
+        !repository.store().exists(path)
+            && repository.store().putIfAbsent(path, label.encode(repository.keys()));
+    Label stored =
+        isOurs
+            ? label
+            : read(path)
+                .orElseThrow(
+                    () ->
+                        new UnavailableException(
+                            repository.where(path)
+                                + ": expected what another machine wrote, found nothing",
+                            "run the same command again"));
+    remember(path, stored);
+    return stored;
+  }
+
+  private void remember(String path, Label label) {
+    labels.put(path, label);
+    written.add(path);
+    listed.add(path);
+  }
+
+  void delete(String path) throws IOException {
+    written.remove(path);
+    if (listed.remove(path)) {
+      repository.store().delete(path);
+    }
+  }
+}

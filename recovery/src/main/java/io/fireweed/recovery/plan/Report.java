@@ -1,0 +1,69 @@
+package io.fireweed.recovery.plan;
+
+import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.wire.Bytes;
+import java.util.List;
+import java.util.Optional;
+
+/// What a machine tells when it has stopped its member.
+///
+/// @param stopped the old voter that this machine had, by name
+/// @param disk in a few words, what it held
+/// @param logEnd of its directory then, which must not move on before it is put aside
+/// @param committed the state that is certainly committed
+/// @param whole the state with every entry of its log
+/// @param witness the old voter whose whole log that is
+/// @param doubts what its disk may have held beyond that
+/// @param release of the etcd that it will start
+/// @param startRevision beyond all that it knows of
+public record Report(
+    Optional<String> stopped,
+    String disk,
+    long logEnd,
+    Offer committed,
+    Offer whole,
+    Optional<String> witness,
+    List<String> doubts,
+    EtcdRelease release,
+    long startRevision) {
+  public Report {
+    doubts = List.copyOf(doubts);
+  }
+
+  static Report of(Label label) {
+    return new Report(
+        label.find("stopped"),
+        label.text("disk"),
+        label.number("log-end"),
+        Offer.of(label, "committed-"),
+        Offer.of(label, ""),
+        label.find("witness"),
+        label.all("doubt"),
+        release(label),
+        label.number("start"));
+  }
+
+  static EtcdRelease release(Label label) {
+    return EtcdRelease.find(label.text("release"))
+        .orElseThrow(
+            () ->
+                new UnsupportedException(
+                    "a plan expected a release from 3.4 to 3.7, found "
+                        + Bytes.ofUtf8(label.text("release")),
+                    "upgrade fireweed"));
+  }
+
+  public Label label() {
+    return whole
+        .into(committed.into(Plan.blank(), "committed-"), "")
+        .withAll("stopped", stopped.stream().toList())
+        .with("disk", disk)
+        .with("log-end", logEnd)
+        .withAll("witness", witness.stream().toList())
+        .withAll("doubt", doubts)
+        .with("release", release.label())
+        .with("start", startRevision);
+  }
+}

@@ -1,0 +1,29 @@
+package io.fireweed.recovery.plan;
+
+import java.util.Locale;
+
+/// The files of a plan, in the order in which they come. Most are about one member.
+public enum Step {
+  OPEN,
+  /// Its machine has found that it does not run, and has touched nothing.
+  DOWN,
+  /// The operator says that it does not run.
+  LOST,
+  /// The operator does not wait for its machine.
+  WITHOUT,
+  /// The operator wants no entry that is not known to be committed.
+  DROP,
+  /// Its machine has stopped it, and tells what its disk holds.
+  REPORT,
+  /// The revision is fixed.
+  POINT,
+  /// Its directory is about to start: it is never built from this plan again.
+  BUILT,
+  /// It votes, and has caught up.
+  IN,
+  CANCELLED;
+
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

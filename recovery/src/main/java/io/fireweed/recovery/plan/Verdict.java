@@ -1,0 +1,108 @@
+package io.fireweed.recovery.plan;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.function.Function;
+
+/// The fixed point of a plan. It follows from the reports alone, so every machine finds the same.
+///
+/// @param source the machine whose offer was taken
+/// @param committedRevision up to which it is certain that clients could be told of it
+/// @param droppedRevision how far the best log went, if the operator had the rest dropped; else 0
+/// @param voters with which the new cluster starts
+/// @param release the oldest that a member will run; the rows are made to fit it
+public record Verdict(
+    Offer offer,
+    String source,
+    long committedRevision,
+    long droppedRevision,
+    long startRevision,
+    List<String> voters,
+    EtcdRelease release) {
+  public Verdict {
+    voters = List.copyOf(voters);
+  }
+
+  /// Chooses as an election would: the log with the highest term and index, among those that have
+  /// all that anybody knows to be committed. The best of a quorum's whole logs lacks nothing.
+  ///
+  /// @param reports by member, at least one of them of a voter
+  public static Verdict of(
+      SortedMap<String, Report> reports,
+      int oldVoterCount,
+      List<String> voters,
+      UncommittedTail wish) {
+    Collection<Report> all = reports.values();
+    long committed =
+        all.stream().mapToLong(report -> report.committed().revision()).max().orElseThrow();
+    boolean hasQuorum =
+        all.stream().flatMap(report -> report.witness().stream()).distinct().count()
+            > oldVoterCount / 2;
+    boolean drops = wish == UncommittedTail.DROP && !hasQuorum;
+    Map.Entry<String, Offer> whole = best(reports, Report::whole, committed);
+    Map.Entry<String, Offer> taken = drops ? best(reports, Report::committed, committed) : whole;
+    Offer offer = taken.getValue();
+    List<String> losses = new ArrayList<>(offer.losses());
+    if (!hasQuorum) {
+      reports.forEach(
+          (name, report) -> report.doubts().forEach(doubt -> losses.add(name + ": " + doubt)));
+    }
+    return new Verdict(
+        new Offer(offer.revision(), offer.base(), offer.last(), offer.tail(), offer.end(), losses),
+        taken.getKey(),
+        committed,
+        drops ? whole.getValue().revision() : 0,
+        all.stream().mapToLong(Report::startRevision).max().orElseThrow(),
+        voters,
+        all.stream().map(Report::release).min(Comparator.naturalOrder()).orElseThrow());
+  }
+
+  private static Map.Entry<String, Offer> best(
+      SortedMap<String, Report> reports, Function<Report, Offer> part, long committed) {
+    return reports.entrySet().stream()
+        .map(report -> Map.entry(report.getKey(), part.apply(report.getValue())))
+        .filter(offer -> offer.getValue().revision() >= committed)
+        .max(
+            Map.Entry.comparingByValue(
+                Comparator.comparing(Offer::end).thenComparingLong(Offer::revision)))
+        .orElseThrow();
+  }
+
+  static Verdict of(Label label) {
+    return new Verdict(
+        Offer.of(label, ""),
+        label.text("source"),
+        label.number("committed"),
+        label.number("dropped"),
+        label.number("start"),
+        label.all("voter"),
+        Report.release(label));
+  }
+
+  Label into(Label label) {
+    return offer
+        .into(label, "")
+        .with("source", source)
+        .with("committed", committedRevision)
+        .with("dropped", droppedRevision)
+        .with("start", startRevision)
+        .withAll("voter", voters)
+        .with("release", release.label());
+  }
+
+  /// {@return what tells it from another verdict}
+  public String digest() {
+    return Sha256Trailer.of(into(Plan.blank()).encode(Keys.NONE).segment())
+        .slice(0, Long.BYTES)
+        .toHex();
+  }
+}
