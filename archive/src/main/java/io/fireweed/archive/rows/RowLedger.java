@@ -54,11 +54,15 @@ public final class RowLedger implements AutoCloseable {
   private int count;
   private long compactRevision;
 
-  /// The last answer of [#living], and of how many rows: a restore asks four times for its
-  // revision.
-  private BitSet lastLiving = new BitSet();
+  /// Which of the first `lastLivingEnd` rows live. Witnesses ask for later and later revisions.
+  private final BitSet lastLiving = new BitSet();
 
   private int lastLivingEnd;
+
+  /// Of the first `placedCount` rows.
+  private final NewestPlaces newest = new NewestPlaces();
+
+  private int placedCount;
 
   /// Takes all rows of a sound db; the ledger is empty before.
   public void addAll(ReadTx tx) {
@@ -171,7 +175,8 @@ public final class RowLedger implements AutoCloseable {
       }
     }
     lastLivingEnd = living.cardinality();
-    lastLiving = new BitSet();
+    placedCount = 0;
+    lastLiving.clear();
     lastLiving.set(0, lastLivingEnd);
     count = kept;
     compactRevision = revision;
@@ -187,43 +192,30 @@ public final class RowLedger implements AutoCloseable {
     return IntStream.range(0, countUpTo(revision)).mapToLong(i -> Math.abs(intAt(i, LENGTH))).sum();
   }
 
-  /// {@return the places of the rows that a read at `revision` gives}
+  /// {@return the places of the rows that a read at `revision` gives, until the next call}
   private BitSet living(long revision) {
     int end = countUpTo(revision);
-    if (end != lastLivingEnd) {
-      lastLiving = livingAmong(end);
-      lastLivingEnd = end;
+    if (end == lastLivingEnd) {
+      return lastLiving;
     }
+    if (placedCount == 0 || placedCount > end) {
+      placedCount = 0;
+      newest.clear();
+      lastLiving.clear();
+    }
+    while (placedCount < end) {
+      place(placedCount++);
+    }
+    lastLivingEnd = end;
     return lastLiving;
   }
 
-  private BitSet livingAmong(int end) {
-    BitSet living = new BitSet(end);
-    int bits = Long.SIZE - Long.numberOfLeadingZeros(2L * end + 1);
-    try (Arena passing = Arena.ofConfined()) {
-      // Open addressing; a slot holds a place plus one.
-      MemorySegment seen = passing.allocate(ValueLayout.JAVA_INT, 1L << bits);
-      for (int i = end - 1; i >= 0; i--) {
-        long slot = (longAt(i, KEY_HASH) * 0x9e3779b97f4a7c15L) >>> (Long.SIZE - bits);
-        int other = seen.getAtIndex(ValueLayout.JAVA_INT, slot);
-        while (other != 0 && !haveOneKey(i, other - 1)) {
-          slot = (slot + 1) & ((1L << bits) - 1);
-          other = seen.getAtIndex(ValueLayout.JAVA_INT, slot);
-        }
-        if (other == 0) {
-          seen.setAtIndex(ValueLayout.JAVA_INT, slot, i + 1);
-          if (intAt(i, LENGTH) > 0) {
-            living.set(i);
-          }
-        }
-      }
+  private void place(int row) {
+    lastLiving.set(row, intAt(row, LENGTH) > 0);
+    int before = newest.put(longAt(row, KEY_HASH), intAt(row, KEY_CRC), row);
+    if (before >= 0) {
+      lastLiving.clear(before);
     }
-    return living;
-  }
-
-  private boolean haveOneKey(int one, int other) {
-    return longAt(one, KEY_HASH) == longAt(other, KEY_HASH)
-        && intAt(one, KEY_CRC) == intAt(other, KEY_CRC);
   }
 
   private int countUpTo(long revision) {
@@ -294,6 +286,7 @@ public final class RowLedger implements AutoCloseable {
 
   @Override
   public void close() {
+    newest.close();
     arena.close();
   }
 }
