@@ -33,7 +33,7 @@ final class ClassPathCheck {
         try (InputStream file = loader.getResourceAsStream(name + ".class")) {
           if (file == null) {
             throw new IOException(
-                "%s: expected %s, which %s needs, found none; hint: keep its library in packaging/train, or its module in packaging/build"
+                "%s: expected %s, which %s needs, found none; hint: keep its library in packaging/train, or its module in packaging/runtime"
                     .formatted(jar, name, main));
           }
           if (name.startsWith("io/fireweed/")) {
