@@ -151,9 +151,13 @@ final class Replay implements AutoCloseable {
     }
   }
 
-  /// Hands over the rows of the route's segments once more.
+  /// Hands over the rows of the route's segments once more, except segments of which a compaction
+  /// left nothing.
   void readSegmentsAgain(RowSource.Sink sink) throws IOException {
     for (ObjectName name : route.segments()) {
+      if (!ledger.holdsAnyOf(name.from(), name.to())) {
+        continue;
+      }
       try (OpenObject object = fetcher.open(name)) {
         new SegmentReader(object, repository.keys()).readAgain(sink);
       }

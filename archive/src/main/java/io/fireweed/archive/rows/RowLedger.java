@@ -187,6 +187,11 @@ public final class RowLedger implements AutoCloseable {
     return place < count && longAt(place, MAIN) == main && intAt(place, SUB) == (int) sub;
   }
 
+  /// {@return whether it has a row of the revisions after `from`, up to `to`}
+  public boolean holdsAnyOf(long from, long to) {
+    return countUpTo(from) < countUpTo(to);
+  }
+
   /// {@return keys and values of the rows up to a revision together}
   public long sizeBytes(long revision) {
     return IntStream.range(0, countUpTo(revision)).mapToLong(i -> Math.abs(intAt(i, LENGTH))).sum();
