@@ -20,7 +20,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /// `fireweed verify REPO [--subset 5%]`.
@@ -67,8 +66,7 @@ final class RepositoryVerification {
 
   /// No finding: a copy of one folder, and a machine whose last history was removed, have none.
   private static void warnOfLostHeads(Catalog catalog, PrintStream err) {
-    SortedSet<String> paths =
-        new TreeSet<>(catalog.folders().stream().map(Folder::headPath).toList());
+    Set<String> paths = new TreeSet<>(catalog.folders().stream().map(Folder::headPath).toList());
     catalog.folders().stream()
         .filter(folder -> folder.head().isPresent())
         .map(Folder::headPath)

@@ -58,6 +58,9 @@ class RepositoryPointsIT extends BackupScene {
     etcd.requireShown(repo.ls("proven").requireExit(0), 13);
     assertThat(repo.verify().requireExit(0).out()).contains("1 to 8, 13 ");
     assertThat(repo.run("points", "").requireExit(0).out()).contains("1 to 8, 13 ");
+    repo.save(etcd, "a/without-work-dir", Due.WITNESS);
+    assertThat(repo.files("witness.*open")).hasSize(1);
+    etcd.requireShown(repo.ls("proven").requireExit(0), 15);
     repo.save(etcd.write(5).compact(19), "a");
     assertThat(repo.ls("rev:17").requireExit(3).err())
         .contains("in a hole", "compaction")
@@ -82,6 +85,19 @@ class RepositoryPointsIT extends BackupScene {
     assertThat(back.hashKv()).isEqualTo(hash);
     assertThat(back.client.timeToLive(77).orElseThrow().getGrantedTTL()).isEqualTo(3600);
     assertThat(back.members.etcdctl("user", "list").out()).contains("ada");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, none", "0, auto", "4, none", "4, auto"})
+  void aRevisionWithoutARowIsRestored(int writeCount, String bump) throws IOException {
+    RecordedCluster etcd = only("old");
+    repo.save(etcd, "a");
+    repo.save(etcd.write(writeCount), "a");
+    repo.save(etcd.compact(etcd.revision()), "a");
+    RecordedCluster back = restored("latest", "new", "--bump=" + bump);
+    assertThat(back.revision())
+        .isEqualTo(etcd.revision() + (bump.equals("auto") ? 1_000_000_000 : 0));
+    assertThat(back.at(back.revision())).isEqualTo(etcd.at(etcd.revision()));
   }
 
   @Test
@@ -298,6 +314,9 @@ class RepositoryPointsIT extends BackupScene {
         repo.files("base").getFirst(), Keys.NONE, (label, _) -> label.with("bytes", 1L << 60));
     assertThat(repo.restore("latest", plan, work).requireExit(4).err())
         .contains("not enough space", "TMPDIR");
+    assertThat(work).isEmptyDirectory();
+    Files.createFile(Files.createDirectory(work.resolve(".fireweed-point-killed")).resolve("lock"));
+    new Scratch(work).close();
     assertThat(work).isEmptyDirectory();
   }
 

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.fireweed.cli.fireweed.Fireweed;
+import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
+import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +31,7 @@ class JsonFieldsIT {
   @BeforeAll
   static void makeFiles() throws IOException {
     Samples.memberAndBackup(folder);
+    Samples.repository(folder);
     Fixtures.copyTree("v34-single", folder.resolve("old"));
     Fixtures.copyTree("v34-single", folder.resolve("without-db"));
     Files.delete(folder.resolve("without-db/member/snap/db"));
@@ -43,14 +46,16 @@ class JsonFieldsIT {
   /// @param calls with semicolons between; `~` is the folder
   @ParameterizedTest
   @CsvSource({
-    "verify, ~/backup.db",
+    "verify, ~/backup.db; ~/backups; ~/backups@latest",
+    "init, ~/made; ~/made -o ~/kit.txt",
+    "expire, ~/backups --keep-last 1",
     "doctor, ~/old; ~/without-db",
     "ls, ~/backup.db; ~/backup.db --values",
     "get, ~/backup.db /registry/k1",
     "log, ~/backup.db /registry/k1",
     "diff, ~/backup.db@rev:4 ~/backup.db; ~/backup.db ~/backup.db@rev:4",
     "salvage, ~/old -o ~/saved.db --plan; ~/without-db -o ~/saved.db",
-    "restore, ~/backup.db --members m1=http://127.0.0.1:2380 --output-dir ~/restored",
+    "restore, ~/backups@latest --members m1=http://127.0.0.1:2380 --output-dir ~/restored",
     "inspect, ~/one-meta.db; ~/backup.db --pages; ~/backup.db --page 2; ~/backup.db --bucket key;"
         + " ~/old/member/wal; ~/old/member/wal --records; ~/0000000000000001-0000000000000003.snap"
   })
@@ -72,6 +77,20 @@ class JsonFieldsIT {
     Set<String> all = Set.copyOf(printed);
     printed.removeIf(path -> all.stream().anyMatch(other -> other.startsWith(path + ".")));
     assertThat(printed).containsExactlyInAnyOrderElementsOf(documented(verb));
+  }
+
+  @Test
+  void theVerbsOfALiveClusterPrintTheirFields() throws IOException {
+    try (RealEtcd etcd =
+        RealEtcd.start(EtcdPrograms.assumeAny().getFirst(), folder.resolve("live"))) {
+      Files.writeString(
+          folder.resolve("live.yaml"),
+          "repository: file:%1$s/fresh\ncluster: {name: prod, endpoints: ['%2$s']}\nbackup: {work-dir: %1$s/work}\n"
+              .formatted(folder, etcd.clientUrl()));
+      aVerbPrintsItsFields("save", "~/live.db -c ~/live.yaml");
+      aVerbPrintsItsFields("backup", "-c ~/live.yaml --machine-id a");
+    }
+    aVerbPrintsItsFields("points", "~/fresh; ~/backups");
   }
 
   @Slow

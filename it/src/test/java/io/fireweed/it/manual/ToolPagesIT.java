@@ -44,6 +44,15 @@ class ToolPagesIT {
   }
 
   @Test
+  void fireweedUsesARepository() throws Exception {
+    Page page = Page.of("docs/fireweed.md");
+    Samples.repository(folder);
+    assertThat(operator.follow(page, "Use a repository"))
+        .contains("verdict    sound", "etcd --name m1");
+    assertThat(operator.follow(page, "Remove old backups")).contains("would delete 0 objects");
+  }
+
+  @Test
   void etcdutlWorksOnFiles() throws Exception {
     Page page = Page.of("docs/etcdutl.md");
     Samples.memberAndBackup(folder);
