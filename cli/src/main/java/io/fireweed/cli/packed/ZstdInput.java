@@ -24,6 +24,8 @@ final class ZstdInput extends InputStream {
   /// What `zstd -d` takes without being told to take more.
   private static final int MAX_WINDOW_LOG = 27;
 
+  private static final int WINDOW_OFFSET = 5;
+
   private final InputStream in;
   private final ZstdDecompressCtx decoder;
 
@@ -96,11 +98,12 @@ final class ZstdInput extends InputStream {
     if (dictionary != 0) {
       throw new UnsupportedException("packed with zstd and dictionary " + dictionary);
     }
-    long window =
-        segment
-            ? number(head, 1 << (flags >> 6))
-            : (1L << (10 + (windowByte >> 3))) / 8 * (8 + (windowByte & 7));
-    if (window > 1L << MAX_WINDOW_LOG) {
+    long length = segment || flags >> 6 != 0 ? number(head, 1 << (flags >> 6)) : -1;
+    long window = segment ? length : (1L << (10 + (windowByte >> 3))) / 8 * (8 + (windowByte & 7));
+    if (window > 1L << MAX_WINDOW_LOG && length >= 0 && length <= 1L << MAX_WINDOW_LOG) {
+      // So little content cannot use the window that it claims, and the library would refuse it.
+      head.put(WINDOW_OFFSET, (byte) ((MAX_WINDOW_LOG - 10) << 3));
+    } else if (window > 1L << MAX_WINDOW_LOG) {
       throw new UnsupportedException(
           "packed with zstd and a window of %d MiB, more than 128".formatted(window >>> 20));
     }

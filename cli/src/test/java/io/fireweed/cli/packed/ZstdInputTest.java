@@ -72,4 +72,13 @@ class ZstdInputTest {
         .isInstanceOf(UnsupportedException.class)
         .hasMessageContaining("window of 1024 MiB");
   }
+
+  @Test
+  void littleContentMayClaimAHugeWindow() throws IOException {
+    byte[] frame =
+        HexFormat.of().parseHex("28b52ffd" + "80" + "a8" + "03000000" + "190000" + "616263");
+    try (InputStream in = new ZstdInput(new ByteArrayInputStream(frame))) {
+      assertThat(in).hasContent("abc");
+    }
+  }
 }
