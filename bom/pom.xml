@@ -63,6 +63,11 @@
       </dependency>
       <dependency>
         <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-archive</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
         <artifactId>fireweed-recovery</artifactId>
         <version>${project.version}</version>
       </dependency>
