@@ -11,13 +11,14 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// A store that tells a test before and after each change, and may list less than it has.
-record HookedStore(ObjectStore real, Hook hook, Predicate<String> isListed) implements ObjectStore {
+public record HookedStore(ObjectStore real, Hook hook, Predicate<String> isListed)
+    implements ObjectStore {
   @FunctionalInterface
-  interface Hook {
+  public interface Hook {
     void at(String name) throws IOException;
   }
 
-  static UnaryOperator<ObjectStore> calling(Hook hook) {
+  public static UnaryOperator<ObjectStore> calling(Hook hook) {
     return real -> new HookedStore(real, hook, _ -> true);
   }
 

@@ -57,10 +57,15 @@ public final class LoopDisk implements AutoCloseable {
 
   /// Makes one and mounts it on a new directory, or has the test skipped where that is not allowed.
   public static LoopDisk assume(Kind kind, Path at) throws IOException {
+    return assume(kind, at, BYTES);
+  }
+
+  /// The same with another size.
+  public static LoopDisk assume(Kind kind, Path at, long sizeBytes) throws IOException {
     Files.createDirectories(at);
     Path image = Path.of(at + ".img");
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
-      file.setLength(BYTES);
+      file.setLength(sizeBytes);
     }
     String program = kind.make.getFirst();
     ProgramRun found = run(List.of("sh", "-c", "command -v " + program));

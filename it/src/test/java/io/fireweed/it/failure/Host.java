@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// A machine of its own as far as the network goes: a namespace with one link to a bridge. It lasts
 /// while a process holds it, which ends with this one.
-final class Host implements AutoCloseable {
+public final class Host implements AutoCloseable {
   private static final AtomicInteger MADE = new AtomicInteger();
   private static final int PEER_PORT = 2380;
 
@@ -22,13 +22,13 @@ final class Host implements AutoCloseable {
   private final Process holder;
 
   /// Makes the bridge. This process must be in a new namespace, from which nothing leads out.
-  static void makeBridge() {
+  public static void makeBridge() {
     assertThat(shell("ip -o link show up")).as("links of this network namespace").isEmpty();
     shell(
         "ip link set lo up; ip link add hub address 02:00:00:00:00:01 type bridge; ip addr add 10.77.0.1/16 dev hub; ip link set hub up");
   }
 
-  Host() throws IOException {
+  public Host() throws IOException {
     holder = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; exec cat").start();
     assertThat(holder.getInputStream().read()).as("a new namespace").isPositive();
     shell(
@@ -38,18 +38,18 @@ final class Host implements AutoCloseable {
     inside("nft add table f; nft \"add chain f in { type filter hook input priority 0; }\"");
   }
 
-  ClusterPlan.Member place(String name) {
+  public ClusterPlan.Member place(String name) {
     String url = "http://" + address + ":";
     return new ClusterPlan.Member(name, url + 2379, url + PEER_PORT, url + 2381);
   }
 
   /// {@return the words in front of a command that is to run here}
-  String enter() {
+  public String enter() {
     return "nsenter --net --target " + holder.pid();
   }
 
   /// No packet from there arrives.
-  void ignore(Host other) {
+  public void ignore(Host other) {
     rule(other, "drop");
   }
 
@@ -78,7 +78,7 @@ final class Host implements AutoCloseable {
     };
   }
 
-  void heal() {
+  public void heal() {
     inside("nft flush chain f in");
   }
 
