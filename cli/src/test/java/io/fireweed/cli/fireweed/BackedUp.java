@@ -1,4 +1,5 @@
 package io.fireweed.cli.fireweed;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -210,6 +211,7 @@ final class BackedUp {
   static String shell(String command) {
     ProgramRun run = ProgramRun.of(List.of("sh", "-c", command), Map.of(), Duration.ofMinutes(2));
     assumeTrue(run.exitCode() != 127, run::err);
-    return run.requireSuccess().out();
+    assertThat(run.exitCode()).as("%s%s", run.out(), run.err()).isZero();
+    return run.out();
   }
 }
