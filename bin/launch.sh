@@ -1,6 +1,6 @@
 # Shared by the launchers in this folder, and by ./dev. POSIX sh; only defines functions.
 #
-#   start TOOL SCRIPT MAIN MODE ARG...   run the main class; never returns. MODE: short, long or server
+#   start TOOL SCRIPT MAIN MODE ARG...   run the main class; never returns. MODE: see choose_flags
 #   publish FOLDER STAMP                 make what Maven left in cli/FOLDER the build that runs
 #
 # Layout. From a release: ROOT/lib holds the jars and ROOT/runtime may hold a JDK; that of a package
@@ -286,6 +286,13 @@ choose_flags() {
       # Reflection generates no classes, and Netty sets up only the kind of allocator that gRPC uses.
       tuning="$tuning -Djdk.reflect.useNativeAccessorOnly=true -Dio.netty.allocator.type=pooled"
       ;;
+    timer)
+      # Short work, but for the rare run that takes a base: only the second compiler digests and
+      # encrypts in hardware. So both are there, and start late.
+      choose_flags short
+      tuning="$tuning -XX:TieredStopAtLevel=4 -XX:InlineSmallCode=500 -XX:CompileThresholdScaling=8
+        -XX:Tier4CompileThreshold=100000 -XX:Tier4BackEdgeThreshold=250000 -Xmn16m"
+      ;;
     long) tuning="-XX:+UseSerialGC -Xmx256m -XX:InlineSmallCode=500 $no_log" ;;
     server)
       tuning='-XX:+UseG1GC -Xms32m -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError
@@ -360,12 +367,40 @@ learn_calls() {
     limit='timeout -s KILL 20'
     learn etcdctl.EtcdCtl "$@" watch --rev 1 key -- false
     learn etcdctl.EtcdCtl "$@" lock name true
+    (cd "$making" && making=. runs=100 && learn_backup) || :
     limit=
   fi
   learn etcdctl.EtcdCtl "$@" snapshot save "$making/saved.db"
   kill $member 2>/dev/null || :
   member=
 }
+
+learn_backup() {
+  limit='timeout -s KILL 60'
+  learn fireweed.Fireweed init repository --encrypt --output kit
+  with_backup_calls "$address" learn packaging.ToolTraining
+}
+
+# Runs the command after $1 with the calls that train a backup of the member at $1: a base, a segment,
+# the way back. `repository` and `kit` are in this folder, as fireweed init made them.
+with_backup_calls() (
+  at=$1
+  shift
+  unset ETCDCTL_ENDPOINTS
+  cat >backup.yaml <<END
+repository: file:repository
+cluster:
+  name: training
+  endpoints: ["http://$at"]
+machine-id: training
+backup: {every: 30s, witness: 1ms, work-dir: state}
+keep: {last: 1}
+encryption: {recipients: [$(grep -o 'age1[a-z0-9]*' kit | sed 1q)], identity-file: kit}
+END
+  "$@" 'fireweed backup -c backup.yaml' "etcdctl --endpoints=$at put key other" \
+    'fireweed backup -c backup.yaml' 'fireweed points -c backup.yaml' \
+    "fireweed restore @latest -c backup.yaml --members back=http://$at"
+)
 
 # What the environment tells etcd's programs is not meant for a training, above all where data is.
 forget_etcd_settings() {
@@ -456,7 +491,7 @@ add_cache_flags() {
 delay_compilers() {
   first='-XX:Tier0InvokeNotifyFreqLog=10 -XX:Tier0BackedgeNotifyFreqLog=12'
   case $mode in
-    short) tuning="$tuning $first -XX:-AOTReplayTraining" ;;
+    short | timer) tuning="$tuning $first -XX:-AOTReplayTraining" ;;
     server) tuning="$tuning $first -XX:Tier2InvokeNotifyFreqLog=14 -XX:Tier2BackedgeNotifyFreqLog=19" ;;
   esac
 }
