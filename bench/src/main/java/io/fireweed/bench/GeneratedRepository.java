@@ -130,6 +130,7 @@ final class GeneratedRepository {
       put(
           position
               .into(Label.of(ObjectKind.BASE, 1, history.revision(), 1, Instant.now()))
+              .with("history", HISTORY)
               .with("version", "3.5.0")
               .with("bytes", Files.size(file))
               .with("content", digest),

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -24,6 +25,9 @@ public final class BusyCluster implements AutoCloseable {
   private static final MethodDescriptor<byte[], byte[]> PUT = Driver.unary("KV/Put");
   private static final String SENT = "etcd_network_client_grpc_sent_bytes_total ";
   private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  /// A member that is 5,000 entries behind refuses puts.
+  private static final int MAX_UNDER_WAY = 500;
 
   private final ClusterPlan plan;
   private final Team team;
@@ -70,23 +74,25 @@ public final class BusyCluster implements AutoCloseable {
 
   /// Sends exactly `count` puts at the steady rate, to all members in turn, and awaits them.
   ///
-  /// @return how long the slowest hundredth waited, in microseconds
+  /// @return how long the slowest hundredth waited from when they were due, in microseconds
   public double write(int count, Supplier<PutRequest> puts) {
     Latencies latencies = new Latencies();
     CompletableFuture<Boolean> done = new CompletableFuture<>();
+    Semaphore underWay = new Semaphore(MAX_UNDER_WAY);
     long start = System.nanoTime();
     for (int i = 0; i < count && !done.isDone(); i++) {
       byte[] request = puts.get().toByteArray();
-      LockSupport.parkNanos(
-          start + TimeUnit.SECONDS.toNanos(i) / WRITES_PER_SECOND - System.nanoTime());
-      long sent = System.nanoTime();
+      long due = start + TimeUnit.SECONDS.toNanos(i) / WRITES_PER_SECOND;
+      LockSupport.parkNanos(due - System.nanoTime());
+      underWay.acquireUninterruptibly();
       Driver driver = team.members().get(i % team.members().size()).driver();
       driver.call(
-          i,
+          0,
           PUT,
           request,
           (status, _) -> {
-            latencies.add(System.nanoTime() - sent);
+            latencies.add(System.nanoTime() - due);
+            underWay.release();
             if (!status.isOk()) {
               done.completeExceptionally(status.asRuntimeException());
             } else if (latencies.count() == count) {
