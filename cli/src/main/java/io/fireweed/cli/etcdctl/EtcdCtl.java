@@ -21,7 +21,7 @@ public final class EtcdCtl {
   private static final String DETAILS =
       """
       Every flag below is also taken from the environment, as ETCDCTL_ENDPOINTS and the like;
-      ETCDCTL_API=3 is accepted.
+      ETCDCTL_API is accepted and changes nothing.
 
       The offline commands of etcdctl 3.4 and 3.5, which newer releases moved to etcdutl: snapshot
       status, snapshot restore, defrag --data-dir.
@@ -57,6 +57,7 @@ public final class EtcdCtl {
                 AlarmCommands.group(),
                 AuthCommands.group(),
                 CheckCommands.group(),
+                ClusterHealth.command(),
                 CompactionCommand.command(),
                 Completion.command(),
                 DelCommand.command(),

@@ -51,6 +51,18 @@ class ConnectionIT {
       String certificate = "--cert=" + temporary.resolve("rsa.pem");
       String key = "--key=" + temporary.resolve("rsa-pkcs1.key");
       same(programs, tls, "--insecure-skip-tls-verify", certificate, key, "get", "a");
+      for (String trust : List.of("--ca-file=" + ca, "--insecure-skip-tls-verify")) {
+        CtlRun old =
+            CtlRun.against(
+                tls,
+                Map.of(),
+                "",
+                trust,
+                certificate.replace("--cert=", "--cert-file="),
+                key.replace("--key=", "--key-file="),
+                "cluster-health");
+        assertThat(old.out()).as("%s", old).contains("result from " + tls);
+      }
       // Without its certificate, without trust in the server, in the clear: all end in time.
       same(programs, tls, authority, "--command-timeout=1s", "get", "a");
       same(programs, tls, certificate, key, "--command-timeout=1s", "get", "a");
