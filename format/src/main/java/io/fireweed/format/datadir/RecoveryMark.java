@@ -91,4 +91,10 @@ public record RecoveryMark(String plan, String member, String machine, List<Stri
       file.publish();
     }
   }
+
+  /// Removes it for good: one that came back after a power cut would wait for every member again.
+  public static void delete(Disk disk, MemberDir place) throws IOException {
+    disk.delete(path(place));
+    disk.forceDirectory(place.memberDir());
+  }
 }

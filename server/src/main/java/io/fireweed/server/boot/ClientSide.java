@@ -8,6 +8,7 @@ import io.fireweed.server.auth.Rights;
 import io.fireweed.server.auth.Tokens;
 import io.fireweed.server.cluster.CorruptionChecks;
 import io.fireweed.server.cluster.CorruptionTimer;
+import io.fireweed.server.cluster.RecoveryWatch;
 import io.fireweed.server.compact.AutoCompaction;
 import io.fireweed.server.compact.CompactionPlan;
 import io.fireweed.server.config.Compaction;
@@ -56,6 +57,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,7 +114,7 @@ final class ClientSide {
     this.leaderWatch = new LeaderWatch(member);
     this.lessor = lessor();
     this.dialogue = new Dialogue(config, running, lessor, others, parts);
-    this.offered = offered(tokens);
+    this.offered = offered(tokens, () -> running.recovery().flatMap(RecoveryWatch::findObjection));
   }
 
   /// {@return what other members may ask this one}
@@ -136,7 +138,7 @@ final class ClientSide {
     return dialogue;
   }
 
-  private Offered offered(Tokens tokens) throws IOException {
+  private Offered offered(Tokens tokens, Supplier<Optional<String>> recovery) throws IOException {
     member.tell(tokens);
     Rights rights =
         new LiveRights(
@@ -155,12 +157,12 @@ final class ClientSide {
         service ->
             ReadableRequests.of(
                 ServerInterceptors.intercept(service, guard, CallOrigin.interceptor())));
-    RouteTable site = Site.whole(config, member, metrics);
+    RouteTable site = Site.whole(config, member, metrics, recovery);
     if (config.limits().gateway()) {
       // Paths of earlier releases have become these at the door.
       site.under(GatewayPaths.ROOT, gateway(services));
     }
-    return new Offered(services, site, Site.monitoring(member, metrics));
+    return new Offered(services, site, Site.monitoring(member, metrics, recovery));
   }
 
   private List<ServerServiceDefinition> services(Rights rights, Tokens tokens) {

@@ -1,5 +1,7 @@
 package io.fireweed.server.boot;
 
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.schema.MemberId;
@@ -42,6 +44,19 @@ final class OwnPlace {
             other -> {
               throw refused(directory, own.get(), other);
             });
+  }
+
+  /// The db of a founder lists nobody else, so only the mark tells that its copy is one.
+  ///
+  /// @throws RefusedException if a recovery has built the directory for another member
+  static void require(MemberDir places, RecoveryMark mark, String name) {
+    if (!mark.member().equals(name)) {
+      throw new RefusedException(
+          "%s: data of member %s expected, found a copy of what plan %s built for %s"
+              .formatted(places.dataDir(), name, mark.plan(), mark.member()),
+          "bring this machine in with: fireweed node join; if this is that member, start it with --name="
+              + mark.member());
+    }
   }
 
   private static RefusedException refused(Path directory, MemberRow own, MemberRow other) {

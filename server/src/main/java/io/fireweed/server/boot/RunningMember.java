@@ -103,6 +103,7 @@ public final class RunningMember implements AutoCloseable {
       PeerSide _ = parts.opened(peers); // Again: nobody may ask a member that has ended.
       WarmUp.once();
       clients.begin();
+      running.recovery().ifPresent(watch -> parts.opened(watch).start());
       introduce(clients, config);
       started = true;
     } finally {

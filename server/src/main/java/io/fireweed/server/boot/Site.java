@@ -11,22 +11,26 @@ import io.fireweed.server.http.Versions;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.metrics.Metrics;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /// A member's HTTP routes.
 final class Site {
   private Site() {}
 
   /// {@return what monitors ask: health and metrics}
-  static RouteTable monitoring(Member member, Metrics metrics) {
+  static RouteTable monitoring(
+      Member member, Metrics metrics, Supplier<Optional<String>> recovery) {
     RouteTable routes = new RouteTable();
-    HealthRoutes.install(routes, member, metrics.health());
+    HealthRoutes.install(routes, member, metrics.health(), recovery);
     InfoRoutes.installMetrics(routes, metrics);
     return routes;
   }
 
   /// {@return what clients ask}
-  static RouteTable whole(MemberConfig config, Member member, Metrics metrics) {
-    RouteTable routes = monitoring(member, metrics);
+  static RouteTable whole(
+      MemberConfig config, Member member, Metrics metrics, Supplier<Optional<String>> recovery) {
+    RouteTable routes = monitoring(member, metrics, recovery);
     Release release = new Release(member);
     InfoRoutes.install(routes, () -> versions(release), List.of("etcd"));
     LiveReadings.follow(metrics, member, () -> versions(release));

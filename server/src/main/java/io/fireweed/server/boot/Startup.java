@@ -1,6 +1,7 @@
 package io.fireweed.server.boot;
 
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.PeerUrl;
@@ -19,6 +20,7 @@ import io.fireweed.raft.Switch;
 import io.fireweed.raft.log.LogPosition;
 import io.fireweed.raft.trace.Trace;
 import io.fireweed.server.cluster.PeerQuestions;
+import io.fireweed.server.cluster.RecoveryWatch;
 import io.fireweed.server.cluster.Release;
 import io.fireweed.server.config.MemberConfig;
 import io.fireweed.server.config.RaftTuning;
@@ -59,13 +61,15 @@ final class Startup {
   ///
   /// @param inbox where the others' messages arrive: the member, or what stands before it
   /// @param met whom it can reach before its log tells; nobody, if it has a log
+  /// @param recovery not started; only if the directory has the mark of one
   record Running(
       LiveMember member,
       Inbox inbox,
       DurableLog log,
       LiveState state,
       PeerTransport transport,
-      List<MemberRow> met) {
+      List<MemberRow> met,
+      Optional<RecoveryWatch> recovery) {
     Running {
       met = List.copyOf(met);
     }
@@ -107,6 +111,8 @@ final class Startup {
   Running open(Parts parts) throws IOException, InterruptedException {
     Disk measured = new MeasuredDisk(disk, metrics.disk());
     DataRights.look(places.dataDir());
+    Optional<RecoveryMark> mark = RecoveryMark.find(disk, places);
+    mark.ifPresent(found -> OwnPlace.require(places, found, config.name()));
     List<MemberRow> met = List.of();
     if (!Founding.hasLog(measured, places)) {
       peers.distrustSrvTargets();
@@ -165,7 +171,11 @@ final class Startup {
           durable,
           state,
           transport,
-          met);
+          met,
+          mark.map(
+              built ->
+                  new RecoveryWatch(
+                      disk, places, built, member, state, new PeerQuestions(peers.client()))));
     }
   }
 

@@ -12,11 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /// The checks themselves. Each tells why it failed, or nothing.
 ///
 /// @param member that is asked
-record HealthChecks(Member member) {
+/// @param recovery why a recovery keeps clients out, while one does
+record HealthChecks(Member member, Supplier<Optional<String>> recovery) {
   private static final String WELL = "";
   private static final Bytes ANY_KEY = Bytes.of("health".getBytes(StandardCharsets.US_ASCII));
 
@@ -25,7 +27,8 @@ record HealthChecks(Member member) {
     DATA_CORRUPTION("data_corruption"),
     SERIALIZABLE_READ("serializable_read"),
     LINEARIZABLE_READ("linearizable_read"),
-    NON_LEARNER("non_learner");
+    NON_LEARNER("non_learner"),
+    RECOVERY("recovery");
 
     private final String text;
 
@@ -38,6 +41,11 @@ record HealthChecks(Member member) {
     }
   }
 
+  /// {@return whether a check is shown} Outside a recovery, only etcd's are.
+  boolean applies(Check check) {
+    return check != Check.RECOVERY || recovery.get().isPresent();
+  }
+
   CompletableFuture<String> run(Check check) {
     return switch (check) {
       case DATA_CORRUPTION ->
@@ -45,6 +53,7 @@ record HealthChecks(Member member) {
               alarmed(AlarmRow.Type.CORRUPT) ? "alarm activated: CORRUPT" : WELL);
       case SERIALIZABLE_READ -> CompletableFuture.completedFuture(read(""));
       case LINEARIZABLE_READ -> linearizableRead("");
+      case RECOVERY -> CompletableFuture.completedFuture(recovery.get().orElse(WELL));
       case NON_LEARNER ->
           CompletableFuture.completedFuture(
               member.cluster().role() == ClusterView.Role.LEARNER

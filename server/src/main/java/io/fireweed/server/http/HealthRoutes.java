@@ -5,8 +5,11 @@ import io.fireweed.server.metrics.HealthMetrics;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// |---|---|
 /// | `/health` | no alarm, a leader, a linearizable read; `?serializable=true`: no alarm, a read |
 /// | `/livez` | serializable_read |
-/// | `/readyz` | data_corruption, serializable_read, linearizable_read, non_learner |
+/// | `/readyz` | data_corruption, serializable_read, linearizable_read, non_learner; recovery |
 ///
 /// Source: etcd server/etcdserver/api/etcdhttp, 3.7.1, and the answers of 3.5.
 public final class HealthRoutes {
@@ -26,17 +29,23 @@ public final class HealthRoutes {
   private final HealthChecks checks;
   private final HealthMetrics metrics;
 
-  private HealthRoutes(Member member, HealthMetrics metrics) {
-    this.checks = new HealthChecks(member);
+  private HealthRoutes(Member member, HealthMetrics metrics, Supplier<Optional<String>> recovery) {
+    this.checks = new HealthChecks(member, recovery);
     this.metrics = metrics;
   }
 
   /// Puts the routes into a table.
-  public static void install(RouteTable table, Member member, HealthMetrics metrics) {
-    HealthRoutes routes = new HealthRoutes(member, metrics);
+  ///
+  /// @param recovery why a recovery keeps clients out, while one does
+  public static void install(
+      RouteTable table, Member member, HealthMetrics metrics, Supplier<Optional<String>> recovery) {
+    HealthRoutes routes = new HealthRoutes(member, metrics, recovery);
     table.at("/health", routes::health);
     routes.installProbe(table, "livez", List.of(HealthChecks.Check.SERIALIZABLE_READ));
-    routes.installProbe(table, "readyz", List.of(HealthChecks.Check.values()));
+    routes.installProbe(
+        table,
+        "readyz",
+        Stream.of(HealthChecks.Check.values()).filter(routes.checks::applies).toList());
   }
 
   private void installProbe(RouteTable table, String name, List<HealthChecks.Check> list) {
@@ -99,6 +108,9 @@ public final class HealthRoutes {
     boolean good = failure.isEmpty();
     metrics.state().with(check.text(), probe).set(good ? 1 : 0);
     metrics.checks().with(check.text(), good ? "success" : "error", probe).increment();
+    if (good && !checks.applies(check)) {
+      return "";
+    }
     return good
         ? "[+]" + check.text() + " ok\n"
         : "[-]" + check.text() + " failed: " + failure + "\n";
