@@ -8,6 +8,7 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.ProcessWords;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.recovery.v2.V3State;
 import java.util.List;
 
 /// The entry point of `etcdutl`.
@@ -35,6 +36,7 @@ public final class EtcdUtl {
                 "timeout", "10s", "how long to wait for a file that is in use (0 waits forever)")),
         new Command.Body.Group(
             List.of(
+                BackupCommand.command(V3State.KEEP),
                 Completion.command(),
                 DefragCommand.command(),
                 HashKvCommand.command(),

@@ -64,6 +64,7 @@ public final class Fireweed {
                 RecoverVerb.command(),
                 NodeVerbs.command(),
                 SalvageVerb.command(),
+                V2Verbs.command(),
                 VerifyVerb.command(),
                 VersionVerb.command(),
                 Completion.command())));

@@ -64,7 +64,11 @@ final class RestoreCommand {
     } catch (Fault | IOException unreadable) {
       return UNKNOWN_MEMBERS;
     }
-    List<Long> voters = report.plan().electorate().voters();
+    return members(rows, report.plan().electorate().voters());
+  }
+
+  /// @param voters empty if the rows alone tell
+  static String members(List<MemberRow> rows, List<Long> voters) {
     List<String> pairs = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (MemberRow row : rows.stream().sorted(Comparator.comparing(MemberRow::name)).toList()) {

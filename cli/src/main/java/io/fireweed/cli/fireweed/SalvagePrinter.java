@@ -120,6 +120,9 @@ final class SalvagePrinter {
                 + Humanize.bytes(report.status().sizeBytes())
                 + ", hash "
                 + Integer.toHexString(report.status().hash()));
+        if (report.status().userKeyCount() == 0) {
+          out.println("note      keys of the old v2 API are in no snapshot: fireweed v2 ls DIR...");
+        }
         losses(report.plan());
         out.println("next      " + next);
       }
@@ -201,6 +204,7 @@ final class SalvagePrinter {
       case Source.MemberDb(int member, DbEvidence.Whole db) ->
           "db of " + name(survivors, member) + ", revision " + db.revision();
       case Source.Snapshot(DbEvidence.Whole db, _) -> db.path() + ", revision " + db.revision();
+      case Source.V2Store(_, Path file) -> file.toString();
       case Source.EmptyStore() -> "an empty store, since the log is whole from its first entry";
     };
   }
@@ -305,7 +309,7 @@ final class SalvagePrinter {
     };
   }
 
-  private static List<String> findings(Survivor survivor) {
+  static List<String> findings(Survivor survivor) {
     List<String> findings = new ArrayList<>();
     for (DbEvidence db : survivor.dbs()) {
       switch (db) {

@@ -34,7 +34,7 @@ import java.util.Optional;
 
 /// `fireweed salvage DIR... --output FILE`.
 final class SalvageVerb implements Action {
-  private static final int MAX_DIRECTORIES = 64;
+  static final int MAX_DIRECTORIES = 64;
 
   private static final String DETAILS =
       """
@@ -74,15 +74,23 @@ final class SalvageVerb implements Action {
                 .orShort("o")
                 .required(),
             Flag.string("from", "", "an older `snapshot` to start from"),
-            Flag.string(
-                "uncommitted",
-                "ask",
-                "what to do with intact entries that nothing proves: `ask|keep|drop`"),
-            Flag.strings("wal-dir", "", "WAL directories that are elsewhere, one per DIR in order"),
+            uncommittedFlag(),
+            walDirFlag(),
             Flag.onOff("plan", "decide and print, but write nothing")),
         new Command.Body.Leaf(
             new ArgumentCount.Between(1, MAX_DIRECTORIES),
             UnpackingDisk.through(SalvageVerb::new)));
+  }
+
+  static Flag uncommittedFlag() {
+    return Flag.string(
+        "uncommitted",
+        "ask",
+        "what to do with intact entries that nothing proves: `ask|keep|drop`");
+  }
+
+  static Flag walDirFlag() {
+    return Flag.strings("wal-dir", "", "WAL directories that are elsewhere, one per DIR in order");
   }
 
   @Override
@@ -94,7 +102,7 @@ final class SalvageVerb implements Action {
     SalvagePrinter printer = new SalvagePrinter(call.terminal().out(), format);
     Inquest inquest;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      inquest = salvage(progress).inquest(places(call), from);
+      inquest = salvage(progress).inquest(places(call, call.arguments().size()), from);
     }
     SalvagePlan plan = decide(call, inquest, tail);
     if (call.isOn("plan")) {
@@ -102,7 +110,7 @@ final class SalvageVerb implements Action {
       printer.print(inquest, foreseen);
       return foreseen.losses().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
     }
-    requireNew(call.pathFlag("output"));
+    requireNew(disk, call.pathFlag("output"));
     SalvageReport report;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       report = salvage(progress).carryOut(inquest, plan, call.pathFlag("output"));
@@ -111,7 +119,7 @@ final class SalvageVerb implements Action {
     return report.isProven() ? ExitCode.DONE : ExitCode.DAMAGED;
   }
 
-  private void requireNew(Path output) throws IOException {
+  static void requireNew(Disk disk, Path output) throws IOException {
     if (disk.exists(output)) {
       throw new RefusedException(
           output + ": expected a new file, found that it exists",
@@ -159,7 +167,7 @@ final class SalvageVerb implements Action {
         disk, new BcryptHasher(new SecureRandom(), BcryptHasher.DEFAULT_COST), progress);
   }
 
-  private static UncommittedTail tail(String word) {
+  static UncommittedTail tail(String word) {
     return switch (word) {
       case "ask" -> UncommittedTail.ASK;
       case "keep" -> UncommittedTail.KEEP;
@@ -170,9 +178,10 @@ final class SalvageVerb implements Action {
     };
   }
 
-  private static List<MemberDir> places(Invocation call) {
+  /// {@return the directories that the first `count` arguments name, each once}
+  static List<MemberDir> places(Invocation call, int count) {
     List<String> logs = call.list("wal-dir");
-    int count = call.arguments().size();
+
     if (!logs.isEmpty() && logs.size() != count) {
       throw new CommandFailure(
           ExitCode.USAGE,

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.salvage;
 
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -33,7 +34,7 @@ public record BaseCandidate(Source source, long index, OptionalLong term, long s
       return switch (this) {
         case MemberDb(_, DbEvidence.Whole db) -> Optional.of(db);
         case Snapshot(DbEvidence.Whole db, _) -> Optional.of(db);
-        case EmptyStore() -> Optional.empty();
+        case EmptyStore _, V2Store _ -> Optional.empty();
       };
     }
 
@@ -44,6 +45,9 @@ public record BaseCandidate(Source source, long index, OptionalLong term, long s
 
     /// The older snapshot that the operator gave.
     record Snapshot(DbEvidence.Whole db, Lineage lineage) implements Source {}
+
+    /// A `.snap` file of a survivor: a base for the keys of the v2 API, and for no others.
+    record V2Store(int member, Path file) implements Source {}
 
     /// Nothing: the log is complete from its first entry.
     record EmptyStore() implements Source {}
@@ -68,6 +72,8 @@ public record BaseCandidate(Source source, long index, OptionalLong term, long s
     LogFragment first = chain.stretches().getFirst().fragment();
     return switch (source) {
       case Source.MemberDb(int member, _) ->
+          first.member() == member || LogChain.isByAHolder(first, term, settledTerm);
+      case Source.V2Store(int member, _) ->
           first.member() == member || LogChain.isByAHolder(first, term, settledTerm);
       case Source.Snapshot _, Source.EmptyStore _ -> LogChain.isByAHolder(first, term, settledTerm);
     };

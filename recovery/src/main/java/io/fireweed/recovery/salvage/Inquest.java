@@ -7,6 +7,8 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.HardState;
+import io.fireweed.format.snap.SnapName;
+import io.fireweed.format.wal.EntryCursor;
 import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wal.WalFinding;
 import io.fireweed.recovery.salvage.BaseCandidate.Lineage;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// Brings the survivors together: one history, its best log, its voters, its bases.
 ///
@@ -186,6 +189,28 @@ public record Inquest(
     return survivors.get(number).place().dataDir();
   }
 
+  /// {@return a `.snap` file of a survivor as a state to start from}
+  public static BaseCandidate snapFile(Survivor survivor, Path file, SnapName name) {
+    return new BaseCandidate(
+        new Source.V2Store(survivor.number(), file),
+        name.index(),
+        OptionalLong.of(name.term()),
+        settledTerm(survivor, name.index()));
+  }
+
+  /// Hands over the entries that a plan replays, up to `last`.
+  public void read(SalvagePlan plan, long last, Consumer<Entry> entries) throws IOException {
+    Optional<LogChain> chain = plan.replay().flatMap(all -> all.upTo(last));
+    for (LogChain.Stretch stretch : chain.map(LogChain::stretches).orElse(List.of())) {
+      try (EntryCursor cursor =
+          piece(stretch.fragment()).read(disk, stretch.first(), stretch.last())) {
+        while (cursor.next()) {
+          entries.accept(cursor.entry());
+        }
+      }
+    }
+  }
+
   /// {@return the piece of a log that a fragment stands for}
   LogPiece piece(LogFragment fragment) {
     LogEvidence.Present log = log(fragment);
@@ -250,7 +275,7 @@ public record Inquest(
                   new Source.MemberDb(survivor.number(), db),
                   db.index(),
                   db.term(),
-                  settledTerm(survivor, db)));
+                  settledTerm(survivor, db.index())));
         }
       }
     }
@@ -265,10 +290,10 @@ public record Inquest(
 
   /// The term in which a member knew that the last entry of its db is committed. It applies no
   /// entry before its log says so; a log that ends before the db has lost the record.
-  private static long settledTerm(Survivor survivor, DbEvidence.Whole db) {
+  private static long settledTerm(Survivor survivor, long index) {
     return presentLog(survivor)
         .flatMap(log -> log.survey().hardState())
-        .filter(state -> Long.compareUnsigned(state.commit(), db.index()) >= 0)
+        .filter(state -> Long.compareUnsigned(state.commit(), index) >= 0)
         .map(HardState::term)
         .orElse(BaseCandidate.NOT_SETTLED);
   }

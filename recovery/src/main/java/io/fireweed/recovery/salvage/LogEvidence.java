@@ -11,6 +11,7 @@ import io.fireweed.format.wal.LenientWal;
 import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wal.SnapshotPoint;
 import io.fireweed.format.wal.TermSpan;
+import io.fireweed.format.wal.WalFinding;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalSurvey;
 import java.io.IOException;
@@ -173,11 +174,37 @@ public sealed interface LogEvidence {
       return new Absent(directory, "no such directory");
     }
     ChangeWatch changes = new ChangeWatch();
-    WalSurvey survey = LenientWal.scan(disk, directory, changes);
+    WalSurvey survey = withoutBackupGap(LenientWal.scan(disk, directory, changes));
     Optional<WalMetadata> metadata = survey.metadata();
     if (metadata.isEmpty()) {
       return new Absent(directory, "no segment says whose log it is");
     }
     return new Present(survey, metadata.get(), changes.changes());
+  }
+
+  /// Go's `etcdctl backup` writes the record of its snapshot behind the entries that follow it, so
+  /// the log seems to begin with a gap.
+  private static WalSurvey withoutBackupGap(WalSurvey survey) {
+    List<WalFinding> findings = new ArrayList<>(survey.findings());
+    List<LogPiece> pieces = survey.pieces();
+    boolean isBackup =
+        pieces.size() > 1
+            && pieces.getFirst().isEmpty()
+            && findings.removeIf(
+                finding ->
+                    finding instanceof WalFinding.IndexGap(_, long last, long found)
+                        && last == 0
+                        && survey.validSnapshots().stream()
+                            .anyMatch(point -> point.index() == found - 1));
+    return isBackup
+        ? new WalSurvey(
+            survey.directory(),
+            survey.segments(),
+            survey.metadata(),
+            survey.hardState(),
+            survey.snapshots(),
+            pieces.subList(1, pieces.size()),
+            findings)
+        : survey;
   }
 }

@@ -162,10 +162,10 @@ public final class Salvage {
       Proven proven = prove(work);
       SnapshotSeal.close(disk, work, proven.digest());
       AtomicFile.publish(disk, work, absolute);
-      SalvagePlan judged = inquest.reaching(plan, proven.status().revision());
+
       return new SalvageReport(
           output,
-          rebuilt.inDispute() > 0 ? judged.with(new Loss.InDispute(rebuilt.inDispute())) : judged,
+          judged(inquest, plan, rebuilt, proven.status()),
           inquest.survivors(),
           baseRevision(plan.base()),
           proven.status().revision(),
@@ -176,6 +176,21 @@ public final class Salvage {
     } finally {
       disk.delete(work);
     }
+  }
+
+  /// Writes the state of a plan as a plain db, for a caller that goes on with it, and forces it or
+  /// removes it. {@return the losses}
+  public List<Loss> writeDb(Inquest inquest, SalvagePlan plan, Path db) throws IOException {
+    Rebuilt rebuilt = rebuild(inquest, plan, db);
+    try (DbFile image = DbFile.open(disk, db)) {
+      return judged(inquest, plan, rebuilt, readBack(image)).losses();
+    }
+  }
+
+  private static SalvagePlan judged(
+      Inquest inquest, SalvagePlan plan, Rebuilt rebuilt, StatusHash status) {
+    SalvagePlan judged = inquest.reaching(plan, status.revision());
+    return rebuilt.inDispute() > 0 ? judged.with(new Loss.InDispute(rebuilt.inDispute())) : judged;
   }
 
   /// @param withoutReads see [Applier#revisionsWithoutReads]

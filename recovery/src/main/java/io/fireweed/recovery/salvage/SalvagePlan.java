@@ -60,6 +60,11 @@ public record SalvagePlan(
       this(fragments, bases, certain, electorate, List.of());
     }
 
+    /// {@return the same logs with other states to start from}
+    public Evidence withBases(List<BaseCandidate> others) {
+      return new Evidence(fragments, others, certain, electorate, doubts);
+    }
+
     /// {@return the fragment an election would prefer}
     Optional<LogFragment> best() {
       return fragments.stream().max(Comparator.comparing(LogFragment::end));

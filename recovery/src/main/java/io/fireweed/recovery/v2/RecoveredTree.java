@@ -1,0 +1,38 @@
+package io.fireweed.recovery.v2;
+
+import io.fireweed.format.v2.Store;
+import io.fireweed.recovery.salvage.Inquest;
+import io.fireweed.recovery.salvage.LogPosition;
+import io.fireweed.recovery.salvage.SalvagePlan;
+import io.fireweed.recovery.salvage.Survivor;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// A v2 store, and what it is worth.
+///
+/// @param end the last entry that it reflects
+/// @param lastFile the file that was written last
+/// @param logs nothing for a lone `.snap` file
+/// @param notes what an operator should know, though it cost nothing
+/// @param losses empty exactly if no acknowledged write can be missing
+public record RecoveredTree(
+    Store store,
+    LogPosition end,
+    Path lastFile,
+    Optional<Logs> logs,
+    List<String> notes,
+    List<String> losses) {
+  /// The directories, and what was decided about them.
+  public record Logs(Inquest inquest, SalvagePlan plan, UncommittedTail tail) {}
+
+  public RecoveredTree {
+    notes = List.copyOf(notes);
+    losses = List.copyOf(losses);
+  }
+
+  public List<Survivor> survivors() {
+    return logs.map(found -> found.inquest().survivors()).orElse(List.of());
+  }
+}

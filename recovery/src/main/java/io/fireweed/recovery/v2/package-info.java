@@ -1,0 +1,14 @@
+/// The keys of etcd's old API, out of what members left. Which entries count is decided by
+/// `recovery.salvage`; here `.snap` files take the place of its dbs.
+///
+/// | class | job |
+/// |---|---|
+/// | [FlatDisk], [RunningDisk] | directories that salvage would not open |
+/// | [TreeRecovery], [RecoveredTree] | the tree as of the last entry, and what it is worth |
+/// | [TreeTime], [TreeAccounts] | the moment from which times to live count; users and roles |
+/// | [KeyMapping], [KeyMigration], [V3State] | the tree as v3 keys in a snapshot |
+/// | [LegacyBackup] | a data directory for `--force-new-cluster` |
+@NullMarked
+package io.fireweed.recovery.v2;
+
+import org.jspecify.annotations.NullMarked;
