@@ -1,4 +1,5 @@
 package io.fireweed.cli.fireweed;
+import io.fireweed.fixtures.Eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,6 +60,8 @@ class V2StoreIT {
 
   private static void history(V2Client client, Random random) throws Exception {
     RealEtcd etcd = client.etcd();
+    // The cluster's version takes the third index, and decides about updates of directories.
+    Eventually.within(Duration.ofMinutes(2), () -> "a version", () -> client.index() >= 3);
     List<String> urls =
         ClusterPlan.of(2).members().stream()
             .map(member -> "--peer-urls=" + member.peerUrl())

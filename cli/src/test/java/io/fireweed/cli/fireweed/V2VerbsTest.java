@@ -1,7 +1,6 @@
 package io.fireweed.cli.fireweed;
-import io.fireweed.format.wal.WalRecord;
-import io.fireweed.format.wal.LenientWal;
-import java.util.ArrayList;
+import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.disk.DiskFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,8 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.LeaseRow;
+import io.fireweed.format.wal.LenientWal;
+import io.fireweed.format.wal.WalRecord;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -86,6 +88,7 @@ class V2VerbsTest {
         .isEqualTo("Weidenröschen <\"&\">");
     assertThat(v2(0, "get @v23 /locks/c").out()).contains("with /locks");
     v2(5, "get @v23 /gone");
+    assertThat(v2(5, "ls @m1/member/snap").err()).contains("the directory above");
     v2(5, "get @v23 /../0/version");
     v2(5, "get @v23 /app --value-only");
     v2(3, "get @m1 /gone --uncommitted keep");
@@ -121,6 +124,17 @@ class V2VerbsTest {
     v2(4, "ls @m1");
     assertThat(v2(3, "ls @m1 --uncommitted keep").out()).contains("/last");
     assertThat(v2(3, "ls @m1 --uncommitted drop").out()).contains("/app").doesNotContain("/last");
+  }
+
+  @Test
+  void aRunningEtcd2IsKnownByItsLock() throws IOException {
+    try (DiskFile held = new LocalDisk().openRead(folder.resolve("v23" + WAL))) {
+      held.lock(LockMode.EXCLUSIVE);
+
+      v2(4, "ls @v23");
+      V2Answers.backup(folder.resolve("v23"), folder.resolve("b"), "--with-v3=false")
+          .requireExit(0);
+    }
   }
 
   @Test

@@ -1,4 +1,6 @@
 package io.fireweed.format.wal;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.disk.LockMode;
 
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
@@ -129,6 +131,17 @@ public final class PaddingDisk extends LayeredDisk {
       super(file);
       this.file = file;
       this.pieces = pieces;
+    }
+
+    /// etcd 2 holds its segments with `flock`.
+    @Override
+    public boolean isRangeLocked() throws IOException {
+      try {
+        file.lock(LockMode.SHARED);
+        return file.isRangeLocked();
+      } catch (RefusedException held) {
+        return true;
+      }
     }
 
     @Override

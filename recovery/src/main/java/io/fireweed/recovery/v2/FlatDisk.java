@@ -1,4 +1,5 @@
 package io.fireweed.recovery.v2;
+import io.fireweed.format.fault.NotFoundException;
 
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
@@ -21,6 +22,11 @@ final class FlatDisk extends LayeredDisk {
   /// {@return the place under which this disk shows a directory of either layout}
   MemberDir admit(MemberDir place) throws IOException {
     Path top = place.dataDir();
+    if (top.endsWith("member/snap") || top.endsWith("member/wal")) {
+      throw new NotFoundException(
+          top + ": expected the data directory of a member, found a part of one",
+          "give the directory above it: v2 keys are in both snap and wal");
+    }
     if (kind(top) != FileKind.DIRECTORY
         || exists(place.memberDir())
         || !(exists(top.resolve("snap")) || exists(top.resolve("wal")))) {

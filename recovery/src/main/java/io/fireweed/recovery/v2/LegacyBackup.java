@@ -1,4 +1,5 @@
 package io.fireweed.recovery.v2;
+import io.fireweed.format.wal.PaddingDisk;
 
 import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
@@ -91,7 +92,7 @@ public record LegacyBackup(Disk disk, V3State v3) {
 
   private RecoveredTree read(MemberDir source) throws IOException {
     if (disk.kind(source.dataDir()) != FileKind.DIRECTORY
-        || source.inUse(disk) instanceof InUse.Free) {
+        || source.inUse(new PaddingDisk(disk)) instanceof InUse.Free) {
       return whole(disk, source);
     }
     if (v3 == V3State.KEEP) {

@@ -1,4 +1,5 @@
 package io.fireweed.recovery.v2;
+import io.fireweed.format.disk.LockMode;
 
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
@@ -24,6 +25,9 @@ final class RunningDisk extends LayeredDisk {
   @Override
   protected DiskFile layered(DiskFile file) {
     return new LayeredFile(file) {
+      @Override
+      public void lock(LockMode mode) {}
+
       @Override
       public boolean isRangeLocked() {
         return false;
