@@ -7,11 +7,13 @@ import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.HeadStart;
 import io.fireweed.cli.command.ProcessWords;
 import io.fireweed.cli.command.Terminal;
+import io.fireweed.cli.etcdutl.BackupCommand;
 import io.fireweed.cli.etcdutl.ReleaseStyle;
 import io.fireweed.cli.etcdutl.SnapshotRestore;
 import io.fireweed.cli.etcdutl.SnapshotStatus;
 import io.fireweed.cli.etcdutl.VersionCommand;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.recovery.v2.V3State;
 import java.util.List;
 
 /// The entry point of `etcdctl`.
@@ -24,7 +26,7 @@ public final class EtcdCtl {
       ETCDCTL_API is accepted and changes nothing.
 
       The offline commands of etcdctl 3.4 and 3.5, which newer releases moved to etcdutl: snapshot
-      status, snapshot restore, defrag --data-dir.
+      status, snapshot restore, defrag --data-dir, backup.
 
       Restore writes what 3.5 writes: the members of the old cluster are removed, which etcdctl 3.4
       leaves in place and 3.6 refuses to start on.
@@ -56,6 +58,7 @@ public final class EtcdCtl {
             List.of(
                 AlarmCommands.group(),
                 AuthCommands.group(),
+                BackupCommand.command(V3State.DROP),
                 CheckCommands.group(),
                 ClusterHealth.command(),
                 CompactionCommand.command(),

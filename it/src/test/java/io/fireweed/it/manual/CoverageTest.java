@@ -29,7 +29,8 @@ class CoverageTest {
     "docs/etcdutl.md, ToolPagesIT",
     "docs/fireweed.md, ToolPagesIT",
     "docs/proxy.md, ProxyPageIT",
-    "docs/salvage.md, ToolPagesIT"
+    "docs/salvage.md, ToolPagesIT",
+    "docs/v2.md, V2PageIT"
   })
   void everySectionWithCommandsIsNamedByATest(String name, String tests) throws IOException {
     StringBuilder source = new StringBuilder();
