@@ -14,6 +14,7 @@ package io.fireweed.format.datadir;
 /// | `member/wal/0.tmp`, `1.tmp` | `WAL_PREALLOCATED` |
 /// | `.touch` | `WRITE_PROBE` |
 /// | `member/durable.mark` | `DURABLE_MARK` |
+/// | `recovery.mark`, `.fireweed-node`, `fireweed-new`, `before-*` | `OF_RECOVERY` |
 ///
 /// Source: data directories of etcd 3.4.23 to 3.7.1; the mark is our own member's, etcd ignores it.
 public enum FileRole {
@@ -36,6 +37,8 @@ public enum FileRole {
   WRITE_PROBE,
   /// How far the log is durable at least, by our own member.
   DURABLE_MARK,
+  /// What `fireweed node` keeps or is building, and its marks.
+  OF_RECOVERY,
   /// The name of something that etcd keeps as a file, but it is a directory or a device.
   WRONG_KIND,
   /// Nothing that etcd wrote.

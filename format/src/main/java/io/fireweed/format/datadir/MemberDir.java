@@ -108,6 +108,7 @@ public record MemberDir(Path dataDir, Path walDir) {
                 WAL_PREALLOCATED,
                 WRITE_PROBE,
                 DURABLE_MARK,
+                OF_RECOVERY,
                 WRONG_KIND,
                 FOREIGN ->
                 false;
@@ -206,6 +207,10 @@ public record MemberDir(Path dataDir, Path walDir) {
 
   private FileRole role(Disk disk, Path directory, Path path) throws IOException {
     String name = String.valueOf(path.getFileName());
+    if (name.startsWith("before-")
+        || List.of(RecoveryMark.NAME, ".fireweed-node", "fireweed-new").contains(name)) {
+      return FileRole.OF_RECOVERY;
+    }
     FileRole byName =
         directory.equals(snapDir())
             ? snapRole(name)

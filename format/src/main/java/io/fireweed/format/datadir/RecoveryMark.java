@@ -51,6 +51,8 @@ public record RecoveryMark(String plan, String member, String machine, List<Stri
       file.readFully(ByteBuffer.wrap(text), 0);
       List<String> lines = new String(text, StandardCharsets.UTF_8).lines().toList();
       if (lines.indexOf(FIRST_LINE) != 0
+          || file.size() > MAX_BYTES
+          || text[text.length - 1] != '\n'
           || Stream.of("plan", "member", "machine")
               .anyMatch(field -> values(lines, field).size() != 1)) {
         throw new CorruptException(

@@ -96,7 +96,13 @@ final class DirectoryExam {
   private void look(MemberFile file) {
     Path path = file.path();
     switch (file.role()) {
-      case DB, WAL_SEGMENT, RAFT_SNAPSHOT, WAL_PREALLOCATED, RECEIVED_DB, DURABLE_MARK -> {}
+      case DB,
+          WAL_SEGMENT,
+          RAFT_SNAPSHOT,
+          WAL_PREALLOCATED,
+          RECEIVED_DB,
+          DURABLE_MARK,
+          OF_RECOVERY -> {}
       case PARTIAL_DB ->
           chart.note(
               Cause.LEFTOVER, path + ": a db that was being received; etcd deletes it at start");

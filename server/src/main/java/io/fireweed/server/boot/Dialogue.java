@@ -13,6 +13,7 @@ import io.fireweed.server.cluster.OutdatedChecks;
 import io.fireweed.server.cluster.Pauses;
 import io.fireweed.server.cluster.PeerQuestions;
 import io.fireweed.server.cluster.ReadableLog;
+import io.fireweed.server.cluster.RecoveryWatch;
 import io.fireweed.server.cluster.Release;
 import io.fireweed.server.cluster.VersionMonitor;
 import io.fireweed.server.cluster.VersionSurvey;
@@ -85,7 +86,9 @@ final class Dialogue {
             founded(config, member),
             wanted,
             config.integrity().downgradeCheckTime());
-    ReadableLog log = new ReadableLog(running.log(), running.state(), survey(requestTimeout));
+    ReadableLog log =
+        new ReadableLog(
+            running.log(), running.state(), survey(requestTimeout), () -> awaitsJoiners(running));
     OutdatedChecks checks = new OutdatedChecks(member, survey(requestTimeout));
     DowngradeReadiness downgrade = new DowngradeReadiness(member, running.state(), running.log());
     member.tell(downgrade);
@@ -97,6 +100,16 @@ final class Dialogue {
   private static EtcdVersion founded(MemberConfig config, LiveMember member) {
     EtcdRelease usual = member.state().revision() > 1 ? EtcdRelease.V3_5 : EtcdRelease.V3_7;
     return config.bootstrap().version().orElse(usual).version();
+  }
+
+  /// The joiners of a recovery have the restored db and need the whole log since. Etcd 3.7, for
+  /// which it would be cut, cannot join a cluster of 3.4.
+  private static boolean awaitsJoiners(Startup.Running running) {
+    return running.recovery().flatMap(RecoveryWatch::findObjection).isPresent()
+        && new Release(running.member())
+            .cluster()
+            .filter(version -> version.compareTo(EtcdRelease.V3_5.version()) < 0)
+            .isPresent();
   }
 
   private static Duration requestTimeout(MemberConfig config) {

@@ -167,7 +167,7 @@ final class Startup {
       LiveMember member = parts.opened(member(durable, state, transport, at.applied().term()));
       return new Running(
           member,
-          isFounder(durable) ? gate(member, durable, state) : member,
+          isFounder(durable) ? gate(member, durable, state, transport) : member,
           durable,
           state,
           transport,
@@ -185,7 +185,8 @@ final class Startup {
     return log.lastIndex() > 0 && log.term(log.lastIndex()) <= 1;
   }
 
-  private Inbox gate(LiveMember member, DurableLog durable, LiveState state) {
+  private Inbox gate(
+      LiveMember member, DurableLog durable, LiveState state, PeerTransport transport) {
     return new NewcomerGate(
         member,
         durable.lastIndex(),
@@ -193,6 +194,7 @@ final class Startup {
             config,
             new MemberId(member.id()),
             () -> state.look(tables -> List.copyOf(tables.members().members())),
+            transport::urlsOfStranger,
             new PeerQuestions(peers.client())),
         () -> member.cluster().leader() == member.id(),
         known ->

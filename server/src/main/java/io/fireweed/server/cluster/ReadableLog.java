@@ -6,6 +6,7 @@ import io.fireweed.server.log.DurableLog;
 import io.fireweed.server.state.LiveState;
 import io.fireweed.server.state.RaftImage;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,9 +25,13 @@ public final class ReadableLog {
   private final DurableLog entries;
   private final LiveState state;
   private final VersionSurvey survey;
+  private final BooleanSupplier isNeeded;
 
   /// @param state what this log was applied to
-  public ReadableLog(DurableLog entries, LiveState state, VersionSurvey survey) {
+  /// @param isNeeded whether the log is to stay whole for now
+  public ReadableLog(
+      DurableLog entries, LiveState state, VersionSurvey survey, BooleanSupplier isNeeded) {
+    this.isNeeded = isNeeded;
     this.entries = entries;
     this.state = state;
     this.survey = survey;
@@ -35,7 +40,10 @@ public final class ReadableLog {
   /// Does what there is to do.
   public void look() throws IOException {
     long last = entries.lastV2Entry();
-    if (last == 0 || state.durableIndex() < last || isAnyOld(survey.take())) {
+    if (last == 0
+        || state.durableIndex() < last
+        || isNeeded.getAsBoolean()
+        || isAnyOld(survey.take())) {
       return;
     }
     RaftSnapshot taken;

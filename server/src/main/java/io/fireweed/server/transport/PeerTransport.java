@@ -188,6 +188,11 @@ public final class PeerTransport implements Transport, AutoCloseable {
     return peer == null ? Optional.empty() : peer.activeFor();
   }
 
+  /// {@return where a caller that is no member here yet has said it is; empty for any other}
+  public List<String> urlsOfStranger(long member) {
+    return Optional.ofNullable(remotes.get(member)).map(Remote::urls).orElse(List.of());
+  }
+
   /// Ends everything; nobody is told of anything any more.
   @Override
   public synchronized void close() {

@@ -7,9 +7,11 @@ import java.util.List;
 ///
 /// Without that a leader that is not known could not bring this member up to date, and so never
 /// become known.
-record Remote(MemberId member, Pipeline pipeline) {
+record Remote(MemberId member, List<String> urls, Pipeline pipeline) {
   static Remote of(MemberId member, List<String> urls, Surroundings here) {
     return new Remote(
-        member, new Pipeline(member, new UrlPicker(urls), here, new PeerStatus(member, here)));
+        member,
+        List.copyOf(urls),
+        new Pipeline(member, new UrlPicker(urls), here, new PeerStatus(member, here)));
   }
 }

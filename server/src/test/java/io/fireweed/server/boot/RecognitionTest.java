@@ -37,6 +37,7 @@ class RecognitionTest {
                     MemberRow.voter(new MemberId(1), List.of(FIRST), "m1"),
                     MemberRow.voter(new MemberId(2), List.of(SECOND), "m2"),
                     MemberRow.voter(new MemberId(3), List.of(THIRD), "m3")),
+            sender -> sender == 4 ? List.of(MOVED) : List.of(),
             new PeerQuestions(others));
   }
 
@@ -76,5 +77,13 @@ class RecognitionTest {
     assertThatThrownBy(() -> recognition.ask(1))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("knows member 1");
+  }
+
+  @Test
+  void aSenderThatCameLaterIsAskedWhenTheFoundersAreGone() {
+    lists(MOVED, member(3, THIRD, false), member(4, MOVED, true));
+    assertThatCode(() -> recognition.ask(4)).doesNotThrowAnyException();
+    lists(MOVED, member(3, THIRD, true), member(4, MOVED, true));
+    assertThatThrownBy(() -> recognition.ask(4)).isInstanceOf(RefusedException.class);
   }
 }
