@@ -24,6 +24,9 @@
 # Which full snapshots stay, each with the revisions up to the next. Without it, all do.
 #keep: {last: 10, hourly: 24, daily: 7}
 
+# This machine's member, for fireweed node and the guard: see recover.md.
+#member: {name: m1, data-dir: /var/lib/etcd/default, start: systemctl start etcd, stop: systemctl stop etcd}
+
 # The way into the store.
 #rclone-conf: rclone.conf
 #environment:

@@ -25,7 +25,8 @@ final class KitVerb {
       """
       Packs the programs, a Java runtime, the configuration, the systemd units and, if the
       repository needs it, rclone. On each machine, unpack the archive and run ./install as root:
-      it needs no network, package manager or JDK, and starts nothing.
+      it needs no network, package manager or JDK, and starts nothing. It enables the guard of etcd;
+      ./install --name NAME gives the machine its own member.name.
 
       The archive holds the configuration's passwords and credentials, but never an age identity.
 
@@ -89,7 +90,8 @@ final class KitVerb {
     out.println(
         "on each machine, as root: tar -xzf "
             + ShellWord.of(String.valueOf(output.getFileName()))
-            + " && ./install");
+            + " && ./install"
+            + (settings.settings().member().isPresent() ? " --name NAME" : ""));
     return ExitCode.DONE;
   }
 }

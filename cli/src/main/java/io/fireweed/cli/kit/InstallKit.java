@@ -61,7 +61,7 @@ public record InstallKit(Installation installation, PortableSettings configurati
     String every = millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     for (Path unit : new LocalDisk().list(installation.units())) {
       String name = String.valueOf(unit.getFileName());
-      if (name.startsWith("fireweed-") && name.matches(".*\\.(service|timer)")) {
+      if (name.startsWith("fireweed-") && name.matches(".*\\.(service|timer|conf)")) {
         String text = Files.readString(unit);
         tar.add(
             FOLDER + "units/" + name,

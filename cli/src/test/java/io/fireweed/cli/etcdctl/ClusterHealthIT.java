@@ -1,17 +1,19 @@
 package io.fireweed.cli.etcdctl;
-import java.util.ArrayList;
-import java.util.Map;
-import io.fireweed.fixtures.EtcdPrograms;
-import java.nio.file.Path;
-import io.fireweed.fixtures.ClusterPlan;
-import io.fireweed.fixtures.RealEtcd;
+
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.List;
-import org.junit.jupiter.api.Test;
+import io.fireweed.fixtures.RealEtcd;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// `cluster-health` beside that of Go's 3.4 under `ETCDCTL_API=2`.
 class ClusterHealthIT {

@@ -71,8 +71,16 @@ class BackupUnitsIT {
                 .lines())
         .containsExactly("600", "600", "600", "755", "755", "755");
     assertThat(folder.resolve(PROGRAMS + "/share/doc/fireweed/copyright")).exists();
-    assertThat(run("ls machine/etc/systemd/system").lines())
-        .containsExactly("fireweed-backup.service", "fireweed-backup.timer");
+    assertThat(run("cd machine/etc/systemd/system; find * ! -type d").lines())
+        .containsExactlyInAnyOrder(
+            "fireweed-backup.service",
+            "fireweed-backup.timer",
+            "fireweed-recover.service",
+            "fireweed-restore.service",
+            "fireweed-join.service",
+            "fireweed-guard.service",
+            "etcd.service.d/fireweed-guard.conf",
+            "etcd.service.wants/fireweed-guard.service");
     assertThat(run("cat machine/etc/systemd/system/*.timer")).contains("OnUnitActiveSec=120s");
 
     run(
@@ -88,6 +96,26 @@ class BackupUnitsIT {
     assertThat(run("grep -rl mine machine/etc").lines())
         .hasSize(2)
         .allMatch(name -> name.endsWith("~"));
+  }
+
+  @Test
+  void aKitNamesItsMachineAndRemovesItsGuard() throws IOException {
+    kitOfASmallPackage().write(folder.resolve("kit.tar.gz"));
+    run("tar -xzf kit.tar.gz; %s --name m2; %<s --name=m2".formatted(INSTALL));
+    assertThat(attempt(INSTALL + " --name m3").exitCode()).isEqualTo(4);
+    assertThat(attempt(INSTALL + " --name 'a b'").exitCode()).isEqualTo(2);
+    assertThat(attempt(INSTALL + " --name").exitCode()).isEqualTo(2);
+
+    run("rm machine/etc/systemd/system/*.wants/*; " + INSTALL + " --replace-config");
+    assertThat(run("find machine/etc -type l")).as("a disabled guard").isEmpty();
+    Settings settings =
+        SettingsFile.read(folder.resolve("machine/etc/fireweed/fireweed.yaml"), Map.of());
+    assertThat(settings.member().orElseThrow().name()).isEqualTo("m2");
+    assertThat(settings.clusters().getFirst().name()).isEqualTo("c");
+
+    assertThat(run("%s --uninstall; %<s; %<s --uninstall".formatted(INSTALL))).contains("enabled");
+    assertThat(run("find machine ! -type d -printf '%f\\n'").lines())
+        .containsExactlyInAnyOrder("fireweed.yaml", "rclone.conf", "rclone");
   }
 
   @Test
@@ -122,7 +150,8 @@ class BackupUnitsIT {
   private InstallKit kitOfASmallPackage() throws IOException {
     run(
         """
-        echo '{repository: "rclone:r:p", cluster: {name: c, endpoints: h}, backup: {every: 2m}}' >f
+        echo '{repository: "rclone:r:p", cluster: {name: c, endpoints: h}, backup: {every: 2m},
+          member: {name: m1, data-dir: /d}}' >f
         echo '[r]' >conf
         cp /bin/true rclone
         mkdir -p usr/lib/fireweed/{bin,lib,runtime,cache,share} usr/share/doc/fireweed

@@ -120,6 +120,42 @@ class PackagesIT {
   }
 
   @Test
+  void theServiceRecoversDebiansEtcdAndTheGuardKeepsTheOldOneDown() throws IOException {
+    machine.run(DEBIANS);
+    follow(InstallPage.TOOLS);
+    assertThat(machine.run("systemctl is-enabled fireweed-{guard,recover,restore,join}").lines())
+        .containsExactly("enabled", "static", "static", "static");
+    assertThat(
+            machine.run(
+                "systemd-analyze verify --man=no {etcd,fireweed-{guard,recover,restore,join}}.service 2>&1"))
+        .doesNotContain("fireweed");
+    machine.run(
+        """
+        systemctl restart etcd
+        sed -i -E 's/^#(repository|cluster|  name|  endpoints|member)/\\1/' /etc/fireweed/fireweed.yaml
+        sed -i "s/name: m1/name: '$HOSTNAME'/" /etc/fireweed/fireweed.yaml
+        echo 'machine-id: m' >>/etc/fireweed/fireweed.yaml
+        fireweed init --output /srv/recovery-kit.txt
+        fireweed backup
+        etcdctl put greeting later
+        systemctl stop etcd
+        """);
+    machine.run(new Unit(machine.file("/lib/systemd/system/fireweed-recover.service")).script(""));
+    assertThat(machine.run(READ)).isEqualTo("later");
+
+    machine.run(
+        "systemctl stop etcd; cd /var/lib/etcd; mv default new; mv default.before-* default; chown -R etcd: default");
+    assertThat(machine.run("! systemctl start etcd 2>&1")).contains("fireweed node join");
+    machine.run("apt-get remove -y fireweed; systemctl start etcd");
+    assertThat(machine.run("find /etc/systemd /lib/systemd -name 'fireweed*'")).isEmpty();
+
+    follow(InstallPage.TOOLS);
+    machine.run("systemctl is-enabled fireweed-guard; systemctl disable fireweed-guard");
+    machine.run(
+        "dpkg -i fireweed_*.deb; systemctl is-active etcd; ! systemctl is-enabled fireweed-guard");
+  }
+
+  @Test
   void dataOutlivesLossUpgradeAndPurge() throws IOException {
     follow(InstallPage.SERVER);
     assertThat(machine.run("stat -c '%U %a' /var/lib/etcd")).isEqualTo("etcd 700");
