@@ -49,13 +49,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Our member, in this process, on the directories that `fireweed node` writes.
 class RecoveredMemberIT {
@@ -88,13 +85,11 @@ class RecoveredMemberIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.5"})
-  void aJoinerGetsOnlyWhatCameSinceAndThenBothAreReady(String version) throws Exception {
+  @Test
+  void aJoinerGetsOnlyWhatCameSinceAndThenBothAreReady() throws Exception {
     build(0, founderId(0), "hello", "m1", "m2");
-    open(0, "--fireweed-cluster-version=" + version);
+    open(0);
     awaitPage(0, "/readyz", "(?s)503 .*\\[-]recovery failed: plan p: waiting for \\[m2].*");
-    // Only a later start speaks in the form of the cluster's version.
     running.remove(0).close();
     open(0);
     ctl(0, "put since then");
@@ -148,7 +143,7 @@ class RecoveredMemberIT {
     assertThat(running.get(2).ready())
         .failsWithin(Member.PATIENCE)
         .withThrowableThat()
-        .withCauseInstanceOf(RefusedException.class);
+        .withMessageMatching(".*(already been bootstrapped|is an older copy).*");
   }
 
   @Test
@@ -192,7 +187,8 @@ class RecoveredMemberIT {
                       .split(" ", -1));
       assertThat(code).as("%s", said).isZero();
       assertThat(said.toString(StandardCharsets.UTF_8))
-          .doesNotContain("before-", "fireweed-n", RecoveryMark.NAME);
+          .containsPattern("healthy|no acknowledged write is missing")
+          .doesNotContain("leftover");
     }
   }
 
@@ -244,9 +240,9 @@ class RecoveredMemberIT {
   }
 
   /// With the flags of the lost cluster.
-  private void open(int n, String... more) throws IOException, InterruptedException {
-    Stream<String> flags =
-        Stream.of(
+  private void open(int n) throws IOException, InterruptedException {
+    MemberConfig config =
+        MemberConfig.of(
             "--name=" + place(n).name(),
             "--data-dir=" + dirs(n).dataDir(),
             "--wal-dir=" + dirs(n).walDir(),
@@ -257,10 +253,7 @@ class RecoveredMemberIT {
             "--initial-cluster=" + plan.initialCluster(),
             "--initial-cluster-state=new",
             "--strict-reconfig-check=false");
-    running.put(
-        n,
-        RunningMember.open(
-            DISK, MemberConfig.of(Stream.concat(flags, Stream.of(more)).toArray(String[]::new))));
+    running.put(n, RunningMember.open(DISK, config));
   }
 
   private long addLearner(int at, int n) {

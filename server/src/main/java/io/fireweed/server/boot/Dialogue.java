@@ -102,8 +102,8 @@ final class Dialogue {
     return config.bootstrap().version().orElse(usual).version();
   }
 
-  /// The joiners of a recovery have the restored db and need the whole log since. Etcd 3.7, for
-  /// which it would be cut, cannot join a cluster of 3.4.
+  /// The joiners of a recovery have the restored db and need the whole log since. In a cluster of
+  /// 3.4, where each start writes the old form, none of them is expected to be etcd 3.7.
   private static boolean awaitsJoiners(Startup.Running running) {
     return running.recovery().flatMap(RecoveryWatch::findObjection).isPresent()
         && new Release(running.member())

@@ -28,7 +28,7 @@ public final class ReadableLog {
   private final BooleanSupplier isNeeded;
 
   /// @param state what this log was applied to
-  /// @param isNeeded whether the log is to stay whole for now
+  /// @param isNeeded whether the log is to stay whole while no member of Go's is there
   public ReadableLog(
       DurableLog entries, LiveState state, VersionSurvey survey, BooleanSupplier isNeeded) {
     this.isNeeded = isNeeded;
@@ -40,10 +40,7 @@ public final class ReadableLog {
   /// Does what there is to do.
   public void look() throws IOException {
     long last = entries.lastV2Entry();
-    if (last == 0
-        || state.durableIndex() < last
-        || isNeeded.getAsBoolean()
-        || isAnyOld(survey.take())) {
+    if (last == 0 || state.durableIndex() < last || mustStay(survey.take())) {
       return;
     }
     RaftSnapshot taken;
@@ -55,6 +52,10 @@ public final class ReadableLog {
         .addKeyValue("snapshot-index", taken.index())
         .log("letting go of entries that etcd 3.7 cannot read");
     entries.forgetV2Entries(taken);
+  }
+
+  private boolean mustStay(VersionSurvey.Outcome others) {
+    return others.ofGo().isEmpty() ? isNeeded.getAsBoolean() : isAnyOld(others);
   }
 
   private static boolean isAnyOld(VersionSurvey.Outcome others) {
