@@ -23,12 +23,13 @@ class CoverageTest {
     "CONTRIBUTING.md, WorkedExampleTest",
     "docs/backup.md, BackupPageIT",
     "docs/discovery.md, DiscoveryPageIT",
-    "docs/emergency.md, EmergencyPageIT KubernetesObjectIT",
+    "docs/emergency.md, EmergencyPageIT KubernetesObjectIT RecoverPageIT",
     "docs/etcd.md, EtcdPageIT",
     "docs/etcdctl.md, ToolPagesIT",
     "docs/etcdutl.md, ToolPagesIT",
     "docs/fireweed.md, ToolPagesIT",
     "docs/proxy.md, ProxyPageIT",
+    "docs/recover.md, RecoverPageIT",
     "docs/salvage.md, ToolPagesIT",
     "docs/v2.md, V2PageIT"
   })

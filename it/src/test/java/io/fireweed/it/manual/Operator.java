@@ -7,17 +7,19 @@ import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.it.cluster.Cluster;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /// Types the commands of a [Page] into a shell.
@@ -28,13 +30,14 @@ import org.junit.jupiter.api.Assumptions;
 final class Operator implements AutoCloseable {
   private static final Duration COMMAND_LIMIT = Duration.ofMinutes(5);
   private static final Pattern ID = Pattern.compile("# of (m\\d)");
-  private static final Pattern EXIT = Pattern.compile("# exit (\\d)");
-  private static final String SERVICE = "set -a; . ./$CONFIG; exec etcd";
+  private static final Pattern EXIT = Pattern.compile("# exit (\\d+)");
+  private static final String SERVICE = "set -a; . ./$CONFIG; exec %setcd";
 
   private final Path folder;
   private final Addresses addresses = new Addresses();
   private final Map<Integer, Machine> machines = new ConcurrentSkipListMap<>();
   private final Map<String, String> exported = new ConcurrentHashMap<>();
+  private Optional<Process> network = Optional.empty();
   private Kind servers = Kind.OURS;
   private Kind tools = Kind.OURS;
 
@@ -52,6 +55,22 @@ final class Operator implements AutoCloseable {
   void install(Kind newServers, Kind newTools) {
     servers = newServers;
     tools = newTools;
+  }
+
+  /// Runs services and commands in a network of their own from now on, with its own firewall.
+  void isolate() throws IOException {
+    Process holder =
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                "exec unshare --net sh -ec 'ip link set lo up; nft add table t; echo; exec cat'")
+            .start();
+    Assumptions.assumeTrue(holder.getInputStream().read() > 0, "needs root, ip and nft");
+    network = Optional.of(holder);
+  }
+
+  private String entrance() {
+    return network.map(holder -> "nsenter --net --target " + holder.pid() + " ").orElse("");
   }
 
   Addresses addresses() {
@@ -152,7 +171,7 @@ final class Operator implements AutoCloseable {
       case "systemctl stop etcd" -> machine.stop();
       case "systemctl start --no-block etcd" -> {
         assertThat(machine.isServing()).as("a start does nothing to a service that runs").isFalse();
-        machine.start(SERVICE, environment(machine, servers));
+        machine.start(SERVICE.formatted(entrance()), environment(machine, servers));
       }
       case "systemctl start etcd" -> {
         service(machine, "systemctl start --no-block etcd");
@@ -225,7 +244,10 @@ final class Operator implements AutoCloseable {
       environment.remove("ETCDCTL_COMMAND_TIMEOUT");
     }
     return ProgramRun.of(
-        List.of("bash", "-o", "pipefail", "-euc", "cd \"$0\"; " + command, folder.toString()),
+        Stream.concat(
+                Stream.of((entrance() + "bash -o pipefail -euc").split(" +", -1)),
+                Stream.of("cd \"$0\"; " + command, folder.toString()))
+            .toList(),
         environment,
         COMMAND_LIMIT);
   }
@@ -244,5 +266,6 @@ final class Operator implements AutoCloseable {
   @Override
   public void close() {
     machines.values().forEach(Machine::kill);
+    network.ifPresent(Process::destroy);
   }
 }

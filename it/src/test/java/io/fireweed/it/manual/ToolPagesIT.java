@@ -95,6 +95,7 @@ class ToolPagesIT {
     operator.type("fireweed verify backup.db.gz");
     operator.follow(page, "Offline commands of 3.4 and 3.5");
     assertThat(operator.follow(page, "defrag")).contains(" alone: ");
+    assertThat(operator.follow(page, "cluster-health")).endsWith("cluster is healthy\n");
     try (ExecutorService terminal = Executors.newSingleThreadExecutor()) {
       Future<String> adding = terminal.submit(() -> operator.follow(page, "member add"));
       operator.type("etcdctl member list | grep unstarted");

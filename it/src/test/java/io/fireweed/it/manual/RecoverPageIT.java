@@ -1,0 +1,200 @@
+package io.fireweed.it.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.it.cluster.Kind;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `docs/recover.md` and its part of the runbook, with Debian's etcd and an encrypted repository.
+///
+/// `member.start` and `member.stop` leave a file, which a thread turns into the operator's
+/// `systemctl`.
+@Slow
+class RecoverPageIT {
+  private final Path folder;
+  private final Operator operator;
+  private final Page page;
+  private final Page runbook;
+  private final ExecutorService terminals = Executors.newVirtualThreadPerTaskExecutor();
+
+  RecoverPageIT(@TempDir Path folder) {
+    this.folder = folder;
+    this.operator = new Operator(folder);
+    this.page = here(Page.of("docs/recover.md"));
+    this.runbook = here(EmergencyPageIT.PAGE);
+  }
+
+  @AfterEach
+  void end() {
+    terminals.shutdownNow();
+    terminals.close();
+    operator.close();
+  }
+
+  @Test
+  void everythingComesBackBehindAClosedPort() throws Exception {
+    operator.isolate();
+    backUp();
+    assertThat(operator.follow(page, "Set up each machine")).contains("m1, m2, m3", "not written");
+    crash();
+    operator.type("rm -r m?.data");
+    operator.follow(runbook, "Shut clients out");
+    finish(begin("Everything is lost", 1, 2, 3));
+    String client = "curl -fs -m 2 --interface 10.0.0.9 http://$HOST:2379/health";
+    operator.type(2, client + " # exit 28");
+    operator.follow(runbook, "Let clients in");
+    operator.type(2, client);
+    assertThat(greeting(3)).isEqualTo("hello");
+
+    assertThat(
+            Pattern.compile("\"(\\w+)\":")
+                .matcher(operator.follow(page, "JSON"))
+                .results()
+                .map(field -> field.group(1)))
+        .hasSameElementsAs(
+            page.table("| of | fields |").stream()
+                .flatMap(row -> Page.code(row.get(1)).stream())
+                .toList());
+  }
+
+  @Test
+  void aMachineThatWasLeftOutIsGuardedAndJoins() throws Exception {
+    backUp();
+    crash();
+    finish(begin("Or without one machine", 1, 2));
+    operator.follow(page, "The guard");
+    operator.follow(runbook, "Or join with one command");
+    assertThat(greeting(3)).isEqualTo("later");
+  }
+
+  @Test
+  void newMachinesTakeOver() throws Exception {
+    backUp();
+    crash();
+    for (int n = 4; n <= 6; n++) {
+      operator.configure(n, "$NAME=http://$HOST:2380");
+      operator.type("sed -i s/10.0.0.%d:/10.0.0.%d:/ fireweed.yaml".formatted(n - 3, n));
+    }
+    operator.follow(runbook, "Or on new machines and addresses");
+    finish(begin("Start the new machines", 4, 5, 6));
+    assertThat(greeting(6)).isEqualTo("hello");
+  }
+
+  @Test
+  void othersJoinAFounderThatNeverBackedUp() throws Exception {
+    backUp();
+    crash();
+    finish(begin("Or by a founder", 1, 2, 3));
+    assertThat(greeting(3)).isEqualTo("later");
+  }
+
+  @Test
+  void filesAreCarriedToAMachineWithoutTheStore() throws Exception {
+    backUp();
+    crash();
+    List<Future<String>> others = begin("Everything is lost", 1, 2);
+    operator.await(
+        "two reports",
+        () -> operator.attempt("ls backup/etcd/*/plans/*-report.m{1,2}.txt").exitCode() == 0);
+    operator.follow(page, "Carry its report");
+    finish(others);
+    operator.follow(page, "Carry the point");
+    assertThat(greeting(3)).isEqualTo("later");
+  }
+
+  private Page here(Page written) {
+    return new Page(
+        written.name(),
+        written
+            .text()
+            .replace("/mnt/", folder + "/")
+            .replace("dport 2379", "dport " + operator.addresses().port("2379"))
+            .replaceAll("(?m)^fireweed (node \\w+|recover)", "$0 -c fireweed.yaml"));
+  }
+
+  /// The backup has the greeting "hello", the disks have "later".
+  private void backUp() throws Exception {
+    operator.install(Kind.GO_3_4, Kind.OURS);
+    operator.found(3);
+    String backups =
+        """
+        repository: file:backup/etcd
+        machine-id: ${NAME}
+        backup: {every: 1s, work-dir: "${NAME}.work"}
+        cluster: {name: prod, endpoints: [http://10.0.0.1:2379, http://10.0.0.2:2379, http://10.0.0.3:2379]}
+        """;
+    String member =
+        page.listing("yaml")
+            .replace("m1", "${NAME}")
+            .replace("/var/lib/etcd/default", "${DATA}")
+            .replaceAll(
+                "systemctl (\\w+) etcd",
+                "touch \\$NAME.$1; while test -e \\$NAME.$1; do sleep 0.1; done");
+    Files.writeString(folder.resolve("fireweed.yaml"), operator.addresses().here(backups) + member);
+    etcdctl(1, "put greeting hello");
+    operator.type("fireweed init -c fireweed.yaml --encrypt --output recovery-kit.txt");
+    operator.type(
+        "sed -n 's/^#> //p' recovery-kit.txt >>fireweed.yaml; fireweed backup -c fireweed.yaml");
+    etcdctl(1, "put greeting later");
+    operator.type("export FIREWEED_IDENTITY=recovery-kit.txt");
+    terminals.submit(this::serve);
+  }
+
+  private boolean serve() throws Exception {
+    while (true) {
+      for (int n = 1; n <= 6; n++) {
+        for (String verb : List.of("stop", "start")) {
+          Path request = folder.resolve("m" + n + "." + verb);
+          if (Files.exists(request)) {
+            operator.type(n, "systemctl " + verb.replace("start", "start --no-block") + " etcd");
+            Files.delete(request);
+          }
+        }
+      }
+      Thread.sleep(100);
+    }
+  }
+
+  private void crash() {
+    IntStream.rangeClosed(1, 3).forEach(n -> operator.machine(n).kill());
+  }
+
+  /// Types the one command that each of these machines has under a heading, all at once.
+  private List<Future<String>> begin(String heading, Integer... machines) {
+    List<Page.Step> steps =
+        runbook.steps().stream()
+            .filter(
+                step ->
+                    step.heading().equals(heading) && List.of(machines).contains(step.machine()))
+            .toList();
+    assertThat(steps).hasSameSizeAs(machines);
+    return steps.stream()
+        .map(step -> terminals.submit(() -> operator.type(step.machine(), step.command())))
+        .toList();
+  }
+
+  private static void finish(List<Future<String>> commands) throws Exception {
+    for (Future<String> command : commands) {
+      assertThat(command.get()).contains("with HashKV");
+    }
+  }
+
+  private String greeting(int machine) throws Exception {
+    return etcdctl(machine, "get greeting --print-value-only").strip();
+  }
+
+  private String etcdctl(int machine, String words) throws Exception {
+    return operator.type(
+        machine, Kind.GO_3_4.programs().etcdctl() + " --endpoints http://$HOST:2379 " + words);
+  }
+}
