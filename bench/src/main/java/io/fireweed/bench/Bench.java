@@ -21,6 +21,7 @@ import java.util.List;
 /// | `cluster` | the same | three members beside three of Go's; see [ClusterBench] |
 /// | `start` | `[rounds [installation]]` | starts of a package beside Go's; see [StartBench] |
 /// | `backup` | `[rounds [installation] [part...]]` | backups and restores; see [BackupBench] |
+/// | `recover` | `[rounds [installation]]` | a lost cluster comes back; see [RecoverBench] |
 /// | `replay` | `DIRECTORY OUTPUT` | one [ReplayPhase], which `offline` runs in JVMs of their own |
 public final class Bench {
   private Bench() {}
@@ -73,10 +74,17 @@ public final class Bench {
         System.exit(0);
       }
     }
+    if (words.size() == 3 && words.getFirst().equals("recover") && words.get(1).matches("[1-9]")) {
+      machine();
+      new RecoverBench(
+              root.resolve(words.get(2)), work.resolve("recover"), Integer.parseInt(words.get(1)))
+          .run();
+      return;
+    }
     IO.print(
         """
         usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
-               ./dev bench start [rounds [installation]]  or
+               ./dev bench start|recover [rounds [installation]]  or
                ./dev bench backup [rounds [installation] [runs|replay|tenfold|file|s3|base...]]  or
                ./dev bench member|cluster [rounds [seconds [row...]]]
         """);

@@ -1,0 +1,165 @@
+package io.fireweed.bench;
+
+import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.testkit.SnapshotGenerator;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Seconds from the first command to the first write, when three Go members with 1.2 GB are dead.
+///
+/// The three machines are folders of this one, and work at the same time in every row.
+final class RecoverBench {
+  private static final String NODE_RECOVER = "\"$FIREWEED\" node recover -c $m.yaml --timeout 20m";
+
+  /// etcd's "Disaster recovery", with the snapshot already on each machine.
+  private static final String GUIDE =
+      """
+      "$ETCDUTL" snapshot restore snapshot.db --name $m --data-dir cluster/$m --initial-cluster $MEMBERS \
+        --initial-cluster-token restored --initial-advertise-peer-urls $(cat $m.peer) \
+        --bump-revision 1000000000 --mark-compacted && sh $m.start""";
+
+  /// Puts the milliseconds since the start before each line, and notes those of the first write.
+  private static final String RACE =
+      """
+      zero=${EPOCHREALTIME/[.,]/}
+      now() { echo $(((${EPOCHREALTIME/[.,]/} - zero) / 1000)) "$@"; }
+      for m in m1 m2 m3; do
+        { { %s; } 2>&1 || touch failed; } | while read -r line; do now "ms $line"; done >$m.said &
+      done
+      first_write
+      now >first
+      wait
+      cat m?.said
+      test ! -e failed
+      """;
+
+  private static final String PRELUDE =
+      """
+      export TMPDIR=$PWD
+      FIREWEED='%s' ETCDCTL='%s' ETCDUTL='%s' MEMBERS=%s ENDPOINTS=%s
+      first_write() {
+        until ls m?.pid && "$ETCDCTL" --endpoints $ENDPOINTS --command-timeout 500ms put first write; do
+          test ! -e failed -a $SECONDS -lt 1200 || { touch failed; break; }
+          sleep 0.2
+        done >/dev/null 2>&1
+      }
+      """;
+
+  private static final String STOP = "for m in m1 m2 m3; do sh $m.stop; done";
+
+  private final Installation installation;
+  private final EtcdPrograms go = Installation.goPrograms();
+  private final ClusterPlan plan = ClusterPlan.of(3);
+  private final int rounds;
+  private final StringBuilder steps = new StringBuilder();
+
+  RecoverBench(Path root, Path work, int rounds) throws IOException {
+    this.installation = new Installation(root, work);
+    this.rounds = rounds;
+  }
+
+  /// Prints a table in Markdown, and when the first machine said what.
+  void run() throws IOException {
+    installation.remove("");
+    Files.createDirectories(installation.folder());
+    for (ClusterPlan.Member member : plan.members()) {
+      configure(member);
+    }
+    try {
+      backUp();
+      IO.println(
+          "etcd %s, a db of %d MB.\n"
+              .formatted(go.version(), Files.size(file("snapshot.db")) / 1_000_000));
+      IO.println("| way | seconds to the first write, by round |\n|---|---|");
+      row("etcd's guide in a script, all disks lost", "mkdir cluster", GUIDE);
+      row("`fireweed node recover`, all disks lost", "mkdir cluster", NODE_RECOVER);
+      row("`fireweed node recover`, all disks survive", "cp -a disks cluster", NODE_RECOVER);
+      IO.print(steps);
+    } finally {
+      shell(STOP);
+    }
+    installation.remove("");
+  }
+
+  private void configure(ClusterPlan.Member member) throws IOException {
+    String name = member.name();
+    Files.writeString(file(name + ".peer"), member.peerUrl());
+    Files.writeString(
+        file(name + ".start"),
+        """
+        '%1$s' --name %2$s --data-dir cluster/%2$s --listen-client-urls %3$s --advertise-client-urls %3$s \
+          --listen-peer-urls %4$s >>%2$s.log 2>&1 &
+        echo $! >%2$s.pid
+        """
+            .formatted(go.etcd(), name, member.clientUrl(), member.peerUrl()));
+    Files.writeString(
+        file(name + ".stop"),
+        "test ! -e %s.pid || kill -9 $(cat %<s.pid); rm -f %<s.pid".formatted(name));
+    Files.writeString(
+        file(name + ".yaml"),
+        """
+        repository: file:store
+        machine-id: %1$s
+        cluster: {name: bench, endpoints: "%2$s"}
+        backup: {work-dir: state/%1$s}
+        member: {name: %1$s, data-dir: cluster/%1$s, start: sh %1$s.start, stop: sh %1$s.stop}
+        """
+            .formatted(name, plan.endpoints()));
+  }
+
+  private void backUp() throws IOException {
+    SnapshotGenerator.Shape shape = SnapshotGenerator.Shape.LARGE;
+    new GeneratedHistory(shape.keys(), GeneratedRepository.VALUE_BYTES)
+        .writeSnapshot(file("first.db"), shape.revisions());
+    shell(
+        """
+        "$FIREWEED" restore first.db --members $MEMBERS --output-dir cluster --bump none
+        rm first.db
+        for m in m1 m2 m3; do sh $m.start; done
+        first_write
+        "$ETCDCTL" --endpoints ${ENDPOINTS/,*} snapshot save snapshot.db
+        "$FIREWEED" backup -c m1.yaml
+        first_write
+        """);
+    shell(STOP + "; mv cluster disks; mv store backups");
+  }
+
+  private void row(String title, String disks, String command) throws IOException {
+    List<String> seconds = new ArrayList<>();
+    for (int round = 0; round < rounds; round++) {
+      shell("rm -rf cluster store state; cp -a backups store; " + disks + "; sync -f .");
+      shell(RACE.formatted(command));
+      seconds.add(
+          "%.1f".formatted(Long.parseLong(Files.readString(file("first")).strip()) / 1000.0));
+      shell(STOP);
+    }
+    IO.println("| " + title + " | " + String.join(", ", seconds) + " |");
+    steps.append("\n" + title + ":\n" + Files.readString(file("m1.said")));
+  }
+
+  private void shell(String script) throws IOException {
+    Path etcdutl =
+        go.etcdutl()
+            .orElseThrow(
+                () -> new IOException("expected Go's etcdutl, found none; hint: .ci/etcd-3.5"));
+    installation.run(
+        List.of(
+            "bash",
+            "-ec",
+            PRELUDE.formatted(
+                    installation.root().resolve("bin/fireweed"),
+                    go.etcdctl(),
+                    etcdutl,
+                    plan.initialCluster(),
+                    plan.endpoints())
+                + script));
+  }
+
+  private Path file(String name) {
+    return installation.folder().resolve(name);
+  }
+}
