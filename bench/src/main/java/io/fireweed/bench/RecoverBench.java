@@ -13,7 +13,7 @@ import java.util.List;
 ///
 /// The three machines are folders of this one, and work at the same time in every row.
 final class RecoverBench {
-  private static final String NODE_RECOVER = "\"$FIREWEED\" node recover -c $m.yaml --timeout 20m";
+  private static final String NODE_RECOVER = "\"$FIREWEED\" node recover -c $m.yaml --timeout 8m";
 
   /// etcd's "Disaster recovery", with the snapshot already on each machine.
   private static final String GUIDE =
@@ -28,25 +28,13 @@ final class RecoverBench {
       zero=${EPOCHREALTIME/[.,]/}
       now() { echo $(((${EPOCHREALTIME/[.,]/} - zero) / 1000)) "$@"; }
       for m in m1 m2 m3; do
-        { { %s; } 2>&1 || touch failed; } | while read -r line; do now "ms $line"; done >$m.said &
+        { recover 2>&1 || touch failed; } | while read -r line; do now "ms $line"; done >$m.said &
       done
       first_write
       now >first
       wait
       cat m?.said
       test ! -e failed
-      """;
-
-  private static final String PRELUDE =
-      """
-      export TMPDIR=$PWD
-      FIREWEED='%s' ETCDCTL='%s' ETCDUTL='%s' MEMBERS=%s ENDPOINTS=%s
-      first_write() {
-        until ls m?.pid && "$ETCDCTL" --endpoints $ENDPOINTS --command-timeout 500ms put first write; do
-          test ! -e failed -a $SECONDS -lt 1200 || { touch failed; break; }
-          sleep 0.2
-        done >/dev/null 2>&1
-      }
       """;
 
   private static final String STOP = "for m in m1 m2 m3; do sh $m.stop; done";
@@ -132,7 +120,7 @@ final class RecoverBench {
     List<String> seconds = new ArrayList<>();
     for (int round = 0; round < rounds; round++) {
       shell("rm -rf cluster store state; cp -a backups store; " + disks + "; sync -f .");
-      shell(RACE.formatted(command));
+      shell("recover() { " + command + "; }\n" + RACE);
       seconds.add(
           "%.1f".formatted(Long.parseLong(Files.readString(file("first")).strip()) / 1000.0));
       shell(STOP);
@@ -146,11 +134,22 @@ final class RecoverBench {
         go.etcdutl()
             .orElseThrow(
                 () -> new IOException("expected Go's etcdutl, found none; hint: .ci/etcd-3.5"));
+    String prelude =
+        """
+      export TMPDIR=$PWD
+      FIREWEED='%s' ETCDCTL='%s' ETCDUTL='%s' MEMBERS=%s ENDPOINTS=%s
+      first_write() {
+        until ls m?.pid && "$ETCDCTL" --endpoints $ENDPOINTS --command-timeout 500ms put first write; do
+          test ! -e failed -a $SECONDS -lt 480 || { touch failed; break; }
+          sleep 0.2
+        done >/dev/null 2>&1
+      }
+      """;
     installation.run(
         List.of(
             "bash",
             "-ec",
-            PRELUDE.formatted(
+            prelude.formatted(
                     installation.root().resolve("bin/fireweed"),
                     go.etcdctl(),
                     etcdutl,
