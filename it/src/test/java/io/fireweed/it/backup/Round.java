@@ -171,10 +171,13 @@ final class Round {
         });
     saver.store = UnaryOperator.identity();
     restoreAnyPoint();
-    backup(saver.whenWitnessIsDue());
-    DbContents latest =
-        saver.contents(
-            random.nextBoolean() || trouble == Trouble.COMPACTION_RACES ? "@latest" : "@proven");
+    // A witness is then due, also after one of a clone whose clock was some minutes ahead.
+    saver.ahead = saver.ahead.plusHours(1);
+    backup(saver);
+    if (random.nextBoolean() && trouble != Trouble.COMPACTION_RACES) {
+      requireModel(saver.contents("@proven"), model.revision());
+    }
+    DbContents latest = saver.contents("@latest");
     requireModel(latest, model.revision());
     model
         .leases()

@@ -1,5 +1,7 @@
 package io.fireweed.it.backup;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.format.disk.LocalDisk;
@@ -20,6 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// 20 seeded rounds against three members of Go's etcd; 300 with `-Dslow=true`.
+///
+/// `-Dtrouble=PATTERN` plays only some.
 class RoundsIT {
   private static final boolean IS_SLOW = Boolean.getBoolean("slow");
 
@@ -48,6 +52,7 @@ class RoundsIT {
   }
 
   private static void play(Kind kind, Trouble trouble) throws IOException {
+    assumeTrue(trouble.name().matches(System.getProperty("trouble", ".*")));
     if (site == null || site.member(0).kind() != kind) {
       endSite();
       site = new Site(folder, kind, 3, "--heartbeat-interval=50", "--election-timeout=500");

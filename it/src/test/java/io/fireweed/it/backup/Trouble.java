@@ -12,7 +12,7 @@ enum Trouble {
   PROCESS_KILLED(""),
   DIED_AT_A_WRITE("died here"),
   CLOCK_JUMPS(""),
-  DISK_FULL("No space left|not enough space"),
+  DISK_FULL("(?i)no space left|not enough space"),
   STALE_LISTS(""),
   STORE_500("500|InternalError"),
   STORE_503("503|SlowDown"),
