@@ -7,6 +7,7 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.client.MemberWatch;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
@@ -20,6 +21,9 @@ import java.util.Optional;
 ///
 /// A response ends with a whole revision unless it is marked as a fragment. Responses without
 /// events are passed over: 3.4 sends notices of progress ahead of the events that they speak of.
+///
+/// Fragments are asked for only when a response was too large. Go's etcd measures a fragment anew
+/// for each event that it adds, so that 50,000 deletions cost a member 12 s instead of 0.3.
 final class WatchRows implements RowSource, AutoCloseable {
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
 
@@ -32,7 +36,7 @@ final class WatchRows implements RowSource, AutoCloseable {
   /// A compaction may leave no event of `from`, and no later one would show that.
   private final boolean mayStaySilent;
 
-  private final MemberWatch watch;
+  private MemberWatch watch;
   private final Deque<Event> events = new ArrayDeque<>();
   private boolean isFragment;
 
@@ -40,17 +44,19 @@ final class WatchRows implements RowSource, AutoCloseable {
   WatchRows(Reading now, Position saved) {
     this.from = saved.revision();
     this.mayStaySilent = from == now.revision() && saved.tipPuts().isEmpty();
-    LiveMember member = now.member();
+    this.now = now;
+    this.watch = open(now.member(), from, false);
+  }
+
+  private static MemberWatch open(LiveMember member, long start, boolean inFragments) {
     WatchCreateRequest request =
         WatchCreateRequest.newBuilder()
             .setKey(LiveMember.LOWEST_KEY)
             .setRangeEnd(LiveMember.LOWEST_KEY)
-            .setStartRevision(from)
-            .setFragment(true)
+            .setStartRevision(start)
+            .setFragment(inFragments)
             .build();
-    this.now = now;
-
-    this.watch = member.guarded(() -> member.client().watchAt(member.endpoint(), request));
+    return member.guarded(() -> member.client().watchAt(member.endpoint(), request));
   }
 
   /// @throws Overtaken if the watch ends at a compaction, or tells nothing
@@ -96,7 +102,7 @@ final class WatchRows implements RowSource, AutoCloseable {
       if (compacted >= awaited && compacted > from) {
         throw Overtaken.by(compacted, from);
       }
-      Optional<WatchResponse> response = now.member().guarded(() -> watch.next(LOOK_AGAIN));
+      Optional<WatchResponse> response = next(awaited);
       if (response.isPresent()) {
         take(response.get());
       } else {
@@ -107,6 +113,19 @@ final class WatchRows implements RowSource, AutoCloseable {
       }
     }
     return true;
+  }
+
+  private Optional<WatchResponse> next(long awaited) {
+    try {
+      return watch.next(LOOK_AGAIN);
+    } catch (Fault failure) {
+      if (!MemberWatch.needsFragments(failure)) {
+        throw LiveMember.translated(failure);
+      }
+      watch.close();
+      watch = open(now.member(), awaited, true);
+      return Optional.empty();
+    }
   }
 
   private void take(WatchResponse response) {

@@ -23,7 +23,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -78,6 +80,22 @@ class HarmIT {
                       && line.contains("\"Snapshot\"")
                       && line.endsWith(" 1"));
     }
+  }
+
+  @Test
+  void memberNeedNotCutAResponseOfSomeMegabytesIntoFragments() throws IOException {
+    saver.backup();
+    IntStream.range(0, 3).forEach(_ -> site.client().put("a", "v".repeat(1 << 20)));
+    List<Integer> eventCounts = new CopyOnWriteArrayList<>();
+    relay.watch =
+        told -> {
+          eventCounts.add(told.getEventsCount());
+          return List.of(told);
+        };
+
+    saver.backup();
+
+    assertThat(eventCounts).containsExactly(0, 3);
   }
 
   @Test

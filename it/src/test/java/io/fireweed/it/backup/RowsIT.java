@@ -44,7 +44,9 @@ class RowsIT {
       Client client = site.client();
       client.grant(-7, 1000);
       client.put(Ask.put("\0", "").setLease(-7));
-      client.put(Ask.put("", "v".repeat(3 << 19)).setKey(ByteString.fromHex("ffff00")));
+      for (int i = 0; i < 3; i++) {
+        client.put(Ask.put("", "v".repeat(3 << 19)).setKey(ByteString.fromHex("ffff00")));
+      }
       for (int batch = 0; batch < 3; batch++) {
         TxnRequest.Builder txn =
             Ask.txn().addSuccess(Ask.op(Ask.deletePrefix("k/" + (batch - 1) + "/9")));
@@ -72,7 +74,9 @@ class RowsIT {
                   .has(Witness.Verdict.ALONE))
           .isTrue();
 
-      assertThat(fragments).hasPositiveValue();
+      assertThat(fragments.get() > 0 || kind == Kind.OURS)
+          .as("Go's etcd tells all at once, which takes fragments")
+          .isTrue();
       assertThat(relay.count("Snapshot")).isOne();
       requireMembersRows(site, saver);
     }
