@@ -4,6 +4,7 @@ import io.fireweed.archive.Room;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
@@ -39,6 +40,7 @@ final class Attempt {
   private final Continuity continuity;
 
   private final String accounts;
+  private final Meanwhile meanwhile;
 
   /// As they were surveyed, or as a later base has them.
   private Surroundings surroundings;
@@ -50,6 +52,7 @@ final class Attempt {
     this.run = run;
     this.writer = run.writer();
     this.cluster = cluster;
+    this.meanwhile = new Meanwhile(run);
     this.now = Reading.take(member, run.clock());
     this.continuity = new Continuity(run.keys(), now);
     this.beginning =
@@ -73,10 +76,10 @@ final class Attempt {
     if (beginning.isEmpty() && continuity.hashesDifferently(writer.head())) {
       readsDifferently();
     }
+    Optional<String> gap = beginning.isEmpty() ? watch() : Optional.empty();
     if (beginning.isEmpty() && isWitnessDue() && !writer.isUnbroken()) {
       writer.change(head -> head.wantingBase("segments since the last base are gone"));
     }
-    Optional<String> gap = beginning.isEmpty() ? watch() : Optional.empty();
     if (beginning.isPresent() || gap.isPresent()) {
       snapshot(gap);
     } else {
@@ -91,16 +94,28 @@ final class Attempt {
         snapshot(Optional.empty());
       }
     }
-    if (writer
-        .head()
-        .findFingerprint()
-        .filter(print -> print.compactRevision() == now.compactRevision())
-        .isEmpty()) {
+    if (!meanwhile.hasSaved()
+        && writer
+            .head()
+            .findFingerprint()
+            .filter(print -> print.compactRevision() == now.compactRevision())
+            .isEmpty()) {
       continuity
           .findFingerprint(cluster, writer.head().revision())
           .ifPresent(print -> writer.change(head -> head.withFingerprint(print)));
     }
     run.workspace().keep(SURROUNDINGS, surroundings.encode());
+  }
+
+  /// Saves new revisions, if a watch is all that it takes.
+  void keepUp() throws IOException {
+    if (beginning.isEmpty()
+        && !continuity.hashesDifferently(writer.head())
+        && watch().isEmpty()
+        && beginning.isEmpty()) {
+      reached();
+      writer.publish("");
+    }
   }
 
   /// Saves what a watch gives. {@return why a snapshot has to give the rest, if so}
@@ -141,8 +156,11 @@ final class Attempt {
   }
 
   private void see() {
-    writer.change(
-        head -> head.seeing(now.revision(), now.status().getRaftAppliedIndex(), accounts));
+    writer.change(this::seeing);
+  }
+
+  private Head seeing(Head head) {
+    return head.seeing(now.revision(), now.status().getRaftAppliedIndex(), accounts);
   }
 
   private void reached() {
@@ -198,7 +216,7 @@ final class Attempt {
       if (hearing.filter(held -> held.verdict() == Witness.Verdict.DIFFERS).isPresent()) {
         writer.change(last -> last.wantingBase("a witness differed"));
       }
-      keep(hearing);
+      keep(hearing, head.newest(), head.position().link());
       if (isKept) {
         ledger.compact(hearing.map(held -> held.witness().compactRevision()).orElse(0L));
         run.workspace().keepLedger(ledger, head.position().link());
@@ -206,9 +224,9 @@ final class Attempt {
     }
   }
 
-  private void keep(Optional<Hearing> hearing) throws IOException {
+  private void keep(Optional<Hearing> hearing, ObjectName of, Bytes link) throws IOException {
     if (hearing.isPresent()) {
-      writer.saveWitness(hearing.get());
+      writer.saveWitness(hearing.get(), of, link);
       writer.change(head -> head.witnessedAt(now.asked()));
       hearing
           .get()
@@ -219,7 +237,7 @@ final class Attempt {
                       "the HashKV of "
                           + member
                           + " at revision "
-                          + writer.head().revision()
+                          + of.to()
                           + " differs from what is saved"));
     } else {
       writer.change(head -> head.witnessedAt(Instant.EPOCH));
@@ -238,6 +256,9 @@ final class Attempt {
   /// @param gap why the watch did not reach "now"
   private void snapshot(Optional<String> gap) throws IOException {
     Optional<String> reason = beginning.or(this::findBaseReason);
+    if (!now.member().isSmall() && !run.wantsBase()) {
+      new FailedBases(run.workspace()).requireRested(now.asked());
+    }
 
     Room.require(
         run.workspace().scratch(),
@@ -296,7 +317,8 @@ final class Attempt {
         run.note("revisions were read from a snapshot, because " + gap.orElseThrow());
       }
     }
-    if (!writer.head().reached().equals(now.asked().truncatedTo(ChronoUnit.MILLIS))) {
+    if (!writer.head().reached().equals(now.asked().truncatedTo(ChronoUnit.MILLIS))
+        && !(meanwhile.hasSaved() && writer.head().reached().isAfter(now.asked()))) {
       reached();
     }
     if (reason.isEmpty() && isWitnessDue()) {
@@ -369,15 +391,6 @@ final class Attempt {
     }
     Position position = isLinked ? writer.head().position() : taken.start(run.keys());
 
-    writer.saveBase(
-        taken
-            .label(position)
-            .with("member", now.member().id())
-            .with("version", now.status().getVersion())
-            .with("accounts", accounts),
-        taken.file(),
-        begun);
-    see();
     Surroundings stored = taken.surroundings();
     surroundings =
         new Surroundings(
@@ -386,8 +399,21 @@ final class Attempt {
             stored.members(),
             surroundings.versions(),
             stored.compactRevision());
-    writer.change(head -> head.withSurroundings(surroundings.digest()));
+    FailedBases failed = new FailedBases(run.workspace());
+    failed.tried(run.clock().instant());
+    writer.saveBase(
+        new HistoryWriter.Base(
+            taken
+                .label(position)
+                .with("member", now.member().id())
+                .with("version", now.status().getVersion())
+                .with("accounts", accounts),
+            taken.file(),
+            begun,
+            head -> seeing(head).withSurroundings(surroundings.digest())),
+        meanwhile);
+    failed.stored();
     run.workspace().keepLedger(taken.ledger(), position.link());
-    keep(hearing);
+    keep(hearing, writer.head().base(), position.link());
   }
 }

@@ -160,7 +160,13 @@ public final class Backup {
       Expiry expiry = new Expiry(own, run.clock().instant());
       for (Folder folder : own.folders()) {
         Expiry.Change change = expiry.plan(folder, keep);
-        expiry.apply(change);
+        boolean _ =
+            new Meanwhile(run)
+                .during(
+                    () -> {
+                      expiry.apply(change);
+                      return true;
+                    });
         if (!change.marked().isEmpty() || !change.deleted().isEmpty()) {
           run.note(
               "keep: %d objects marked to go in a day, %d deleted"

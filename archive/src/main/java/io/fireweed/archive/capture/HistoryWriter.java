@@ -1,6 +1,7 @@
 package io.fireweed.archive.capture;
 
 import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.Room;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.object.Head;
@@ -8,9 +9,11 @@ import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.PackedObject;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.StoredObject;
+import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
@@ -19,6 +22,7 @@ import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import java.io.BufferedOutputStream;
@@ -34,6 +38,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -48,6 +53,9 @@ final class HistoryWriter {
   private final InstantSource clock;
   private final List<StoredObject> stored = new ArrayList<>();
   private Optional<Head> head = Optional.empty();
+
+  /// While a base is on its way without which they restore nothing: the segments after it.
+  private Optional<List<PackedObject>> held = Optional.empty();
 
   /// How far segments are to go, and what stands beside them.
   ///
@@ -142,7 +150,7 @@ final class HistoryWriter {
 
   /// Stores the head, if there is one.
   void publish(String failure) throws IOException {
-    if (head.isPresent()) {
+    if (head.isPresent() && held.isEmpty()) {
       Bytes bytes = head().label(clock.instant(), failure).encode(repository.keys());
       try {
         workspace.keep(Head.NAME, bytes);
@@ -195,7 +203,7 @@ final class HistoryWriter {
       }
       try (InputStream body =
           SegmentReader.body(goal.surroundings(), Files.newInputStream(spool.path()))) {
-        ObjectName name = put(path(), label, body);
+        ObjectName name = put(label, body);
         change(last -> last.after(name, label).withSurroundings(label.bytes("content")));
       }
     }
@@ -240,52 +248,133 @@ final class HistoryWriter {
                 .with("cause", cause));
   }
 
-  /// Stores a base and reads it back. The head changes only then.
+  /// A base to store.
   ///
   /// @param begun if it is the first of a new history
-  void saveBase(Label unnumbered, Path snapshot, Optional<HistoryRecord> begun) throws IOException {
-    Head before =
-        begun.map(record -> Head.begin(record.id(), record.clusterId())).orElseGet(this::head);
-    String path = machinePath + before.history() + "/";
-    if (begun.isPresent()) {
-      ObjectName _ =
-          repository.put(
-              path,
-              begun
-                  .get()
-                  .label()
-                  .withAll(
-                      "parent-newest", head.stream().map(last -> last.newest().text()).toList()));
-    }
+  /// @param settling what else the head learns with it
+  record Base(
+      Label label, Path snapshot, Optional<HistoryRecord> begun, UnaryOperator<Head> settling) {}
+
+  /// Stores a base and reads it back. The stored head names it only then.
+  void saveBase(Base base, Meanwhile meanwhile) throws IOException {
+    Optional<Head> before = head;
+    Head start =
+        base.begun()
+            .map(record -> Head.begin(record.id(), record.clusterId()))
+            .orElseGet(this::head);
+    String path = machinePath + start.history() + "/";
     Label label =
-        unnumbered
-            .with("history", before.history())
-            .with("serial", begun.isPresent() ? 1 : nextSerial());
-    try (InputStream body = Files.newInputStream(snapshot)) {
-      ObjectName name = put(path, label, body);
-      repository.readBack(path, name);
-      head = Optional.of(before.after(name, label));
+        base.label()
+            .with("history", start.history())
+            .with("serial", base.begun().isPresent() ? 1 : nextSerial());
+    try (InputStream body = Files.newInputStream(base.snapshot());
+        PackedObject packed =
+            PackedObject.of(label, body, repository.keys(), workspace.scratch())) {
+      Head after = base.settling().apply(start.after(packed.name(), label));
+      Optional<Label> record =
+          base.begun()
+              .map(
+                  begun ->
+                      begun
+                          .label()
+                          .withAll(
+                              "parent-newest",
+                              before.stream().map(last -> last.newest().text()).toList()));
+      Callable<StoredObject> upload = () -> upload(path, record, packed);
+      if (record.isEmpty()
+          && start.position().equals(after.position())
+          && start.accounts().equals(after.accounts())
+          && start.findBaseWanted().isEmpty()) {
+        // The old base serves until the new one is there. The next segment shares its serial, so
+        // that none is missed if it never arrives.
+        stored.add(meanwhile.during(upload));
+        change(
+            last ->
+                last.newest().equals(start.newest())
+                    ? base.settling().apply(last.after(packed.name(), label))
+                    : last.withBase(packed.name(), label));
+      } else {
+        holdingSegments(after, upload, meanwhile);
+      }
     }
   }
 
-  /// Stores a witness of the head's revision.
-  void saveWitness(Hearing hearing) throws IOException {
-    ObjectName name =
-        put(
-            path(),
-            hearing
-                .witness()
-                .label(
-                    head().position().link(),
-                    hearing.verdict(),
-                    head().newest().serial(),
-                    clock.instant()),
-            InputStream.nullInputStream());
-    change(last -> last.withWitness(name));
+  private StoredObject upload(String path, Optional<Label> record, PackedObject base)
+      throws IOException {
+    ObjectStore store = repository.store();
+    Optional<ObjectName> recorded =
+        record.isPresent() ? Optional.of(repository.put(path, record.get())) : Optional.empty();
+    try {
+      StoredObject object = base.putInto(store, path);
+      repository.readBack(path, base.name());
+      return object;
+    } catch (Fault | IOException failure) {
+      // Or each run that fails so would leave a history behind.
+      try {
+        if (recorded.isPresent() && !store.exists(path + base.name())) {
+          store.delete(path + recorded.get());
+        }
+      } catch (Fault | IOException also) {
+        failure.addSuppressed(also);
+      }
+      throw failure;
+    }
   }
 
-  private ObjectName put(String path, Label label, InputStream body) throws IOException {
-    stored.add(repository.put(path, label, body, workspace.scratch()));
+  private void holdingSegments(Head after, Callable<StoredObject> upload, Meanwhile meanwhile)
+      throws IOException {
+    List<PackedObject> segments = new ArrayList<>();
+    Optional<Head> safe = head;
+    head = Optional.of(after);
+    held = Optional.of(segments);
+    try {
+      stored.add(meanwhile.during(upload));
+      safe = Optional.of(after);
+      for (PackedObject segment : segments) {
+        try (segment) {
+          stored.add(segment.putInto(repository.store(), path()));
+        }
+      }
+      safe = head;
+    } finally {
+      head = safe;
+      held = Optional.empty();
+    }
+  }
+
+  /// Stores a witness, unless the last one says the same of an idle cluster.
+  ///
+  /// @param of the object at whose end it was taken
+  void saveWitness(Hearing hearing, ObjectName of, Bytes link) throws IOException {
+    Optional<ObjectName> same =
+        head().named().stream()
+            .filter(
+                last ->
+                    last.has(hearing.verdict())
+                        && !last.has(Witness.Verdict.OPEN)
+                        && last.end().equals(of.end())
+                        && last.from() == hearing.witness().compactRevision())
+            .findFirst();
+    if (same.isEmpty() || !repository.store().exists(path() + same.get())) {
+      ObjectName name =
+          put(
+              hearing.witness().label(link, hearing.verdict(), of.serial(), clock.instant()),
+              InputStream.nullInputStream());
+      change(last -> last.withWitness(name));
+    }
+  }
+
+  private ObjectName put(Label label, InputStream body) throws IOException {
+    if (held.isPresent()) {
+      Room.require(
+          workspace.scratch(),
+          SEGMENT_BYTES,
+          "segments that wait for their base",
+          "free some, or name another disk as backup.work-dir");
+      held.get().add(PackedObject.of(label, body, repository.keys(), workspace.scratch()));
+      return held.get().getLast().name();
+    }
+    stored.add(repository.put(path(), label, body, workspace.scratch()));
     return stored.getLast().name();
   }
 

@@ -110,6 +110,9 @@ final class Workspace implements AutoCloseable {
   /// Keeps a whole ledger in place of all that was kept.
   void keepLedger(RowLedger ledger, Bytes link) throws IOException {
     keepPiece(START, ledger, link);
+    if (disk.exists(root.resolve("ledger").resolve(link.toHex()))) {
+      return; // Segments have overtaken a base, and lead on from it.
+    }
     for (Path piece : disk.list(root.resolve("ledger"))) {
       if (!piece.endsWith(START)) {
         disk.delete(piece);
@@ -118,9 +121,7 @@ final class Workspace implements AutoCloseable {
   }
 
   void extendLedger(Bytes linkBefore, RowLedger piece, Bytes link) throws IOException {
-    if (disk.exists(root.resolve("ledger").resolve(START))) {
-      keepPiece(linkBefore.toHex(), piece, link);
-    }
+    keepPiece(linkBefore.toHex(), piece, link);
   }
 
   private void keepPiece(String name, RowLedger ledger, Bytes link) throws IOException {

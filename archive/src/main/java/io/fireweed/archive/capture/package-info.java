@@ -4,8 +4,8 @@
 /// [LiveCluster] after another. An attempt takes a [Reading], asks [Continuity] whether that is
 /// still the saved history ([Lineage] if not), and hands revisions from [WatchRows], or from a
 /// [LiveSnapshot] that it took in its [Turn], to the [HistoryWriter]. A [Hearing] compares with
-/// other members. [Workspace] is what stays on this machine between runs; losing it loses no
-/// backup.
+/// other members. [Meanwhile] goes on while a base is on its way. [Workspace] is what stays on this
+/// machine between runs; losing it loses no backup.
 @NullMarked
 package io.fireweed.archive.capture;
 

@@ -87,6 +87,12 @@ public record Overview(
             .max(
                 Comparator.comparing((Newest point) -> point.time().isBefore(now.plus(CLOCK_SLACK)))
                     .thenComparing(Newest::time));
+    if (maxAge.isPresent() && lines.size() > 1) {
+      problems.add(
+          "expected one history, found "
+              + lines.size()
+              + " that contradict each other: the cluster was wiped or replaced");
+    }
     if (newest.isEmpty()) {
       problems.add("expected something to restore, found no base");
     }

@@ -63,20 +63,26 @@ public final class Head {
             .with("newest", name.text())
             .with("seen", Math.max(seenRevision(), name.to()))
             .withAll("fingerprint", List.of());
-    return new Head(
-        name.kind() == ObjectKind.SEGMENT
-            ? next.withAll(
+    return name.kind() == ObjectKind.SEGMENT
+        ? new Head(
+            next.withAll(
                 "source",
                 Stream.concat(label.all("source").stream(), stored.all("member").stream())
                     .distinct()
-                    .toList())
-            : next.with("base", name.text())
-                .withAll("source", List.of())
-                .with("base-member", stored.number("member"))
-                .with("accounts", stored.text("accounts"))
-                .with("base-tried", 0)
-                .withAll("witness", List.of())
-                .withAll("base-wanted", List.of()));
+                    .toList()))
+        : new Head(next.withAll("source", List.of())).withBase(name, stored);
+  }
+
+  /// {@return this head on a base from which its newest segments go on}
+  public Head withBase(ObjectName name, Label stored) {
+    return new Head(
+        label
+            .with("base", name.text())
+            .with("base-member", stored.number("member"))
+            .with("accounts", stored.text("accounts"))
+            .with("base-tried", 0)
+            .withAll("witness", List.of())
+            .withAll("base-wanted", List.of()));
   }
 
   /// {@return this head with what the cluster has reported, saved or not}

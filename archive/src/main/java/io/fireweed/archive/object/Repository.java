@@ -2,7 +2,6 @@ package io.fireweed.archive.object;
 
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.checksum.Sha256Trailer;
-import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -10,7 +9,6 @@ import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
@@ -64,7 +62,7 @@ public record Repository(ObjectStore store, Keys keys) {
     if (label.isSealed() && !keys.hasRecipient()) {
       throw new RefusedException(
           store.location() + " is encrypted; expected recipients and a link key, found none",
-          "copy the part 'encryption:' from the recovery kit into the configuration");
+          "add them from the recovery kit: sed -n 's/^#> //p' KIT >>CONFIGURATION");
     }
   }
 
@@ -137,13 +135,8 @@ public record Repository(ObjectStore store, Keys keys) {
   /// Stores a base, segment or witness, by way of a file in `scratch`. {@return what was stored}
   public StoredObject put(String folder, Label label, InputStream body, Path scratch)
       throws IOException {
-    Path file = Files.createTempFile(scratch, "object", AtomicFile.PART);
-    try {
-      ObjectName name = Envelope.pack(label, body, keys, file);
-      store.put(folder + name, file);
-      return new StoredObject(name, Files.size(file));
-    } finally {
-      Files.delete(file);
+    try (PackedObject packed = PackedObject.of(label, body, keys, scratch)) {
+      return packed.putInto(store, folder);
     }
   }
 }

@@ -1,11 +1,11 @@
 package io.fireweed.archive.object;
 
 import com.github.luben.zstd.util.Native;
+import io.fireweed.archive.TemporaryFolders;
 import io.fireweed.format.fault.UnavailableException;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Loads the native part of zstd, also where `/tmp` is full, read-only or mounted `noexec`.
 ///
@@ -20,20 +20,8 @@ public final class ZstdLibrary {
     if (Native.isLoaded()) {
       return;
     }
-    List<String> folders =
-        Stream.of(
-                System.getenv("TMPDIR"),
-                System.getProperty("java.io.tmpdir"),
-                System.getenv("STATE_DIRECTORY"),
-                System.getenv("XDG_RUNTIME_DIR"),
-                "/var/tmp",
-                "/dev/shm",
-                System.getProperty("user.home"))
-            .filter(folder -> folder != null && folder.startsWith("/"))
-            .distinct()
-            .toList();
     List<String> reasons = new ArrayList<>();
-    for (String folder : folders) {
+    for (String folder : TemporaryFolders.all()) {
       try {
         Native.load(new File(folder));
         return;

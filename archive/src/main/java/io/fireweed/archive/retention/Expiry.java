@@ -75,6 +75,23 @@ public final class Expiry {
       deleted = List.copyOf(deleted);
       relied = List.copyOf(relied);
     }
+
+    /// {@return the same without the day between}
+    public Change atOnce() {
+      return scope == Scope.HISTORY
+          ? this
+          : new Change(
+              folder,
+              scope,
+              marks,
+              List.of(),
+              List.of(),
+              Stream.of(marked, waiting, deleted)
+                  .flatMap(List::stream)
+                  .sorted(ObjectName.ORDER.reversed())
+                  .toList(),
+              relied);
+    }
   }
 
   /// A place in a folder's order.
@@ -272,18 +289,27 @@ public final class Expiry {
   }
 
   public void apply(Change change) throws IOException {
-    Folder folder = change.folder();
     if (!change.marks().isEmpty()
         && !repository.keys().hasLinkKey()
-        && change.marked().stream().anyMatch(ObjectName::isEncrypted)) {
+        && change.relied().stream().anyMatch(ObjectName::isEncrypted)) {
       throw new RefusedException(
           repository.store().location()
               + " is encrypted; expected its link key to seal a mark, found none",
           "add -c FILE, or --identity KIT");
     }
-    for (Label mark : change.marks()) {
-      ObjectName _ = repository.put(folder.path(), mark);
+
+    // Deletions first: a store that is full takes no mark.
+    try {
+      delete(change);
+    } finally {
+      for (Label mark : change.marks()) {
+        ObjectName _ = repository.put(change.folder().path(), mark);
+      }
     }
+  }
+
+  private void delete(Change change) throws IOException {
+    Folder folder = change.folder();
     for (ObjectName name : change.deleted().isEmpty() ? List.<ObjectName>of() : change.relied()) {
       try {
         repository.readBack(folder.path(), name);

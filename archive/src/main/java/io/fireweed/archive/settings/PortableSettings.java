@@ -95,6 +95,12 @@ public final class PortableSettings {
       notes.add(
           "each machine needs credentials for the store; those under 'environment:' would be packed");
     }
+    if (!settings.repository().matches("(?is)(s3|azblob|rclone):.*")) {
+      notes.add(
+          "each machine must mount "
+              + settings.repository()
+              + " first, or it backs up to its own disk");
+    }
     DumpSettings style =
         DumpSettings.builder()
             .setSchema(new CoreSchema())

@@ -1,5 +1,6 @@
 package io.fireweed.archive.store;
 
+import io.fireweed.archive.TemporaryFolders;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -260,7 +261,7 @@ final class RcloneRemote implements Remote {
   /// Through a file: rclone takes a request that was cut off for a short object.
   @Override
   public void put(String name, byte[] content) throws IOException {
-    Path folder = Path.of(System.getProperty("java.io.tmpdir"));
+    Path folder = TemporaryFolders.withRoom(content.length);
     PartFile.sweep(folder);
     try (PartFile file = PartFile.create(folder)) {
       Channels.newOutputStream(file.channel()).write(content);

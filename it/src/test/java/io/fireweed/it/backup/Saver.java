@@ -50,6 +50,7 @@ final class Saver {
   Map<String, String> environment = Map.of();
   UnaryOperator<ObjectStore> store = UnaryOperator.identity();
   InstantSource clock = InstantSource.system();
+  Settings.Schedule schedule = Settings.Schedule.USUAL;
   volatile Duration ahead = Duration.ZERO;
 
   /// Those of one folder share a repository.
@@ -68,7 +69,7 @@ final class Saver {
               new Settings.Cluster("prod", client),
               id,
               workDir,
-              Settings.Schedule.USUAL,
+              schedule,
               Optional.empty(),
               BackupJob.Scope.WHAT_IS_DUE),
           () -> clock.instant().plus(ahead),
