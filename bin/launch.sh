@@ -18,6 +18,8 @@
 #   FIREWEED_BUILD       "off": run the build there is, even if the sources are newer
 
 oldest_jdk=25
+# A launcher may set another limit for the heap than its mode has.
+heap=
 built_modules='format raft api storage server client archive recovery cli'
 
 say() {
@@ -539,6 +541,6 @@ start() {
     *) export LC_ALL=C.UTF-8 ;;
   esac
   # shellcheck disable=SC2086
-  exec "$jdk/bin/java" $flags $tuning ${share:+"$share"} ${FIREWEED_JAVA_OPTS:-} \
+  exec "$jdk/bin/java" $flags $tuning $heap ${share:+"$share"} ${FIREWEED_JAVA_OPTS:-} \
     -Dfireweed.programs="$root/bin" -cp "$class_path" "$main" "$@"
 }

@@ -9,9 +9,11 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The flag `--config`, and the file that it names.
 final class Configuration {
@@ -44,6 +46,17 @@ final class Configuration {
       return reading.of(file, call.terminal().environment());
     } catch (RefusedException e) {
       throw usage(e);
+    }
+  }
+
+  /// {@return whether the file says anything: that of the package has only comments}
+  static boolean isFilledIn(Invocation call) throws IOException {
+    Path file = call.pathFlag(FLAG);
+    if (!Files.isReadable(file)) {
+      return false;
+    }
+    try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
+      return lines.anyMatch(line -> !line.isBlank() && !line.strip().startsWith("#"));
     }
   }
 

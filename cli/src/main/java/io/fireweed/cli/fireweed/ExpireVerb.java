@@ -61,6 +61,9 @@ final class ExpireVerb {
     Stream<Flag> others =
         Stream.of(
             Flag.strings("history", "", "remove the whole history of this `id`"),
+            Flag.onOff(
+                "now",
+                "delete without waiting a day, as for a full store; restores under way may fail"),
             Flag.onOff("confirm", "do it"));
     return new Command(
         "expire",
@@ -82,6 +85,9 @@ final class ExpireVerb {
       for (Folder folder : folders) {
         changes.add(
             keep.isPresent() ? expiry.plan(folder, keep.get()) : expiry.planRemoval(folder));
+      }
+      if (call.isOn("now")) {
+        changes.replaceAll(Expiry.Change::atOnce);
       }
       for (Expiry.Change change : changes) {
         if (call.isOn("confirm")) {

@@ -76,7 +76,7 @@ final class InitVerb {
     Optional<Settings> settings =
         call.arguments().isEmpty() || call.isGiven(Configuration.FLAG)
             ? Optional.of(Configuration.read(call))
-            : Optional.empty();
+            : RepositoryAccess.usualSettings(call, call.arguments().getFirst());
     String location =
         call.arguments().isEmpty()
             ? settings.orElseThrow().repository()

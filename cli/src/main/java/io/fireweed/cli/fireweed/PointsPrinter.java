@@ -105,7 +105,7 @@ record PointsPrinter(PrintStream out, WriteOut format) {
         .ifPresent(
             lag ->
                 out.println(
-                    "behind    at most %d seconds behind by the settings (a run every %d s, 1 s for the timer, %d s for the last run); measured: %s"
+                    "lag       at most %d seconds behind by the settings (a run every %d s, 1 s for the timer, %d s for the last run); measured: %s"
                         .formatted(
                             seconds(lag.promised()),
                             seconds(lag.every()),

@@ -53,6 +53,11 @@ final class PointsVerb {
     try (RepositoryAccess access = RepositoryAccess.open(call)) {
       Catalog all = access.catalog();
       all.damage().forEach(text -> call.terminal().err().println("warning: " + text));
+      if (call.arguments().isEmpty() && access.cluster().isEmpty()) {
+        Configuration.read(call).clusters().stream()
+            .filter(cluster -> !all.clusters().contains(cluster.name()))
+            .forEach(cluster -> problems.add(cluster.name() + ": expected backups, found none"));
+      }
       for (String cluster : all.clusters()) {
         Overview overview = Overview.of(all.ofCluster(Optional.of(cluster)), Instant.now(), maxAge);
         printer.print(cluster, overview);

@@ -151,10 +151,15 @@ record RepositoryAccess(Repository repository, Optional<String> cluster) impleme
 
   /// This machine's configuration knows how to reach its own repository. A broken one stops
   /// nothing.
-  private static Optional<Settings> usualSettings(Invocation call, String location) {
+  static Optional<Settings> usualSettings(Invocation call, String location) {
     try {
       return Optional.of(Configuration.read(call))
-          .filter(settings -> settings.repository().equals(location));
+          .filter(
+              settings ->
+                  settings
+                      .repository()
+                      .replaceFirst("/+$", "")
+                      .equals(location.replaceFirst("/+$", "")));
     } catch (IOException | Fault | CommandFailure unusable) {
       return Optional.empty();
     }

@@ -15,6 +15,7 @@ import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.print.Humanize;
 import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Printable;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -73,6 +74,11 @@ record RepositoryPoint(RepositoryAccess access, Catalog catalog, Scratch scratch
         moment.filter(one -> !word.startsWith("@rev:", mark)).isPresent()
             && !Files.isRegularFile(RawWords.path(place));
     // An empty variable in a script must not stand for the configured repository by itself.
+    if (mark == 0 && moment.isPresent() && !call.isGiven(Configuration.FLAG)) {
+      throw new NotFoundException(
+          "POINT expected a REPO or a file before the @, found none",
+          "for the configured repository add -c FILE");
+    }
     if (mark == 0
         ? !call.isGiven(Configuration.FLAG)
         : !isOnlyOfRepositories && !RepositoryAccess.isRepository(place)) {

@@ -24,7 +24,6 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.text.RawWords;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -83,8 +82,9 @@ final class SaveVerb {
     boolean isRepository = RepositoryAccess.isRepository(target);
     boolean isConfigured =
         call.isGiven(Configuration.FLAG)
-            || (told(call, ENDPOINTS).isEmpty()
-                && Files.isReadable(call.pathFlag(Configuration.FLAG)));
+            || (told(call, ENDPOINTS).isEmpty() && Configuration.isFilledIn(call))
+            || (!call.isGiven(ENDPOINTS)
+                && RepositoryAccess.usualSettings(call, target).isPresent());
     Settings settings =
         isConfigured ? Configuration.read(call) : unconfigured(call, target, isRepository);
     List<Settings.Cluster> clusters = BackupVerb.clusters(call, settings);

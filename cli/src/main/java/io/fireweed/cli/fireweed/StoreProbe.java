@@ -19,6 +19,8 @@ final class StoreProbe {
   static void run(ObjectStore store, PrintStream warnings) throws IOException {
     String name = "probe-" + UUID.randomUUID();
     Bytes content = Bytes.ofUtf8(name);
+    // Twice, as a head is replaced.
+    store.put(name, Bytes.ofUtf8("first"));
     store.put(name, content);
     try (InputStream in = store.open(name)) {
       if (!Bytes.of(in.readNBytes(name.length() + 1)).equals(content)) {

@@ -34,6 +34,11 @@ final class ThisMachine {
       for (Path file : List.of(Path.of("/etc/machine-id"), Path.of("/proc/sys/kernel/hostname"))) {
         String id = Files.isReadable(file) ? String.join("", Files.readAllLines(file)).strip() : "";
         if (!id.isEmpty() && !id.equals("uninitialized")) {
+          if (file.endsWith("hostname")) {
+            PastPoint.note(
+                call,
+                "this machine has no id, so its host name is taken; if that changes, as in a container, set machine-id");
+          }
           return Settings.folderName(id, "without machine-id in the configuration, " + file);
         }
       }

@@ -74,12 +74,21 @@ final class VerifyVerb implements Action {
                 RepositoryVerification.SUBSET,
                 "100%",
                 "of a REPO read only a random `share` of the objects")),
-        new Command.Body.Leaf(ArgumentCount.exactly(1), UnpackingDisk.through(VerifyVerb::new)));
+        new Command.Body.Leaf(
+            new ArgumentCount.Between(0, 1), UnpackingDisk.through(VerifyVerb::new)));
   }
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
+    if (call.arguments().isEmpty()) {
+      if (!call.isGiven(Configuration.FLAG)) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "accepts 1 arg(s), received 0\nhint: name a POINT or a REPO, or the configuration with -c FILE");
+      }
+      return RepositoryVerification.run(call);
+    }
     String word = call.arguments().getFirst();
     if (!word.matches(".*@[^/]*") && RepositoryAccess.isRepository(word)) {
       return RepositoryVerification.run(call);

@@ -22,7 +22,7 @@ public record RecoveryKit(String location, Optional<WritingKeys> keys, Optional<
 
         To restore, with the names and peer URLs of the new members and their release of etcd:
           fireweed points %s
-          fireweed restore %s%s --members m1=http://10.0.0.1:2380 --format 3.5 --output-dir restored
+          fireweed restore %s%s --members m1=http://10.0.0.1:2380 --format 3.x --output-dir restored
 
         Keep these with it; no backup holds them:
           - %s

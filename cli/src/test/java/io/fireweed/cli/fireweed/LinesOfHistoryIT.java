@@ -33,6 +33,8 @@ class LinesOfHistoryIT extends BackupScene {
             "size ");
     assertThat(folder.resolve("new")).doesNotExist();
     assertThat(repo.run("points", "").requireExit(0).out()).contains("conflict");
+    assertThat(repo.run("points", "", "--max-age=1000h").requireExit(3).err())
+        .contains("wiped or replaced");
     requireLatest(old, history.substring(0, 8));
     requireLatest(empty, emptyHistory);
     RecordedCluster back = restored("latest", "new", "--history", history);

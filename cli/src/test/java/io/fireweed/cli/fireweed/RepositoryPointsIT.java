@@ -199,6 +199,9 @@ class RepositoryPointsIT extends BackupScene {
       }
       assertThat(builder.build().warnings()).isEmpty();
     }
+    repo.run("expire", "", "--keep-last=1", "--now", "--confirm").requireExit(0);
+    assertThat(repo.files("base")).hasSize(1);
+    repo.verify().requireExit(0);
   }
 
   @Test
