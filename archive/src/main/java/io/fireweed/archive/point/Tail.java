@@ -21,6 +21,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
@@ -38,9 +39,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /// A salvaged snapshot beside the newest point of a repository: is it of that history, and what
@@ -88,15 +93,57 @@ public final class Tail implements AutoCloseable {
     }
     Bucket saved = pointTx.requireBucket(EtcdBucket.KEY.bytes());
     Relation relation = Relation.UNCOMPARED;
-    for (Cursor row = keys();
-        row.next() && RevisionKey.mainAt(row.key(), 0) <= point.revision(); ) {
-      Optional<MemorySegment> value = saved.find(row.key());
-      if (value.isPresent() && value.get().mismatch(row.value()) >= 0) {
-        return Relation.CONTRADICTS;
+    // A put that nothing has replaced up to the compaction lived at the point, which must have it.
+    Set<Bytes> unsaved = new HashSet<>();
+    Origin where = new Origin(tx.file().toString(), 0);
+    for (Cursor row = keys(); row.next() && RevisionKey.mainAt(row.key(), 0) <= compactRevision; ) {
+      if (!unsaved.isEmpty()) {
+        unsaved.remove(KeyValue.decode(row.value(), where).key());
       }
-      relation = value.isPresent() ? Relation.CONTINUES : relation;
+      if (RevisionKey.mainAt(row.key(), 0) > point.revision()) {
+        continue;
+      }
+      Optional<MemorySegment> value = saved.find(row.key());
+      if (value.isPresent()) {
+        if (value.get().mismatch(row.value()) >= 0) {
+          return Relation.CONTRADICTS;
+        }
+        relation = Relation.CONTINUES;
+      } else if (!RevisionKey.decode(row.key(), where).isTombstone()) {
+        unsaved.add(KeyValue.decode(row.value(), where).key());
+      }
     }
-    return relation;
+    // The row of a bump has no key.
+    unsaved.remove(Bytes.EMPTY);
+    return unsaved.isEmpty() ? relation : Relation.CONTRADICTS;
+  }
+
+  public List<MemberRow> members() {
+    return Surroundings.of(tx).members();
+  }
+
+  /// {@return a short digest of the changes of each revision in a span that is not compacted}
+  public Map<Long, String> digests(Keys secrets, long first, long last) {
+    Map<Long, String> digests = new HashMap<>();
+    Cursor row = keys();
+    for (boolean found =
+            row.seek(
+                RevisionKey.put(Revision.of(Math.max(first, compactRevision + 1)))
+                    .encode()
+                    .segment());
+        found && RevisionKey.mainAt(row.key(), 0) <= last;
+        found = row.next()) {
+      long main = RevisionKey.mainAt(row.key(), 0);
+      digests.put(
+          main,
+          secrets
+              .digest(
+                  "changes",
+                  Bytes.ofUtf8(digests.getOrDefault(main, "")).plus(Bytes.of(row.value())))
+              .slice(0, Long.BYTES)
+              .toHex());
+    }
+    return digests;
   }
 
   /// {@return the hash of the keys that lived at the point's revision}

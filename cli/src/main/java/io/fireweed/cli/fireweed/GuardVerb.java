@@ -12,10 +12,12 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.node.Guard;
 import io.fireweed.recovery.node.Machine;
+import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -30,7 +32,8 @@ final class GuardVerb {
       """
       Ends with 4 if etcd must not start here: a recovery has replaced its cluster or counts on its
       being stopped, or its directory is a copy of another member's. In every other case it ends with
-      0: without a configuration, without member: in it, and if the store does not answer within 5 s.
+      0: without a configuration, without member: in it, and if the store does not answer within 5 s,
+      unless a recovery has stopped this very member.
       """;
 
   private GuardVerb() {}
@@ -48,20 +51,18 @@ final class GuardVerb {
   private static ExitCode run(Invocation call) {
     Optional<RefusedException> objection = Optional.empty();
     try {
-      objection = findObjection(call);
-    } catch (TimeoutException silent) {
-      PastPoint.note(
-          call,
-          "etcd may start: the store did not answer within " + STORE_LIMIT.toSeconds() + " s");
-    } catch (ExecutionException failure) {
-      PastPoint.note(
-          call,
-          "etcd may start: "
-              + Failures.message(Objects.requireNonNullElse(failure.getCause(), failure)));
+      Settings settings = Configuration.read(call);
+      if (settings.member().isPresent()) {
+        Machine machine = NodeVerbs.machine(call, settings);
+        Guard guard = new Guard(machine);
+        List<Plan> plans = plans(call, settings, machine.cluster().name());
+        objection = guard.findObjection(plans, Instant.now());
+        if (objection.isEmpty()) {
+          guard.tidy(plans, Instant.now());
+        }
+      }
     } catch (IOException | RuntimeException failure) {
       PastPoint.note(call, "etcd may start: " + Failures.message(failure));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
     if (objection.isPresent()) {
       throw objection.get();
@@ -69,27 +70,28 @@ final class GuardVerb {
     return ExitCode.DONE;
   }
 
-  private static Optional<RefusedException> findObjection(Invocation call)
-      throws IOException, InterruptedException, ExecutionException, TimeoutException {
-    Settings settings = Configuration.read(call);
-    if (settings.member().isEmpty()) {
-      return Optional.empty();
-    }
-    Machine machine = NodeVerbs.machine(call, settings);
-    Guard guard = new Guard(machine);
-    Optional<RefusedException> local = guard.findLocalObjection();
-    if (local.isPresent()) {
-      return local;
-    }
-    FutureTask<Plans> reading =
+  /// {@return none if the store does not tell}
+  private static List<Plan> plans(Invocation call, Settings settings, String cluster) {
+    FutureTask<List<Plan>> reading =
         new FutureTask<>(
             () -> {
               try (ObjectStore store = Stores.open(settings.repository(), settings.environment())) {
-                return new Plans(new Repository(store, settings.keys()), machine.cluster().name());
+                return Guard.read(new Plans(new Repository(store, settings.keys()), cluster));
               }
             });
     Thread.ofPlatform().daemon().start(reading);
-    return guard.findObjection(
-        reading.get(STORE_LIMIT.toMillis(), TimeUnit.MILLISECONDS), Instant.now());
+    String unless = "etcd may start, unless its directory says otherwise: ";
+    try {
+      return reading.get(STORE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException silent) {
+      PastPoint.note(
+          call, unless + "the store did not answer within " + STORE_LIMIT.toSeconds() + " s");
+    } catch (ExecutionException failure) {
+      PastPoint.note(
+          call, unless + Failures.message(Objects.requireNonNullElse(failure.getCause(), failure)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return List.of();
   }
 }

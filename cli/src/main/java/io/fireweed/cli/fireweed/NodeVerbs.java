@@ -11,6 +11,7 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.print.Json;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.recovery.node.Agreement;
@@ -63,6 +64,7 @@ final class NodeVerbs {
       Makes this machine a member of the cluster that runs, or that a founder is restoring: a learner,
       promoted when it has caught up. A former member of this name is removed first. During a plan the
       data comes from the repository, else from the leader. The flags of etcd need no change.
+      With --directory ignore, a stopped member whose directory is damaged is replaced too.
       """;
   private static final String WAIT =
       """
@@ -124,7 +126,7 @@ final class NodeVerbs {
                 "ask",
                 "a data directory that cannot be compared with the backups: `ask|use|ignore`"),
             Flag.strings(
-                "peer-urls", "", "of a joining member that neither cluster nor plan knows"),
+                "peer-urls", "", "of this machine, where neither cluster nor plan tells them"),
             timeoutFlag(),
             ThisMachine.idFlag());
     return new Command(
@@ -189,6 +191,7 @@ final class NodeVerbs {
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       outcome =
           new NodeRecovery(
+                  new LocalDisk(),
                   machine,
                   orders,
                   new Backups(access.catalog(), machine.cluster().name(), scratch, progress),
@@ -197,7 +200,8 @@ final class NodeVerbs {
               .carryOut();
     }
     print(machine, outcome, format, call.terminal().out());
-    return outcome.verdict().filter(verdict -> !verdict.offer().losses().isEmpty()).isPresent()
+    return !outcome.missing().isEmpty()
+            || outcome.verdict().filter(verdict -> !verdict.offer().losses().isEmpty()).isPresent()
         ? ExitCode.DAMAGED
         : ExitCode.DONE;
   }
@@ -206,6 +210,7 @@ final class NodeVerbs {
     switch (format) {
       case TABLE -> {
         outcome.verdict().ifPresent(verdict -> PlanPrinter.print(verdict, out));
+        outcome.missing().forEach(text -> out.println("missing   " + text));
         outcome.kept().forEach(path -> out.println("kept      " + path));
         out.println(
             outcome
@@ -231,7 +236,11 @@ final class NodeVerbs {
         outcome.verdict().ifPresent(verdict -> PlanPrinter.describe(json, verdict));
         outcome.agreement().ifPresent(agreement -> describe(json, agreement));
         out.println(
-            json.name("kept").values(outcome.kept().stream().map(Path::toString).toList()).end());
+            json.name("missing")
+                .values(outcome.missing())
+                .name("kept")
+                .values(outcome.kept().stream().map(Path::toString).toList())
+                .end());
       }
     }
   }

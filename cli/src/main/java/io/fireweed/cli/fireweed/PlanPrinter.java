@@ -31,6 +31,12 @@ record PlanPrinter(PrintStream out, WriteOut format) {
     Map<String, Report> reports = plan.reports();
     List<Line> lines = new ArrayList<>();
     for (String name : opening.names()) {
+      // A machine that a name moves away from is shown only if it takes part.
+      if (!name.equals(Opening.memberOf(name))
+          && !reports.containsKey(name)
+          && !plan.unreported().contains(name)) {
+        continue;
+      }
       Optional<Report> report = Optional.ofNullable(reports.get(name));
       lines.add(
           new Line(

@@ -47,7 +47,8 @@ final class RecoverVerb {
         fireweed recover status REPO    shows every machine of the newest plan
         fireweed recover cancel REPO    ends the open plan; members that run are not stopped
 
-      A plan ends when all its members are in, or after 24 hours.
+      A plan ends when all its members are in, or after 24 hours. Once its cluster may have run,
+      the old members stay guarded, until cancel --lost names every member that the plan has made.
 
       Exit codes: 0 done; 3 the backups are damaged; 4 a plan is open, or histories contradict each
       other; 5 no backups, or no plan.
@@ -167,7 +168,9 @@ final class RecoverVerb {
     PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call));
     try (RepositoryAccess access = RepositoryAccess.open(call)) {
       for (Plan plan : newest(plans(access, sealable(access)), call.text(ID))) {
-        if (call.isGiven(ID) || plan.state(Instant.now()) == Plan.State.OPEN) {
+        if (call.isGiven("lost")) {
+          plan.abandon(call.list("lost"));
+        } else if (call.isGiven(ID) || plan.state(Instant.now()) == Plan.State.OPEN) {
           plan.note(Step.CANCELLED, "");
         }
         printer.print(plan);
@@ -202,10 +205,15 @@ final class RecoverVerb {
       Catalog catalog = sealable(access);
       Plans plans = plans(access, catalog);
       Optional<Plan> plan = plans.findOpen(Instant.now());
-      if (plan.isPresent()
-          && (decisions.isEmpty()
-              || Stream.of("members", "at", "founder", "history", "plan")
-                  .anyMatch(call::isGiven))) {
+      boolean onlyTells =
+          !decisions.isEmpty()
+              && Stream.of("members", "at", "founder", "history", "plan").noneMatch(call::isGiven);
+      if (plan.isEmpty() && onlyTells) {
+        throw new NotFoundException(
+            "expected an open plan to tell that to, found none",
+            "see the last one with: fireweed recover status REPO; fireweed node recover takes the same flags, and opens one");
+      }
+      if (plan.isPresent() && !onlyTells) {
         throw alreadyOpen(plan.get());
       }
       if (plan.isEmpty()) {

@@ -27,11 +27,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,7 +39,6 @@ import java.util.stream.Stream;
 
 /// One cluster's backups, as a recovery uses them. The last point that was built is kept.
 public final class Backups {
-  private static final Duration FRESH_SLACK = Duration.ofSeconds(2);
 
   private final String cluster;
   private final Scratch scratch;
@@ -76,25 +74,17 @@ public final class Backups {
     catalog = Catalog.read(repository(), "").ofCluster(Optional.of(cluster));
   }
 
-  /// {@return how long the newest read of a backup still shows a quorum: until two runs are missed}
-  Optional<Duration> findFreshRead(Instant now) throws IOException {
-    List<Duration> left = new ArrayList<>();
+  /// {@return the heads as they are now, by their paths}
+  Map<String, Head> heads() throws IOException {
+    Map<String, Head> heads = new HashMap<>();
     for (Folder folder : catalog.folders()) {
       if (folder.head().isPresent()) {
         repository()
             .findLabel(folder.headPath(), Head.NAME)
-            .map(Head::of)
-            .ifPresent(
-                head ->
-                    left.add(
-                        head.every()
-                            .multipliedBy(2)
-                            .plus(head.run())
-                            .plus(FRESH_SLACK)
-                            .minus(Duration.between(head.reached(), now).abs())));
+            .ifPresent(label -> heads.put(folder.headPath(), Head.of(label)));
       }
     }
-    return left.stream().filter(Duration::isPositive).max(Comparator.naturalOrder());
+    return heads;
   }
 
   BuiltPoint build(Moment moment, Optional<String> history) throws IOException {

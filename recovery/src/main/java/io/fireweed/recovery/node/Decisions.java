@@ -5,6 +5,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 /// @param without machines that are not waited for
 public record Decisions(List<String> lost, List<String> without, UncommittedTail uncommitted) {
   public Decisions {
-    lost = List.copyOf(lost);
+    lost = lost.stream().map(Opening::memberOf).toList();
     without = List.copyOf(without);
   }
 
@@ -47,6 +48,21 @@ public record Decisions(List<String> lost, List<String> without, UncommittedTail
 
   public void record(Plan plan) throws IOException {
     requireFit(plan.opening(), plan.expected());
+    List<String> voters = plan.findVerdict().map(Verdict::voters).orElse(List.of());
+    long leftCount =
+        voters.stream()
+            .filter(
+                name ->
+                    plan.has(Step.BUILT, name)
+                        || !(without.contains(name) || plan.has(Step.WITHOUT, name)))
+            .count();
+    if (!without.isEmpty() && !voters.isEmpty() && leftCount <= voters.size() / 2) {
+      throw new RefusedException(
+          "--without expected to leave a quorum of "
+              + voters
+              + ", for which the point is fixed, found none",
+          "fireweed recover cancel REPO; then fireweed node recover with --lost and --without");
+    }
     if (uncommitted == UncommittedTail.DROP && !plan.has(Step.DROP, "")) {
       if (plan.findVerdict()
           .filter(fixed -> fixed.offer().revision() > fixed.committedRevision())

@@ -8,7 +8,6 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
-import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wal.LenientWal;
@@ -42,10 +41,11 @@ final class Directories {
   private static final String STAGE = "fireweed-new";
   private static final String BEFORE = "before-";
 
-  private final Disk disk = new LocalDisk();
+  private final Disk disk;
   private final MemberDir place;
 
-  Directories(MemberDir place) {
+  Directories(Disk disk, MemberDir place) {
+    this.disk = disk;
     this.place = place;
   }
 
@@ -183,6 +183,19 @@ final class Directories {
     return kept;
   }
 
+  /// {@return the member that was first put aside under a tag} Its log moves before the rest.
+  Optional<MemberDir> findKept(String tag) throws IOException {
+    Path data = side(place.dataDir(), BEFORE + tag);
+    boolean hasMoved = disk.exists(MemberDir.of(data).memberDir());
+    if (hasWalApart()
+        && disk.exists(place.walDir())
+        && disk.exists(side(place.walDir(), BEFORE + tag))) {
+      return Optional.of(
+          MemberDir.of(hasMoved ? data : place.dataDir(), side(place.walDir(), BEFORE + tag)));
+    }
+    return Optional.of(MemberDir.of(data)).filter(_ -> hasMoved);
+  }
+
   private Optional<Path> putAside(Path directory, List<Path> entries, String tag)
       throws IOException {
     if (entries.isEmpty()) {
@@ -231,10 +244,26 @@ final class Directories {
   ///
   /// @param unstarted the token of a build that no member has started from; empty if one may have
   /// @param peerUrls which no cluster knows between a member's removal and its addition
-  record Note(String plan, String unstarted, List<String> peerUrls) {}
+  record Note(String plan, String unstarted, List<String> peerUrls) {
+    /// {@return whether the old member was stopped for the plan, and nothing has taken its place}
+    boolean isOfStop() {
+      return peerUrls.isEmpty();
+    }
+  }
+
+  Path notePath() {
+    return place.dataDir().resolve(NOTE);
+  }
+
+  /// Lets the guard know without the store that a plan counts on this member's being stopped.
+  void keepStopped(String plan) throws IOException {
+    if (findNote().filter(note -> !note.unstarted().isEmpty()).isEmpty()) {
+      keep(new Note(plan, "", List.of()));
+    }
+  }
 
   Optional<Note> findNote() throws IOException {
-    Path file = place.dataDir().resolve(NOTE);
+    Path file = notePath();
     try {
       Label label =
           Label.decode(Bytes.of(Files.readAllBytes(file)), NOTE_KIND, Keys.NONE, file.toString());
@@ -247,26 +276,29 @@ final class Directories {
 
   void keep(Note note) throws IOException {
     make(place.dataDir());
-    Path part = place.dataDir().resolve(NOTE + AtomicFile.PART);
+    overwrite(
+        notePath(),
+        Label.of(NOTE_KIND)
+            .with("plan", note.plan())
+            .with("unstarted", note.unstarted())
+            .withAll("peer-url", note.peerUrls())
+            .encode(Keys.NONE));
+  }
+
+  void overwrite(Path path, Bytes content) throws IOException {
+    Path part = path.resolveSibling(path.getFileName() + AtomicFile.PART);
     disk.delete(part);
     try (DiskFile file = disk.create(part)) {
-      file.write(
-          Label.of(NOTE_KIND)
-              .with("plan", note.plan())
-              .with("unstarted", note.unstarted())
-              .withAll("peer-url", note.peerUrls())
-              .encode(Keys.NONE)
-              .buffer(),
-          0);
+      file.write(content.buffer(), 0);
       file.force();
     }
-    disk.replace(part, place.dataDir().resolve(NOTE));
-    disk.forceDirectory(place.dataDir());
+    disk.replace(part, path);
+    disk.forceDirectory(path.resolveSibling(""));
   }
 
   /// Removes what only an unfinished command needs.
   void finish() throws IOException {
     MemberDir _ = clearStage();
-    disk.delete(place.dataDir().resolve(NOTE));
+    disk.delete(notePath());
   }
 }

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
@@ -30,7 +31,12 @@ public final class Door {
     Disk disk = new LocalDisk();
     while (true) {
       if (plans.isPresent()) {
-        plans.get().refresh();
+        try {
+          plans.get().refresh();
+        } catch (UnavailableException passing) {
+          patience.pause("for the store: " + passing.getMessage());
+          continue;
+        }
       }
       Optional<Plan> open = plans.flatMap(all -> all.findOpen(clock.instant()));
       Optional<Long> made = open.isPresent() ? open.get().findClusterId() : Optional.empty();
@@ -62,7 +68,13 @@ public final class Door {
                                     .filter(name -> !leftOut.contains(name)))
                             .toList());
         switch (look) {
-          case Agreement.Look.Pending(String what) -> patience.pause(what);
+          case Agreement.Look.Pending(String what) ->
+              patience.pause(
+                  open.isPresent() && made.isEmpty()
+                      ? "for plan "
+                          + open.get().id()
+                          + " to make its cluster; if it is not wanted: fireweed recover cancel REPO"
+                      : what);
           case Agreement.Look.Agreed(Agreement agreement) -> {
             if (scope == Scope.ALL
                 && mark.filter(

@@ -54,9 +54,17 @@ public record Drafting(Backups backups, Plans plans) {
     for (Plan earlier : plans.all()) {
       Optional<Long> made = earlier.findClusterId();
       made.ifPresent(clusters::add);
-      if (made.filter(id -> !saved.contains(id)).isPresent()
-          && newest.line().folders().stream()
-              .anyMatch(folder -> folder.id().equals(earlier.opening().history()))) {
+      boolean isOfThisLine =
+          newest.line().folders().stream()
+              .anyMatch(folder -> folder.id().equals(earlier.opening().history()));
+      if (!earlier.hasReplaced()) {
+        Optional<List<Peer>> later =
+            isOfThisLine ? earlier.findLaterVoters(newest.revision()) : Optional.empty();
+        old = later.orElse(old);
+        usual = later.orElse(usual);
+      } else if (saved.contains(made.orElseThrow())
+          ? hasJoinedSince(earlier, newest.revision(), old)
+          : isOfThisLine) {
         old = votersOf(earlier);
         usual = earlier.opening().members();
       }
@@ -82,7 +90,22 @@ public record Drafting(Backups backups, Plans plans) {
     return new Draft(opening, point.revision());
   }
 
-  private static List<Peer> votersOf(Plan plan) throws IOException {
+  /// {@return whether a member came in after the last backup had seen the voters}
+  private static boolean hasJoinedSince(Plan plan, long revision, List<Peer> seen)
+      throws IOException {
+    for (String name : plan.having(Step.IN)) {
+      if (!Peer.names(seen).contains(name)
+          && plan.find(Step.IN, name)
+              .filter(label -> label.number("revision") >= revision)
+              .isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// {@return the voters of the cluster that a plan makes}
+  static List<Peer> votersOf(Plan plan) throws IOException {
     List<String> starters = plan.findVerdict().map(Verdict::voters).orElse(plan.starters());
     List<Peer> voters = new ArrayList<>();
     for (Peer member : plan.opening().members()) {

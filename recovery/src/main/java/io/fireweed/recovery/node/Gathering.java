@@ -5,7 +5,6 @@ import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
-import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
@@ -15,6 +14,7 @@ import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -28,21 +28,34 @@ final class Gathering {
   /// More names would not fit into a label; base and last segment say the same.
   private static final int MAX_NAMED_OBJECTS = 5000;
 
+  private static final String WITHOUT_STORE =
+      "If no first member reaches the store: name the copy as repository: on one machine, and there run fireweed recover cancel, then fireweed node restore --lost NAMES; on the others fireweed node join --from a copy of that";
+
   private final Node node;
   private final Plan plan;
   private final String name;
+  private final Optional<Peer> own;
   private final OldQuorum quorum;
+  private final Pulse pulse;
+  private final OldDirectory old;
 
-  Gathering(Node node, Plan plan) {
+  Gathering(Node node, Plan plan, Seat seat) {
     this.node = node;
     this.plan = plan;
-    this.name = node.machine().name();
+    this.name = seat.name();
+    this.own = seat.voter();
+    this.pulse = new Pulse(node.backups());
+    this.old = new OldDirectory(node, plan, name);
     this.quorum = new OldQuorum(plan.opening().oldVoters(), node.machine().cluster().client());
   }
 
   /// Returns when the point is fixed, with this machine's report or without.
   void carryOut() throws IOException {
-    if (!isFixed() && !plan.has(Step.REPORT, name)) {
+    if (isFixed()) {
+      requireNoOldCluster();
+    } else if (plan.has(Step.REPORT, name)) {
+      old.requireAsReported();
+    } else {
       report();
     }
     node.orders().decisions().record(plan);
@@ -52,7 +65,8 @@ final class Gathering {
             "plan "
                 + plan.id()
                 + " expected to have its point, found that it waits for reports; this machine's is now in the copy",
-            "bring the new files of plans/ and survivors/ into the repository; when the point is fixed there, bring a new copy and run this command again");
+            "bring the new files of plans/ and survivors/ into the repository; when the point is fixed there, bring a new copy and run this command again. "
+                + WITHOUT_STORE);
       }
       List<String> unreported = plan.unreported();
       if (!unreported.isEmpty()) {
@@ -73,57 +87,63 @@ final class Gathering {
     return plan.has(Step.POINT, "");
   }
 
-  private void report() throws IOException {
-    Optional<Peer> own = findOwnVoter();
-    long beganNanos = System.nanoTime();
-    try {
-      Set<String> stopped;
-      do {
-        if (isFixed()) {
-          return;
-        }
-        if (own.isPresent() && !node.directories().isInUse() && !RollCall.listens(own.get())) {
-          Label _ = plan.write(Step.DOWN, name, Plan.blank().with("stopped", own.get().name()));
-        }
-        stopped = plan.stoppedBy(Step.DOWN);
-        stopped.addAll(plan.stoppedBy(Step.REPORT));
-      } while (!isGone(stopped, System.nanoTime() - beganNanos));
-    } catch (RefusedException refusal) {
-      plan.withdraw(name);
-      throw refusal;
+  /// Hours may have passed since the point was fixed.
+  private void requireNoOldCluster() throws IOException {
+    try (RollCall call =
+        new RollCall(
+            node.machine().cluster().client(), plan.opening().oldVoters(), RollCall.Haste.QUICK)) {
+      Optional<RollCall.Voice> serving = call.findServing(plan.opening().oldClusters()::contains);
+      if (serving.isPresent()) {
+        throw new RefusedException(
+            "expected no quorum, found that the old cluster answers again at "
+                + serving.get().endpoint(),
+            "stop its members, and run the command again; or, "
+                + (plan.hasReplaced()
+                    ? plan.howToAbandon()
+                    : "to keep it: fireweed recover cancel REPO"));
+      }
     }
+  }
+
+  private void report() throws IOException {
+    long beganNanos = System.nanoTime();
+    Set<String> stopped;
+    do {
+      if (isFixed()) {
+        return;
+      }
+      if (own.isPresent() && !node.directories().isInUse() && !RollCall.listens(own.get())) {
+        Label _ = plan.write(Step.DOWN, name, Plan.blank().with("stopped", own.get().name()));
+      }
+      stopped = plan.stoppedBy(Step.DOWN);
+      stopped.addAll(plan.stoppedBy(Step.REPORT));
+    } while (!isGone(stopped, System.nanoTime() - beganNanos));
     node.backups().refresh();
     BuiltPoint point = node.backups().build(plan.opening());
     node.requireRoom(point.contents().status().sizeBytes());
     node.patience().say("no quorum can live; stopping " + name);
+    node.directories().keepStopped(plan.id());
     node.process().stop();
     Report report =
         new Remains(node.backups(), plan, point, node.orders().directory(), node.patience())
-            .report(node.directories(), own.map(Peer::name), release(point), node.now());
+            .report(
+                old.find(),
+                node.directories().logEnd(),
+                own.map(Peer::name),
+                release(point),
+                node.now());
     node.patience()
         .say("the backups reach revision " + point.revision() + "; " + name + ": " + report.disk());
     // Others may fix the point as soon as the report is there.
     node.orders().decisions().record(plan);
-    Label _ = plan.write(Step.REPORT, name, report.label().with("machine", node.machine().id()));
-  }
-
-  /// A new machine that takes an old name cannot speak for the old one.
-  private Optional<Peer> findOwnVoter() throws IOException {
-    Optional<Long> id = node.directories().findIdentity().map(WalMetadata::nodeId);
-    boolean hasBackedUp =
-        node.backups().catalog().folders().stream()
-            .anyMatch(folder -> folder.machine().equals(node.machine().id()));
-    return plan.opening().oldVoters().stream()
-        .filter(voter -> voter.name().equals(name))
-        .filter(
-            voter ->
-                hasBackedUp
-                    || id.equals(Optional.of(voter.id()))
-                    || plan.opening()
-                        .findMember(name)
-                        .map(member -> member.peerUrls().equals(voter.peerUrls()))
-                        .orElse(true))
-        .findFirst();
+    Label _ =
+        plan.write(
+            Step.REPORT,
+            name,
+            report
+                .label()
+                .with("machine", node.machine().id())
+                .with("access", node.orders().access().name().toLowerCase(Locale.ROOT)));
   }
 
   /// {@return whether no old quorum can live} If that is not known yet, a moment has passed.
@@ -131,19 +151,30 @@ final class Gathering {
     List<String> lost =
         Stream.concat(plan.having(Step.LOST).stream(), node.orders().decisions().lost().stream())
             .toList();
-    switch (quorum.look(stopped, lost, node.backups().findFreshRead(node.now()))) {
+    switch (quorum.look(stopped, lost, pulse.findFresh(node.now()))) {
       case OldQuorum.Finding.Gone _ -> {
         return true;
       }
-      case OldQuorum.Finding.Alive(RefusedException refusal) -> {
+      case OldQuorum.Finding.CalledLost _ -> {
+        // Whoever has reported has watched already, and a copy never changes.
+        if (pulse.hasWatchedEnough()
+            || !plan.having(Step.REPORT).isEmpty()
+            || node.orders().access() == Orders.Access.COPY) {
+          return true;
+        }
+        node.patience()
+            .pause(
+                "for the time of one backup, which would show a quorum of those that --lost names");
+      }
+      case OldQuorum.Finding.Alive(String evidence, String hint) -> {
         // What answers may be the new cluster, which the others have made meanwhile.
         if (!isFixed()) {
-          throw refusal;
+          throw retreat(evidence, hint);
         }
       }
-      case OldQuorum.Finding.Recent(RefusedException refusal) -> {
+      case OldQuorum.Finding.Recent(String evidence, String hint) -> {
         if (waitedNanos > RECENT_GRACE.toNanos() || node.patience().isOver()) {
-          throw refusal;
+          throw retreat(evidence, hint);
         }
         node.patience()
             .pause(
@@ -154,14 +185,27 @@ final class Gathering {
             "run this command on their machines too; name those that are gone for good: --lost "
                 + String.join(",", silent);
         if (node.patience().isOver()) {
+          // That its own member is down stays written, for machines that come later.
           throw new RefusedException(
-              "expected no quorum, found " + silent + " silent, which counts as alive", next);
+              "expected no quorum, found " + silent + " silent, which counts as alive",
+              next + ". To start the old members instead, first: fireweed recover cancel REPO");
         }
         node.patience()
             .pause("for " + silent + ", which do not answer and count as alive: " + next);
       }
     }
     return false;
+  }
+
+  /// Takes back what can be taken back, since a quorum lives. {@return the refusal}
+  private RefusedException retreat(String evidence, String hint) throws IOException {
+    plan.withdraw(name);
+    return new RefusedException(
+        evidence + (plan.has(Step.REPORT, name) ? "" : OldQuorum.UNTOUCHED),
+        hint
+            + (plan.has(Step.CANCELLED, "")
+                ? ""
+                : ". Before you heal it, end the open plan: fireweed recover cancel REPO"));
   }
 
   /// {@return the configured release, else the one that the backups saw}
@@ -181,6 +225,22 @@ final class Gathering {
   }
 
   private void fix() throws IOException {
+    Optional<List<Peer>> later = plan.findLaterVoters(0);
+    if (later.isPresent()) {
+      throw new RefusedException(
+          "plan "
+              + plan.id()
+              + " expected the voters that the backups saw, found that a disk also knows "
+              + Peer.names(later.get()).stream()
+                  .filter(voter -> !Peer.names(plan.opening().oldVoters()).contains(voter))
+                  .toList(),
+          "the next plan counts them: fireweed recover cancel REPO; then this command on each machine, theirs too");
+    }
+    if (plan.starters().isEmpty()) {
+      throw new RefusedException(
+          "plan " + plan.id() + " expected a first member that reaches the store, found none",
+          "choose others after: fireweed recover cancel REPO. " + WITHOUT_STORE);
+    }
     Verdict verdict =
         Verdict.of(
             plan.reports(),

@@ -12,6 +12,7 @@ import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// Makes this machine a new member of a cluster that runs: a learner first, a voter when it has
 /// caught up. Each step follows from the cluster's members and the directory, so it can be
@@ -24,8 +25,14 @@ final class Joining {
 
   private final MemberProcess process;
   private final Patience patience;
+  private final Wait waiting;
   private final long cluster;
   private final List<String> peerUrls;
+
+  /// As [Patience#pause].
+  interface Wait {
+    void pause(String what) throws IOException;
+  }
 
   /// Puts a member with that id into the directories.
   interface Installer {
@@ -36,12 +43,14 @@ final class Joining {
       Machine machine,
       MemberProcess process,
       Patience patience,
+      Wait waiting,
       long cluster,
       List<String> peerUrls) {
     this.machine = machine;
 
     this.process = process;
     this.patience = patience;
+    this.waiting = waiting;
     this.cluster = cluster;
     this.peerUrls = peerUrls;
   }
@@ -82,12 +91,28 @@ final class Joining {
             return replace(serving.orElseThrow(), former);
           } catch (Fault refused) {
             RollCall.requireRights(refused);
-            awaited = "for the cluster to take a learner: " + CallWords.of(refused);
+            awaited =
+                "for the cluster to take a learner: "
+                    + CallWords.of(refused)
+                    + inTheWay(listed, call);
           }
         }
       }
-      patience.pause(awaited);
+      waiting.pause(awaited);
     }
+  }
+
+  /// etcd adds no member beside a learner, or while a voter is down.
+  private String inTheWay(List<Member> listed, RollCall call) {
+    return listed.stream()
+        .filter(member -> !isOfThisMachine(member) && call.find(member.getID()).isEmpty())
+        .map(
+            member ->
+                "; if the member at "
+                    + member.getPeerURLsList()
+                    + " is gone for good: etcdctl member remove "
+                    + Long.toHexString(member.getID()))
+        .collect(Collectors.joining());
   }
 
   private boolean isOfThisMachine(Member member) {

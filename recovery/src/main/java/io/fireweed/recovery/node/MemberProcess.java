@@ -79,7 +79,7 @@ final class MemberProcess {
                 + machine.place().dataDir()
                 + ", found none running"
                 + output(".start.log"),
-            "see its log (journalctl -u etcd), check its --data-dir and the owner of that; then run the command again");
+            "see its log (journalctl -u etcd), check its --data-dir and the owner of that; then run the command again. If the directory is damaged: fireweed node join --directory ignore");
       }
     }
   }

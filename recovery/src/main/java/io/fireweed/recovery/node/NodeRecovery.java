@@ -14,16 +14,15 @@ import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
-import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /// `fireweed node recover`, `restore` and `join`: finds or opens the plan, and goes through it.
@@ -37,9 +36,14 @@ public final class NodeRecovery {
   private final Plans plans;
 
   public NodeRecovery(
-      Machine machine, Orders orders, Backups backups, Patience patience, InstantSource clock)
+      Disk disk,
+      Machine machine,
+      Orders orders,
+      Backups backups,
+      Patience patience,
+      InstantSource clock)
       throws IOException {
-    Directories directories = new Directories(machine.place());
+    Directories directories = new Directories(disk, machine.place());
     this.machine = machine;
     this.orders = orders;
     this.plans = new Plans(backups.repository(), machine.cluster().name());
@@ -114,7 +118,8 @@ public final class NodeRecovery {
 
   /// {@return the last plan, if it was finished while this machine's command was killed}
   private Optional<Plan> findInterrupted() throws IOException {
-    Optional<String> noted = node.directories().findNote().map(Directories.Note::plan);
+    Optional<String> noted =
+        node.directories().findNote().filter(note -> !note.isOfStop()).map(Directories.Note::plan);
     return plans.all().reversed().stream()
         .limit(1)
         .filter(
@@ -138,14 +143,13 @@ public final class NodeRecovery {
     requireRole(founder);
     Opening opening;
     try {
-      new OldQuorum(List.of(), machine.cluster().client()).requireNotAlive(List.of());
+      new OldQuorum(List.of(), machine.cluster().client()).requireNotAlive();
       opening =
           new Drafting(node.backups(), plans)
               .draft(new Moment.Latest(), orders.history(), Optional.empty(), founder, node.now())
               .opening();
       requirePlace(opening, Peer.names(opening.members()));
-      new OldQuorum(opening.oldVoters(), machine.cluster().client())
-          .requireNotAlive(orders.decisions().lost());
+      new OldQuorum(opening.oldVoters(), machine.cluster().client()).requireNotAlive();
     } catch (RefusedException refusal) {
       // Faster machines may have begun meanwhile.
       plans.refresh();
@@ -202,23 +206,41 @@ public final class NodeRecovery {
                 + " for "
                 + Peer.names(plan.opening().members())
                 + plan.opening().founder().map(name -> ", founded by " + name).orElse(""));
-    new Gathering(node, plan).carryOut();
-    return new Rebuilding(node).by(plan);
+    Seat seat = Seat.take(node, plan);
+    new Gathering(node, plan, seat).carryOut();
+    return new Rebuilding(
+            node,
+            what -> {
+              node.patience().pause(what);
+              node.refresh(plan);
+            })
+        .by(plan, seat.name());
   }
 
   /// {@return nothing if no cluster has a quorum}
   private Optional<Outcome> joinWithoutPlan() throws IOException {
-    Set<Long> replaced = new HashSet<>();
-    plans.all().stream()
-        .filter(
-            plan ->
-                plan.state(node.now()) != Plan.State.CANCELLED
-                    && !plan.having(Step.BUILT).isEmpty())
-        .forEach(plan -> replaced.addAll(plan.opening().oldClusters()));
+    Map<Long, Plan> replaced = new HashMap<>();
+    for (Plan plan : plans.all()) {
+      if (plan.hasReplaced()) {
+        plan.opening().oldClusters().forEach(id -> replaced.put(id, plan));
+      }
+    }
     Optional<RollCall.Voice> serving;
     List<Member> listed;
     try (RollCall call = node.rollCall(RollCall.Haste.THOROUGH)) {
-      serving = call.findServing(id -> !replaced.contains(id));
+      serving = call.findServing(id -> !replaced.containsKey(id));
+      Optional<Plan> passedOver =
+          serving.isPresent()
+              ? Optional.empty()
+              : call.findServing(replaced::containsKey)
+                  .map(voice -> replaced.get(voice.clusterId()));
+      if (passedOver.isPresent()) {
+        throw new RefusedException(
+            "expected a cluster to join, found only the one that plan "
+                + passedOver.get().id()
+                + " has replaced",
+            "stop its members, and start the new ones; or, " + passedOver.get().howToAbandon());
+      }
       listed = serving.map(RollCall.Voice::members).orElse(List.of());
     }
     plans.refresh();
@@ -246,7 +268,11 @@ public final class NodeRecovery {
                             + " in the cluster or in a plan, found none",
                         "name them: fireweed node join --peer-urls URL"));
     return Optional.of(
-        new Rebuilding(node)
-            .into(serving.orElseThrow().clusterId(), urls, serving.get().status().getDbSize()));
+        new Rebuilding(node, node.patience()::pause)
+            .into(
+                serving.orElseThrow().clusterId(),
+                listed,
+                urls,
+                serving.get().status().getDbSize()));
   }
 }

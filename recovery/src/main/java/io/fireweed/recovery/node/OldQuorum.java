@@ -15,11 +15,12 @@ import java.util.Set;
 ///
 /// | a member that | counts as |
 /// |---|---|
-/// | answers | alive, whatever anybody says |
+/// | answers, or takes connections from peers | alive, whatever anybody says |
 /// | its own machine has reported stopped | stopped |
 /// | the operator calls lost | stopped, unless a backup has just read from a quorum |
 /// | is silent | alive |
 final class OldQuorum {
+  static final String UNTOUCHED = "; nothing was touched";
   private static final String HEAL =
       "heal the cluster instead: start the members that are down, or replace one by fireweed node join on its machine. If you want it gone (it started empty, or you go back in time), stop etcd on every machine first";
 
@@ -31,13 +32,16 @@ final class OldQuorum {
     /// No quorum can live.
     record Gone() implements Finding {}
 
+    /// None can, if the operator is right.
+    record CalledLost() implements Finding {}
+
     /// So many are silent that one could.
     record Unknown(List<String> silent) implements Finding {}
 
     /// A backup has read from one a moment ago; other machines may yet report that it has died.
-    record Recent(RefusedException refusal) implements Finding {}
+    record Recent(String evidence, String hint) implements Finding {}
 
-    record Alive(RefusedException refusal) implements Finding {}
+    record Alive(String evidence, String hint) implements Finding {}
   }
 
   OldQuorum(List<Peer> voters, ClientOptions client) {
@@ -46,9 +50,10 @@ final class OldQuorum {
   }
 
   /// Refuses a cluster that is seen to live.
-  void requireNotAlive(Collection<String> lost) throws IOException {
-    if (look(Set.of(), lost, Optional.empty()) instanceof Finding.Alive(RefusedException refusal)) {
-      throw refusal;
+  void requireNotAlive() throws IOException {
+    if (look(Set.of(), Set.of(), Optional.empty())
+        instanceof Finding.Alive(String evidence, String hint)) {
+      throw new RefusedException(evidence + UNTOUCHED, hint);
     }
   }
 
@@ -69,38 +74,40 @@ final class OldQuorum {
       }
       answering = voters.stream().filter(voter -> call.find(voter.id()).isPresent()).toList();
     }
+    List<Peer> running =
+        voters.stream()
+            .filter(voter -> answering.contains(voter) || RollCall.listens(voter))
+            .toList();
+    if (isQuorum(running)) {
+      return alive(
+          Peer.names(running)
+              + " take connections at "
+              + running.stream().flatMap(voter -> voter.peerUrls().stream()).toList()
+              + ", and may only be slow");
+    }
     List<Peer> unreported =
         voters.stream()
-            .filter(voter -> answering.contains(voter) || !stopped.contains(voter.name()))
+            .filter(voter -> running.contains(voter) || !stopped.contains(voter.name()))
             .toList();
     if (!isQuorum(unreported)) {
       return new Finding.Gone();
     }
     List<Peer> counted =
         unreported.stream()
-            .filter(voter -> answering.contains(voter) || !lost.contains(voter.name()))
+            .filter(voter -> running.contains(voter) || !lost.contains(voter.name()))
             .toList();
-    List<Peer> running =
-        counted.stream()
-            .filter(voter -> answering.contains(voter) || RollCall.listens(voter))
-            .toList();
-    if (isQuorum(running)) {
-      return alive(Peer.names(running) + " run, and may only be slow");
-    }
     if (fresh.isPresent()) {
-      RefusedException refusal =
-          new RefusedException(
-              "expected no quorum, found that a backup has just read from one; nothing was touched",
-              "if it has died since, run the command again in "
-                  + (fresh.get().toSeconds() + 1)
-                  + " s. Else "
-                  + HEAL);
-      return new Finding.Recent(refusal);
+      return new Finding.Recent(
+          "expected no quorum, found that a backup has just read from one",
+          "if it has died since, run the command again in "
+              + (fresh.get().toSeconds() + 1)
+              + " s. Else "
+              + HEAL);
     }
     return isQuorum(counted)
         ? new Finding.Unknown(
             Peer.names(counted.stream().filter(voter -> !running.contains(voter)).toList()))
-        : new Finding.Gone();
+        : new Finding.CalledLost();
   }
 
   private boolean isQuorum(List<Peer> some) {
@@ -108,8 +115,6 @@ final class OldQuorum {
   }
 
   private static Finding alive(String evidence) {
-    return new Finding.Alive(
-        new RefusedException(
-            "expected no quorum, found that " + evidence + "; nothing was touched", HEAL));
+    return new Finding.Alive("expected no quorum, found that " + evidence, HEAL);
   }
 }

@@ -10,12 +10,15 @@ import java.util.Optional;
 /// @param plan nothing if it joined a cluster that needed none
 /// @param agreement nothing if the machine is not one of the new members
 /// @param kept where its old directories are
+/// @param missing what they hold that came too late for the point
 public record Outcome(
     Optional<String> plan,
     Optional<Verdict> verdict,
     Optional<Agreement> agreement,
-    List<Path> kept) {
+    List<Path> kept,
+    List<String> missing) {
   public Outcome {
     kept = List.copyOf(kept);
+    missing = List.copyOf(missing);
   }
 }

@@ -14,6 +14,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.RestoreRelease;
@@ -33,7 +34,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -43,9 +43,12 @@ final class Rebuilding {
   private final Machine machine;
   private final Directories directories;
   private final Disk disk;
+  private final Joining.Wait waiting;
   private final List<Path> kept = new ArrayList<>();
 
-  Rebuilding(Node node) {
+  /// @param waiting lets a moment pass, or refuses to wait any longer
+  Rebuilding(Node node, Joining.Wait waiting) {
+    this.waiting = waiting;
     this.node = node;
     this.machine = node.machine();
     this.directories = node.directories();
@@ -53,16 +56,34 @@ final class Rebuilding {
   }
 
   /// Takes the place that a plan with a fixed point has for this machine.
-  Outcome by(Plan plan) throws IOException {
+  Outcome by(Plan plan, String seat) throws IOException {
     Verdict verdict = plan.confirmVerdict();
-    Optional<Peer> member = plan.opening().findMember(machine.name());
+    OldDirectory old = new OldDirectory(node, plan, seat);
+    old.requireAsReported();
+    boolean isLate =
+        !plan.has(Step.REPORT, seat)
+            || (!verdict.voters().contains(seat)
+                && (plan.has(Step.WITHOUT, seat) || plan.has(Step.LOST, machine.name())));
+    Optional<Peer> member = plan.opening().findMember(seat);
     if (member.isEmpty()) {
+      directories.keepStopped(plan.id());
       node.process().stop();
-      return new Outcome(Optional.of(plan.id()), Optional.of(verdict), Optional.empty(), kept);
+      return new Outcome(
+          Optional.of(plan.id()),
+          Optional.of(verdict),
+          Optional.empty(),
+          kept,
+          isLate ? old.missing(directories.findRemains()) : List.of());
     }
     NewCluster cluster = plan.opening().clusterOf(verdict.voters());
     List<String> urls = member.get().peerUrls();
-    Optional<Long> own = findOwn(cluster.id().value());
+    Optional<Long> own =
+        findOwn(
+            cluster.id().value(),
+            Drafting.votersOf(plan).stream()
+                .filter(voter -> !voter.name().equals(seat))
+                .map(Peer::id)
+                .toList());
     long id;
     if (own.isEmpty()
         && verdict.voters().contains(machine.name())
@@ -90,7 +111,8 @@ final class Rebuilding {
                                 machine.name(),
                                 urls.stream().map(PeerUrl::parse).toList(),
                                 new MemberId(added)));
-                    install(stage, plan.id(), urls);
+                    old.requireAsReported();
+                    install(stage, plan.id(), plan.id(), urls);
                   });
     }
     directories.keep(new Directories.Note(plan.id(), "", urls));
@@ -108,17 +130,35 @@ final class Rebuilding {
     if (agreement.names().containsAll(plan.expected())) {
       disk.delete(RecoveryMark.path(machine.place()));
     }
+    if (node.orders().access() == Orders.Access.COPY) {
+      node.patience()
+          .say(
+              "to end the plan, bring this file of the copy into the repository: "
+                  + plan.path(Step.IN, seat));
+    }
+    List<String> missing = isLate ? old.missing(directories.findKept(plan.id())) : List.of();
     directories.finish();
-    return new Outcome(Optional.of(plan.id()), Optional.of(verdict), Optional.of(agreement), kept);
+    return new Outcome(
+        Optional.of(plan.id()), Optional.of(verdict), Optional.of(agreement), kept, missing);
   }
 
   /// Joins a cluster that needs no plan. Its leader sends all the data.
-  Outcome into(long cluster, List<String> urls, long dbBytes) throws IOException {
-    Optional<Long> own = findOwn(cluster);
+  Outcome into(long cluster, List<Member> listed, List<String> urls, long dbBytes)
+      throws IOException {
+    Optional<Long> own =
+        findOwn(
+            cluster,
+            listed.stream()
+                .filter(member -> !List.of("", machine.name()).contains(member.getName()))
+                .map(Member::getID)
+                .toList());
+    requireNoStranger(cluster);
+    Optional<Plan> missed = findMissed(cluster);
+    boolean isAtWork = own.isEmpty() || directories.findNote().isPresent();
     if (own.isEmpty()) {
       node.requireRoom(dbBytes);
     }
-    if (directories.findNote().isEmpty()) {
+    if (directories.findNote().filter(note -> !note.isOfStop()).isEmpty()) {
       directories.keep(new Directories.Note("", "", urls));
     }
     long id =
@@ -134,26 +174,83 @@ final class Rebuilding {
                           new WalMetadata(added, cluster),
                           RestoreRelease.V3_4.dialect())
                       .close();
-                  install(stage, "", urls);
+                  install(stage, "", missed.map(Plan::id).orElse("join"), urls);
                 });
     directories.keep(new Directories.Note("", "", urls));
     Agreement agreement = startAndAwait(cluster, id);
+    List<String> missing =
+        missed.isPresent() && isAtWork
+            ? new OldDirectory(node, missed.get(), machine.name())
+                .missing(directories.findKept(missed.get().id()))
+            : List.of();
     directories.finish();
-    return new Outcome(Optional.empty(), Optional.empty(), Optional.of(agreement), kept);
+    return new Outcome(Optional.empty(), Optional.empty(), Optional.of(agreement), kept, missing);
+  }
+
+  /// {@return the plan that made a cluster without this machine}
+  private Optional<Plan> findMissed(long cluster) throws IOException {
+    for (Plan plan : node.plans().all()) {
+      if (!plan.has(Step.IN, machine.name()) && plan.findClusterId().equals(Optional.of(cluster))) {
+        return Optional.of(plan);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Wrong endpoints must not cost another cluster its member.
+  private void requireNoStranger(long cluster) throws IOException {
+    long here = directories.findIdentity().map(WalMetadata::clusterId).orElse(cluster);
+    if (here != cluster
+        && node.plans().all().stream()
+            .noneMatch(plan -> plan.opening().oldClusters().contains(here))
+        && directories.isInUse()) {
+      throw new RefusedException(
+          machine.place().dataDir()
+              + ": expected a member of cluster "
+              + new ClusterId(cluster)
+              + " or none, found one of "
+              + new ClusterId(here)
+              + " running",
+          "correct cluster.endpoints; if they are right, stop that member, and run the command again");
+    }
   }
 
   private Joining joining(long cluster, List<String> urls) {
-    return new Joining(machine, node.process(), node.patience(), cluster, urls);
+    return new Joining(machine, node.process(), node.patience(), waiting, cluster, urls);
   }
 
   /// {@return the id of the member of that cluster that this machine has}
-  private Optional<Long> findOwn(long cluster) throws IOException {
-    return new Guard(machine).findCopied().isPresent()
-        ? Optional.empty()
-        : directories
+  ///
+  /// @param others the ids that belong to other names
+  private Optional<Long> findOwn(long cluster, List<Long> others) throws IOException {
+    Optional<Long> id =
+        directories
             .findWholeIdentity()
             .filter(identity -> identity.clusterId() == cluster)
             .map(WalMetadata::nodeId);
+    Optional<RecoveryMark> copied = new Guard(machine).findCopied(node.plans().all(), node.now());
+    if (copied.isEmpty() && id.filter(others::contains).isEmpty()) {
+      boolean isGivenUp =
+          node.orders().role() == Orders.Role.JOIN
+              && node.orders().directory() == Orders.Directory.IGNORE
+              && !directories.isInUse();
+      return id.filter(_ -> !isGivenUp);
+    }
+    if (copied
+        .filter(
+            mark -> !mark.member().equals(machine.name()) && !mark.machine().equals(machine.id()))
+        .isPresent()) {
+      // A founder's copy leads a cluster of its own, which cannot be told from the true one.
+      node.process().stop();
+    } else if (directories.isInUse()) {
+      throw new RefusedException(
+          machine.place().dataDir()
+              + ": expected this machine's "
+              + machine.name()
+              + ", found another member running",
+          "correct member.name and machine-id; if the directory is a copy, stop its member, and run the command again");
+    }
+    return Optional.empty();
   }
 
   /// {@return whether no member with the planned id can ever have started}
@@ -191,9 +288,7 @@ final class Rebuilding {
         .recordRestore(point, cluster.id(), verdict.startRevision(), plan.opening().time());
     node.process().stop();
     node.refresh(plan);
-    if (!plan.has(Step.BUILT, machine.name())) {
-      requireUnmoved(plan);
-    }
+    new OldDirectory(node, plan, machine.name()).requireAsReported();
     String build =
         directories
             .findNote()
@@ -217,22 +312,6 @@ final class Rebuilding {
     }
     replace(stage, plan.id());
     return true;
-  }
-
-  /// An old member that was started again after its report may have acknowledged more.
-  private void requireUnmoved(Plan plan) throws IOException {
-    long reported = Objects.requireNonNull(plan.reports().get(machine.name())).logEnd();
-    long end = directories.logEnd();
-    if (reported > 0 && end > reported) {
-      throw new RefusedException(
-          machine.place().walDir()
-              + ": expected to end at entry "
-              + reported
-              + " as reported, found "
-              + end
-              + ": the old cluster has run since",
-          "to get those writes too: fireweed recover cancel REPO; stop every member; then this command on each machine");
-    }
   }
 
   private long startHash(MemberDir stage) throws IOException {
@@ -285,9 +364,10 @@ final class Rebuilding {
     return stage;
   }
 
-  private void install(MemberDir stage, String plan, List<String> urls) throws IOException {
+  private void install(MemberDir stage, String plan, String tag, List<String> urls)
+      throws IOException {
     directories.keep(new Directories.Note(plan, HistoryRecord.newId(), urls));
-    replace(stage, plan.isEmpty() ? "join" : plan);
+    replace(stage, tag);
   }
 
   private void replace(MemberDir stage, String tag) throws IOException {
@@ -321,7 +401,7 @@ final class Rebuilding {
           case Agreement.Look.Agreed(Agreement agreement) -> {
             return agreement;
           }
-          case Agreement.Look.Pending(String what) -> node.patience().pause(what);
+          case Agreement.Look.Pending(String what) -> waiting.pause(what);
         }
       }
       node.process().requireAlive();

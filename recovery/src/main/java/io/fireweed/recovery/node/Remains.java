@@ -13,11 +13,13 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.plan.Trace;
 import io.fireweed.recovery.salvage.DbEvidence;
 import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.LogPosition;
@@ -32,7 +34,9 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -53,6 +57,8 @@ final class Remains {
   private Offer whole;
   private Optional<String> witness = Optional.empty();
   private long highestRevision;
+  private List<Peer> voters = List.of();
+  private final Map<Long, String> digests = new HashMap<>();
 
   /// @param point what the repository alone has
   Remains(Backups backups, Plan plan, BuiltPoint point, Orders.Directory trust, Patience patience) {
@@ -62,18 +68,26 @@ final class Remains {
     this.trust = trust;
     this.patience = patience;
     this.disk = backups.scratch().disk();
-    this.salvage =
-        new Salvage(
-            new UnforcedDisk(disk),
-            new BcryptHasher(new SecureRandom(), BcryptHasher.DEFAULT_COST),
-            backups.progress());
+    this.salvage = salvage(backups);
     this.committed = Offer.of(point);
     this.whole = committed;
   }
 
-  Report report(Directories directories, Optional<String> stopped, EtcdRelease release, Instant now)
+  static Salvage salvage(Backups backups) {
+    return new Salvage(
+        new UnforcedDisk(backups.scratch().disk()),
+        new BcryptHasher(new SecureRandom(), BcryptHasher.DEFAULT_COST),
+        backups.progress());
+  }
+
+  Report report(
+      Optional<MemberDir> place,
+      long logEnd,
+      Optional<String> stopped,
+      EtcdRelease release,
+      Instant now)
       throws IOException {
-    Optional<MemberDir> place = directories.findRemains();
+
     Optional<WalMetadata> identity =
         place.isPresent() ? Directories.findIdentity(disk, place.get()) : Optional.empty();
     if (place.isPresent()
@@ -97,13 +111,14 @@ final class Remains {
     return new Report(
         stopped,
         told,
-        directories.logEnd(),
+        logEnd,
         committed,
         whole,
         witness,
         doubts,
         release,
-        AutoBump.of(backups.catalog(), highestRevision, now).revision());
+        AutoBump.of(backups.catalog(), highestRevision, now).revision(),
+        new Trace(identity.map(WalMetadata::clusterId).orElse(0L), voters, digests));
   }
 
   private void unused(String why) {
@@ -199,6 +214,15 @@ final class Remains {
                 isNewer && tail.revision() >= point.line().knownRevision()
                     ? List.of()
                     : offer.losses());
+        long first = Math.min(listedAfter, tail.revision());
+        digests.putAll(tail.digests(backups.repository().keys(), first, first + MAX_LISTED));
+        if (isNewer) {
+          voters =
+              tail.members().stream()
+                  .filter(row -> row.role() == MemberRow.Role.VOTER && !row.name().isEmpty())
+                  .map(Peer::of)
+                  .toList();
+        }
         if (tail.revision() > listedAfter) {
           list(tail, listedAfter);
         }

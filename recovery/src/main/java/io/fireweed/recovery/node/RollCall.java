@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -210,6 +211,25 @@ final class RollCall implements AutoCloseable {
                     (int) STRAGGLER_LIMIT.toMillis());
                 return true;
               } catch (IOException silent) {
+                return false;
+              }
+            });
+  }
+
+  /// {@return whether this machine has an address at which a member's peers reach it}
+  static boolean isLocal(Peer peer) {
+    return endpoints(peer.peerUrls().stream())
+        .anyMatch(
+            endpoint -> {
+              try {
+                for (InetAddress address : InetAddress.getAllByName(endpoint.host())) {
+                  if (address.isLoopbackAddress()
+                      || NetworkInterface.getByInetAddress(address) != null) {
+                    return true;
+                  }
+                }
+                return false;
+              } catch (IOException unknown) {
                 return false;
               }
             });

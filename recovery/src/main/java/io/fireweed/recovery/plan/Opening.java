@@ -31,6 +31,8 @@ public record Opening(
     List<Peer> oldVoters,
     List<Peer> members,
     Optional<String> founder) {
+  private static final String FORMER = "@old";
+
   public Opening {
     oldClusters = List.copyOf(oldClusters);
     oldVoters = List.copyOf(oldVoters);
@@ -74,10 +76,33 @@ public record Opening(
     return members.stream().filter(member -> member.name().equals(name)).findFirst();
   }
 
-  /// {@return the names of the old voters and of the new members}
+  /// {@return the names that get other peer URLs}
+  public List<String> moved() {
+    return Peer.names(
+        oldVoters.stream()
+            .filter(
+                voter ->
+                    findMember(voter.name())
+                        .filter(member -> !member.peerUrls().equals(voter.peerUrls()))
+                        .isPresent())
+            .toList());
+  }
+
+  /// {@return what the machine is called from which a name moves away}
+  public static String formerSeat(String name) {
+    return name + FORMER;
+  }
+
+  /// {@return the member's name in what a machine is called}
+  public static String memberOf(String seat) {
+    return seat.endsWith(FORMER) ? seat.substring(0, seat.length() - FORMER.length()) : seat;
+  }
+
+  /// {@return what the machines are called: those of the old voters and of the new members}
   public List<String> names() {
-    return Stream.concat(members.stream(), oldVoters.stream())
-        .map(Peer::name)
+    return Stream.concat(
+            Stream.concat(members.stream(), oldVoters.stream()).map(Peer::name),
+            moved().stream().map(Opening::formerSeat))
         .distinct()
         .sorted()
         .toList();

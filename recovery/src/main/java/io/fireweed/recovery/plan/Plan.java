@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -74,20 +76,101 @@ public final class Plan {
   /// {@return the machines whose reports the point waits for}
   ///
   /// One that is lost is waited for only if the cluster is to start with it.
-  public List<String> unreported() {
+  public List<String> unreported() throws IOException {
     List<String> starters = starters();
+    Set<String> stopped = stoppedBy(Step.REPORT);
     return opening.names().stream()
+        .filter(name -> !has(Step.REPORT, name) && !has(Step.WITHOUT, name))
         .filter(
             name ->
-                !has(Step.REPORT, name)
-                    && !has(Step.WITHOUT, name)
-                    && (starters.contains(name) || !has(Step.LOST, name)))
+                starters.contains(name)
+                    || !(has(Step.LOST, Opening.memberOf(name))
+                        || stopped.contains(Opening.memberOf(name))))
         .toList();
   }
 
   /// {@return the members with which the cluster would start, if the point were fixed now}
-  public List<String> starters() {
-    return opening.founder().map(List::of).orElseGet(this::expected);
+  ///
+  /// A machine that works from a copy cannot record that it was built, so it joins afterwards.
+  public List<String> starters() throws IOException {
+    List<String> starters = new ArrayList<>();
+    for (String name : opening.founder().map(List::of).orElseGet(this::expected)) {
+      if (find(Step.REPORT, name)
+          .flatMap(label -> label.find("access"))
+          .filter("copy"::equals)
+          .isEmpty()) {
+        starters.add(name);
+      }
+    }
+    return starters;
+  }
+
+  /// {@return whether its cluster may have taken writes, however the plan has ended since}
+  public boolean hasReplaced() throws IOException {
+    if (has(Step.ABANDONED, "") || having(Step.BUILT).isEmpty()) {
+      return false;
+    }
+    return !having(Step.IN).isEmpty()
+        || having(Step.BUILT).size()
+            > findVerdict().map(verdict -> verdict.voters().size()).orElse(0) / 2;
+  }
+
+  /// {@return whether it seems expired only because it was opened after `now`}
+  public boolean isAheadOf(Instant now) {
+    return state(now) == State.EXPIRED && opening.time().isAfter(now);
+  }
+
+  /// Gives its cluster up.
+  ///
+  /// @param lost must name every member that it has made
+  public void abandon(List<String> lost) throws IOException {
+    if (!lost.containsAll(made())) {
+      throw new RefusedException(
+          "--lost expected every member that plan "
+              + id()
+              + " has made, "
+              + made()
+              + ", found "
+              + lost,
+          howToAbandon());
+    }
+    note(Step.CANCELLED, "");
+    note(Step.ABANDONED, "");
+  }
+
+  public String howToAbandon() {
+    return "to give that plan's cluster up with all its writes, stop its members, then: fireweed recover cancel REPO --id "
+        + id()
+        + " --lost "
+        + String.join(",", made());
+  }
+
+  private List<String> made() {
+    return opening.names().stream()
+        .filter(name -> has(Step.BUILT, name) || has(Step.IN, name))
+        .toList();
+  }
+
+  /// {@return the voters of the furthest disk, if the plan lacks one of them and it has that
+  /// revision}
+  public Optional<List<Peer>> findLaterVoters(long revision) throws IOException {
+    Set<Long> replaced = new HashSet<>();
+    for (Plan other : files.all()) {
+      if (other.hasReplaced()) {
+        replaced.addAll(other.opening().oldClusters());
+      }
+    }
+    return reports().values().stream()
+        .filter(report -> !replaced.contains(report.trace().cluster()))
+        .filter(
+            report ->
+                !report.trace().voters().isEmpty() && report.committed().revision() >= revision)
+        .max(
+            Comparator.comparing(
+                Report::committed,
+                Comparator.comparingLong(Offer::revision).thenComparing(Offer::end)))
+        .map(report -> report.trace().voters())
+        .filter(voters -> !Peer.names(opening.oldVoters()).containsAll(Peer.names(voters)));
   }
 
   /// @param about a member's name; empty for a step of the whole plan

@@ -116,7 +116,7 @@ public final class Plans {
             + plan.opening().time()
             + " expected open, found "
             + (plan.state(now) == Plan.State.OPEN ? "a later one" : plan.state(now).word()),
-        "if the cluster runs: fireweed node join; if it is lost again, make a new plan: fireweed node recover, without --plan");
+        "if the cluster runs: fireweed node join; if not, go by a new plan: fireweed node recover, without --plan");
   }
 
   public Plan require(String id) {
@@ -188,6 +188,17 @@ public final class Plans {
   /// @param by the member whose machine opens it; nothing for an operator
   public Plan open(Opening wanted, Optional<String> by, ConditionalWrite.Worth lock)
       throws IOException {
+    if (!plans.isEmpty() && plans.getLast().isAheadOf(wanted.time())) {
+      throw new RefusedException(
+          "plan "
+              + plans.getLast().id()
+              + " expected from before this machine's time, "
+              + wanted.time()
+              + ", found it opened at "
+              + plans.getLast().opening().time(),
+          "set this machine's clock; if the other was wrong: fireweed recover cancel REPO --id "
+              + plans.getLast().id());
+    }
     Label label = wanted.label().withAll("by", by.stream().toList());
     if (lock == ConditionalWrite.Worth.HOLDS) {
       // The slot of a plan that was deleted is in the way for a day only.

@@ -27,7 +27,8 @@ public record Report(
     Optional<String> witness,
     List<String> doubts,
     EtcdRelease release,
-    long startRevision) {
+    long startRevision,
+    Trace trace) {
   public Report {
     doubts = List.copyOf(doubts);
   }
@@ -42,7 +43,8 @@ public record Report(
         label.find("witness"),
         label.all("doubt"),
         release(label),
-        label.number("start"));
+        label.number("start"),
+        Trace.of(label));
   }
 
   static EtcdRelease release(Label label) {
@@ -57,7 +59,7 @@ public record Report(
 
   public Label label() {
     return whole
-        .into(committed.into(Plan.blank(), "committed-"), "")
+        .into(committed.into(trace.into(Plan.blank()), "committed-"), "")
         .withAll("stopped", stopped.stream().toList())
         .with("disk", disk)
         .with("log-end", logEnd)

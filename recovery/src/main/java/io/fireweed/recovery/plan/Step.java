@@ -21,7 +21,9 @@ public enum Step {
   BUILT,
   /// It votes, and has caught up.
   IN,
-  CANCELLED;
+  CANCELLED,
+  /// The operator says that its members do not run, and never will: the old cluster may again.
+  ABANDONED;
 
   public String word() {
     return name().toLowerCase(Locale.ROOT);

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Function;
 
@@ -56,6 +57,18 @@ public record Verdict(
       reports.forEach(
           (name, report) -> report.doubts().forEach(doubt -> losses.add(name + ": " + doubt)));
     }
+    long cluster = Objects.requireNonNull(reports.get(taken.getKey())).trace().cluster();
+    reports.forEach(
+        (name, report) -> {
+          long other = report.trace().cluster();
+          if (report.whole().tail().isPresent() && cluster != 0 && other != 0 && other != cluster) {
+            losses.add(
+                name
+                    + ": what another cluster wrote up to revision "
+                    + report.whole().revision()
+                    + " is only in its old directory");
+          }
+        });
     return new Verdict(
         new Offer(offer.revision(), offer.base(), offer.last(), offer.tail(), offer.end(), losses),
         taken.getKey(),
@@ -68,7 +81,19 @@ public record Verdict(
 
   private static Map.Entry<String, Offer> best(
       SortedMap<String, Report> reports, Function<Report, Offer> part, long committed) {
+    // A db without its log may not know its term. Its changes still tell a replaced leader's tail.
+    List<Trace> certain =
+        reports.values().stream()
+            .filter(report -> report.committed().revision() == committed)
+            .map(Report::trace)
+            .toList();
     return reports.entrySet().stream()
+        .filter(
+            report ->
+                certain.contains(report.getValue().trace())
+                    || certain.stream()
+                        .noneMatch(
+                            trace -> trace.contradicts(report.getValue().trace(), committed)))
         .map(report -> Map.entry(report.getKey(), part.apply(report.getValue())))
         .filter(offer -> offer.getValue().revision() >= committed)
         .max(

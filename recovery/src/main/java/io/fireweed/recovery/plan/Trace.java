@@ -1,0 +1,50 @@
+package io.fireweed.recovery.plan;
+
+import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.wire.Bytes;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// What tells the disk of one report from that of another.
+///
+/// @param cluster whose directory it is; 0 if that is not known
+/// @param voters as it knows them; none if it is behind the backups
+/// @param digests of the changes of its last committed revision, and of those after it
+public record Trace(long cluster, List<Peer> voters, Map<Long, String> digests) {
+  public Trace {
+    voters = List.copyOf(voters);
+    digests = Map.copyOf(digests);
+  }
+
+  static Trace of(Label label) {
+    Map<Long, String> digests = new HashMap<>();
+    for (String line : label.all("changes")) {
+      if (!line.matches("[0-9]{1,18} [0-9a-f]+")) {
+        throw new CorruptException(
+            "a report expected a revision and its digest, found " + Bytes.ofUtf8(line));
+      }
+      digests.put(Long.parseLong(line.split(" ")[0]), line.split(" ")[1]);
+    }
+    return new Trace(
+        label.number("cluster-id"), label.all("old").stream().map(Peer::parse).toList(), digests);
+  }
+
+  Label into(Label label) {
+    return label
+        .with("cluster-id", cluster)
+        .withAll("old", voters.stream().map(Peer::text).toList())
+        .withAll(
+            "changes",
+            new TreeMap<>(digests)
+                .entrySet().stream().map(one -> one.getKey() + " " + one.getValue()).toList());
+  }
+
+  /// {@return whether the two are known to have different changes at a revision}
+  boolean contradicts(Trace other, long revision) {
+    String own = digests.get(revision);
+    return own != null && !own.equals(other.digests.getOrDefault(revision, own));
+  }
+}
