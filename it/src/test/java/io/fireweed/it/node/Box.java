@@ -1,0 +1,303 @@
+package io.fireweed.it.node;
+
+import io.fireweed.api.rpc.ResponseHeader;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.settings.SettingsFile;
+import io.fireweed.cli.fireweed.Fireweed;
+import io.fireweed.client.Endpoint;
+import io.fireweed.client.EtcdClient;
+import io.fireweed.client.RangeQuery;
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.durability.LoopDisk;
+import io.fireweed.it.failure.Host;
+import io.fireweed.it.served.Ask;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// One machine. Its etcd keeps the flags of its first day. Tests change its fields between calls.
+final class Box {
+  /// What a member logs when the leader has sent it all the data.
+  static final String SNAPSHOT_WORDS = "applying snapshot";
+
+  private static final long DISK_BYTES = 1L << 30;
+
+  final String name;
+  final Path home;
+  final String clientUrl;
+  final String peerUrl;
+  Path data;
+  Optional<Path> wal = Optional.empty();
+  Kind kind;
+  String configuredName;
+
+  /// More of the part `member:`, each setting with a comma before it.
+  String memberSettings = "";
+
+  /// The words before etcd's.
+  String launcher = "";
+
+  Optional<String> otherRepository = Optional.empty();
+
+  private final Site site;
+  private final Optional<Host> host;
+  private final List<LoopDisk> disks = new ArrayList<>();
+
+  Box(Site site, String name, Path home) throws IOException {
+    this.site = site;
+    this.name = name;
+    this.configuredName = name;
+    this.home = home;
+    this.kind = site.kind;
+    this.data = Files.createDirectories(home.resolve("disk")).resolve("data");
+    if (site.form == Site.Form.MACHINES) {
+      mount(data.getParent(), DISK_BYTES);
+    }
+    host = site.form == Site.Form.MACHINES ? Optional.of(new Host()) : Optional.empty();
+    clientUrl = host.map(one -> one.place(name).clientUrl()).orElseGet(Box::freeUrl);
+    peerUrl = host.map(one -> one.place(name).peerUrl()).orElseGet(Box::freeUrl);
+  }
+
+  private static String freeUrl() {
+    return "http://127.0.0.1:" + FreePorts.one();
+  }
+
+  void mount(Path at, long sizeBytes) throws IOException {
+    disks.add(LoopDisk.assume(LoopDisk.Kind.EXT4_HARDLY_EVER, at, sizeBytes));
+  }
+
+  void keepWalApart() {
+    wal = Optional.of(data.resolveSibling("log"));
+  }
+
+  Path walDir() {
+    return wal.orElse(data.resolve("member/wal"));
+  }
+
+  Path db() {
+    return data.resolve("member/snap/db");
+  }
+
+  Host host() {
+    return host.orElseThrow();
+  }
+
+  /// Writes the scripts that stand for a service manager. {@return the configuration}
+  synchronized Path configure() {
+    file(
+        "start",
+        """
+        cd '%s'; exec 9>running; flock -n 9 || exit 0
+        %s %s '%s' --name %s --data-dir '%s' %s --pre-vote --logger zap \\
+          --listen-client-urls %s --advertise-client-urls %<s \\
+          --listen-peer-urls %s --initial-advertise-peer-urls %<s \\
+          --initial-cluster %s %s >>etcd.log 2>&1 &
+        echo $! >pid
+        """
+            .formatted(
+                home,
+                host.map(Host::enter).orElse(""),
+                launcher,
+                kind.programs().etcd(),
+                name,
+                data,
+                wal.map(path -> "--wal-dir '" + path + "'").orElse(""),
+                site.url(clientUrl),
+                site.url(peerUrl),
+                site.initialCluster(this),
+                site.etcdFlags));
+    file(
+        "stop",
+        """
+        cd '%s'; flock -n running true || kill -9 $(cat pid)
+        flock -w 60 running rm -f pid
+        """
+            .formatted(home));
+    return file(
+        "fireweed.yaml",
+        """
+        repository: '%s'
+        machine-id: %s
+        cluster: {name: prod, endpoints: [%s]%s}
+        backup: {every: %s, work-dir: work}
+        member: {name: %s, data-dir: '%s', start: 'sh "%s/start"', stop: 'sh "%<s/stop"'%s%s}
+        %s
+        """
+            .formatted(
+                otherRepository.orElse(site.repository),
+                home.getFileName(),
+                site.endpoints(this),
+                site.clusterSettings,
+                site.every,
+                configuredName,
+                data,
+                home,
+                wal.map(path -> ", wal-dir: '" + path + "'").orElse(""),
+                memberSettings,
+                site.settings));
+  }
+
+  private Path file(String fileName, String text) {
+    try {
+      return Files.move(
+          Files.writeString(home.resolve("next"), text),
+          home.resolve(fileName),
+          StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  Settings settings() throws IOException {
+    return SettingsFile.read(configure(), environment());
+  }
+
+  private Map<String, String> environment() {
+    return Map.of("TMPDIR", home.toString(), "PATH", System.getenv("PATH"));
+  }
+
+  /// Begins `fireweed node`, in the form of the site.
+  Call node(String words) {
+    return host.isPresent() ? process(List.of(), "node " + words) : fireweed("node " + words);
+  }
+
+  /// Begins `fireweed` inside this process.
+  Call fireweed(String words) {
+    return site.call(name + ": " + words, Call.inside(configured(words), environment()));
+  }
+
+  Call process(List<String> before, String words) {
+    List<String> command = new ArrayList<>();
+    host.ifPresent(one -> command.addAll(List.of(one.enter().split(" "))));
+    command.addAll(before);
+    command.addAll(OwnJvm.command());
+    command.addAll(
+        List.of(
+            "-Xmx256m",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-XX:-UsePerfData",
+            "-cp",
+            OwnJvm.classPath(),
+            Fireweed.class.getName()));
+    command.addAll(configured(words));
+    return site.call(name + ": " + words, Call.process(command, environment()));
+  }
+
+  private List<String> configured(String words) {
+    return List.of((words.startsWith("salvage") ? words : words + " -c " + configure()).split(" "));
+  }
+
+  void start() {
+    Site.run("sh", configure().resolveSibling("start"));
+  }
+
+  void kill() {
+    Site.run("sh", configure().resolveSibling("stop"));
+  }
+
+  /// {@return the process of its member, if that runs}
+  Optional<Long> findPid() {
+    try {
+      return ProcessHandle.of(Long.parseLong(Files.readString(home.resolve("pid")).strip()))
+          .filter(process -> process.info().command().isPresent())
+          .map(ProcessHandle::pid);
+    } catch (IOException | NumberFormatException none) {
+      return Optional.empty();
+    }
+  }
+
+  void signal(String signal) {
+    Site.run("sh", "-c", "kill -" + signal + " " + findPid().orElseThrow());
+  }
+
+  /// Without a disk of its own, only the member dies.
+  void cutPower() {
+    disks.forEach(LoopDisk::cutPower);
+    kill();
+    disks.forEach(LoopDisk::mountAgain);
+  }
+
+  void wipe() {
+    kill();
+    Site.run("find", data.getParent(), "-mindepth", "1", "-delete");
+  }
+
+  /// {@return the old directories beside the data directory}
+  List<Path> kept() throws IOException {
+    return new LocalDisk()
+        .list(data.getParent()).stream()
+            .filter(path -> path.toString().contains("data.before-"))
+            .toList();
+  }
+
+  String log() {
+    try {
+      return Files.readString(home.resolve("etcd.log"));
+    } catch (IOException none) {
+      return "";
+    }
+  }
+
+  Endpoint endpoint() {
+    return Endpoint.parse(site.url(clientUrl));
+  }
+
+  <T> T askOnce(Function<EtcdClient, T> question) throws IOException {
+    try (EtcdClient all =
+            EtcdClient.open(
+                settings().clusters().getFirst().client().withCallLimit(Duration.ofSeconds(3)));
+        EtcdClient own = all.to(List.of(endpoint()))) {
+      return question.apply(own);
+    }
+  }
+
+  /// Asks its member until that answers.
+  <T> T ask(Function<EtcdClient, T> question) {
+    List<T> answers = new ArrayList<>();
+    Eventually.within(
+        Site.PATIENCE,
+        () -> "an answer of " + name + site.lastWords(),
+        () -> answers.add(askOnce(question)));
+    return answers.getFirst();
+  }
+
+  /// {@return the header of a linearizable read}
+  ResponseHeader header() {
+    return ask(client -> client.range(Ask.range("any").build()).getHeader());
+  }
+
+  Map<String, String> keys() {
+    return ask(
+        client -> {
+          Map<String, String> keys = new TreeMap<>();
+          client.read(
+              RangeQuery.everything(),
+              row -> keys.put(row.getKey().toStringUtf8(), row.getValue().toStringUtf8()));
+          return keys;
+        });
+  }
+
+  void close() throws IOException {
+    if (Files.exists(home.resolve("stop"))) {
+      Site.run("sh", home.resolve("stop"));
+    }
+    host.ifPresent(Host::close);
+    while (!disks.isEmpty()) {
+      disks.removeLast().close();
+    }
+  }
+}

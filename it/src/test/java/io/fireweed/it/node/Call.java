@@ -1,0 +1,117 @@
+package io.fireweed.it.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.cli.command.CommandLine;
+import io.fireweed.cli.command.Dialect;
+import io.fireweed.cli.command.Terminal;
+import io.fireweed.cli.fireweed.Fireweed;
+import io.fireweed.fixtures.Eventually;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/// A command that is under way, or has ended.
+final class Call {
+  private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+  private final Supplier<String> context;
+  private final FutureTask<Integer> exit;
+  private final Thread thread;
+
+  interface Work {
+    int run(PrintStream out) throws Exception;
+  }
+
+  /// @param context is shown when the command does not do what was expected
+  Call(String name, Supplier<String> context, Work work) {
+    this.context = context;
+    this.exit = new FutureTask<>(() -> work.run(new PrintStream(said, true, UTF_8)));
+    this.thread = Thread.ofPlatform().daemon().name(name).start(exit);
+  }
+
+  static Work inside(List<String> words, Map<String, String> environment) {
+    return out ->
+        new CommandLine(
+                Fireweed.program(), Dialect.FIREWEED, new Terminal(out, out, false, environment))
+            .run(words.toArray(String[]::new));
+  }
+
+  static Work process(List<String> command, Map<String, String> environment) {
+    return out -> {
+      ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+      builder.environment().putAll(environment);
+      Process process = builder.start();
+      try {
+        FutureTask<Long> copy = new FutureTask<>(() -> process.getInputStream().transferTo(out));
+        Thread.ofPlatform().daemon().start(copy);
+        copy.get();
+        return process.waitFor();
+      } finally {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly().waitFor();
+      }
+    };
+  }
+
+  /// {@return both streams so far}
+  String text() {
+    return said.toString(UTF_8);
+  }
+
+  boolean hasEnded() {
+    return exit.isDone();
+  }
+
+  int exitCode() {
+    try {
+      return exit.get(Site.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    } catch (InterruptedException | ExecutionException | TimeoutException failure) {
+      throw new AssertionError(this + context.get(), failure);
+    }
+  }
+
+  /// Waits for these words.
+  Call says(String words) {
+    Eventually.within(
+        Site.PATIENCE,
+        () -> words + " from " + this + context.get(),
+        () -> hasEnded() || text().contains(words));
+    assertThat(text()).as(thread.getName()).contains(words);
+    return this;
+  }
+
+  /// Waits for the end. A refusal must have a hint.
+  Call ends(int expected, String... words) {
+    assertThat(exitCode())
+        .withFailMessage(
+            () -> "expected " + expected + ", found " + exitCode() + ": " + this + context.get())
+        .isEqualTo(expected);
+    assertThat(text()).doesNotContain("\tat ", "defect", Site.PASSWORD, "AGE-SECRET-KEY");
+    List.of(words).forEach(this::says);
+    return expected == 4 ? says("hint: ") : this;
+  }
+
+  /// Ends it, wherever it is.
+  void abandon() {
+    Eventually.within(
+        Site.PATIENCE,
+        () -> "the end of " + this,
+        () -> {
+          thread.interrupt();
+          return thread.join(Duration.ofSeconds(1));
+        });
+  }
+
+  @Override
+  public String toString() {
+    return thread.getName() + "\n" + text();
+  }
+}

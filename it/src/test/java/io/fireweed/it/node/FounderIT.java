@@ -1,0 +1,159 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.it.cluster.Kind;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// A founder, and joiners.
+class FounderIT extends Scenarios {
+  @Test
+  void joinersBuildFromTheRepositoryAndTheirDisksCount() throws IOException {
+    site.all().forEach(box -> box.memberSettings = ", founder: m2");
+    loseAllButTheFirst();
+    m1.fireweed("node restore").ends(4, "the founder is m2", "fireweed node join");
+    site.awaitStaleBackup();
+    Call early = m1.node("join").says("waiting for");
+    assertThat(site.finish(List.of(early, m2.node("restore"), m3.node("join")), 0))
+        .contains("added m1 as the learner", "added m3 as the learner");
+    site.requireRecovered();
+    site.all().forEach(box -> assertThat(box.log()).doesNotContain(Box.SNAPSHOT_WORDS));
+    m1.fireweed("node guard --machine-id renamed").ends(0);
+    m2.fireweed("node guard --machine-id renamed").ends(0);
+    ProgramRun health =
+        ProgramRun.of(
+            List.of(
+                Kind.OURS.programs().etcdctl().toString(),
+                "--endpoints",
+                m1.clientUrl,
+                "cluster-health"),
+            Map.of(),
+            Site.PATIENCE);
+    assertThat(health.requireSuccess().out())
+        .contains("is healthy: got healthy result from " + m3.clientUrl)
+        .endsWith("cluster is healthy\n");
+  }
+
+  @Slow
+  void clientsStayOutUntilAllAreIn() throws IOException {
+    loseAllButTheFirst();
+    String members =
+        site.all().stream().map(box -> box.endpoint().host()).collect(Collectors.joining(","));
+    firewall(
+        "add table inet recovery; add chain inet recovery input { type filter hook input priority -1; }; add rule inet recovery input tcp dport 2379 ip saddr != { "
+            + members
+            + " } drop");
+    site.awaitStaleBackup();
+    m1.node("restore --lost m2,m3").ends(0);
+    if (site.form == Site.Form.MACHINES) {
+      Site.requireNoWrites(m1);
+    }
+    Call door = m1.node("wait --all").says("[m2, m3]");
+    m1.node("wait").ends(0);
+    m2.node("join").ends(0);
+    door.says("[m3]");
+    m2.node("wait --all --timeout 1s").ends(6);
+    assertThat(door.hasEnded()).isFalse();
+
+    m3.node("join").ends(0);
+    door.ends(0, "m1, m2, m3");
+    firewall("delete table inet recovery");
+    site.all().forEach(box -> requireReadiness(box, 200));
+    site.requireRecovered();
+  }
+
+  /// As the runbook has it; only where each machine has a network of its own.
+  private void firewall(String rules) {
+    if (site.form == Site.Form.MACHINES) {
+      site.all().forEach(box -> Site.run("sh", "-c", box.host().enter() + " nft '" + rules + "'"));
+    }
+  }
+
+  private static void requireReadiness(Box box, int status) {
+    if (box.kind == Kind.OURS) {
+      Eventually.within(
+          Site.PATIENCE,
+          () -> "/readyz of " + box.name + " with " + status,
+          () ->
+              ((java.net.HttpURLConnection)
+                          URI.create(box.clientUrl + "/readyz").toURL().openConnection())
+                      .getResponseCode()
+                  == status);
+    }
+  }
+
+  @Slow
+  void aCopyOfTheFounderIsRefusedAndThenJoins() throws IOException {
+    foundAlone();
+    m1.kill();
+    Site.run("cp", "-a", m1.data, m2.data);
+    m1.start();
+    m2.node("guard").ends(4, "a copy of the one that was built for m1", "fireweed node join");
+    if (m2.kind == Kind.OURS) {
+      m2.start();
+      Eventually.within(
+          Site.PATIENCE,
+          m2::log,
+          () -> m2.findPid().isEmpty() && m2.log().contains("fireweed node join"));
+    }
+    site.write("meanwhile");
+    requireReadiness(m1, 503);
+    site.onEach(List.of(m2, m3), "join", 0);
+    site.requireRecovered();
+  }
+
+  /// Go's etcd does not read the mark. Its copy is a second leader with the founder's ids.
+  @Slow
+  void aCopyThatWasStartedPastTheGuardIsStoppedByItsJoin() throws IOException {
+    foundAlone();
+    m1.kill();
+    Site.run("cp", "-a", m1.data, m2.data);
+    m2.start();
+    if (m2.kind != Kind.OURS) {
+      m2.header();
+    }
+    Call joining = m2.node("join").says("waiting for");
+    assertThat(m2.findPid()).isEmpty();
+    m1.start();
+    site.finish(List.of(joining, m3.node("join")), 0);
+    site.requireRecovered();
+  }
+
+  @Slow
+  void aFounderThatLosesItsDiskNeedsANewPlan() throws IOException {
+    foundAlone();
+    site.lose(m1);
+    m1.node("restore").ends(4, "only once", "fireweed recover cancel");
+    m1.fireweed("recover cancel").ends(0);
+    site.recover();
+    site.requireRecovered();
+  }
+
+  @Slow
+  void joinersThatNoBackupHasSeenCountInTheNextPlan() throws IOException {
+    foundAlone();
+    site.backup();
+    site.onEach(List.of(m2, m3), "join", 0);
+    site.write("unsaved");
+    site.age();
+    site.all().forEach(Box::kill);
+    site.lose(m1);
+    site.awaitStaleBackup();
+    site.finish(
+        List.of(m1.node("recover").says("--lost m2,m3"), m2.node("recover"), m3.node("recover")),
+        0);
+    site.requireRecovered();
+  }
+
+  private void foundAlone() throws IOException {
+    loseAllButTheFirst();
+    site.awaitStaleBackup();
+    m1.node("restore --lost m2,m3").ends(0);
+  }
+}

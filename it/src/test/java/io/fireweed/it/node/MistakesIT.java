@@ -1,0 +1,211 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.api.rpc.MemberRemoveRequest;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.format.disk.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/// What goes wrong at night: names, mounts, clocks, reboots, and second thoughts.
+class MistakesIT extends Scenarios {
+  @Slow
+  void aDiskThatIsMountedAfterItsReportIsNotPassedOver() throws IOException {
+    loseAllButTheFirst();
+    m1.kill();
+    Path unmounted = Files.move(m1.data, m1.data.resolveSibling("unmounted"));
+    site.awaitStaleBackup();
+    m1.node("recover --lost m2,m3").says("reports of").abandon();
+    new LocalDisk().deleteTree(m1.data);
+    Files.move(unmounted, m1.data);
+    m1.node("recover --without m2,m3").ends(4, "fireweed recover cancel");
+    m1.fireweed("recover cancel").ends(0);
+    site.recover();
+    site.requireRecovered();
+  }
+
+  @Slow
+  void aMachineThatHasReportedStaysStoppedWithoutTheStore() throws IOException {
+    loseAllButTheFirst();
+    site.awaitStaleBackup();
+    m1.node("recover --lost m2,m3").says("reports of").abandon();
+    Optional<String> unreachable = Optional.of("file:" + site.folder.resolve("unmounted"));
+    m1.otherRepository = unreachable;
+    m1.node("guard").ends(4, "stopped", ".fireweed-node");
+    m1.otherRepository = Optional.empty();
+    m1.fireweed("recover cancel").ends(0);
+    m1.fireweed("node guard").ends(0);
+    m1.otherRepository = unreachable;
+    m1.fireweed("node guard").ends(0);
+  }
+
+  @Slow
+  void aCancelledPlanGuardsUntilItsMembersAreCalledLost() throws IOException {
+    site.begin();
+    site.write("newer");
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    m1.node("restore --lost m2,m3").ends(0);
+    m1.fireweed("recover cancel").ends(0);
+    String giveUp = "--id " + site.plan().id() + " --lost m1";
+    m2.node("guard").ends(4, giveUp);
+    m1.kill();
+    List.of(m2, m3).forEach(Box::start);
+    site.write("old-again");
+    m1.node("join").ends(4, giveUp);
+    m1.fireweed("recover cancel --id " + site.plan().id() + " --lost m2").ends(4, giveUp);
+    m1.fireweed("recover cancel " + giveUp).ends(0);
+    m2.fireweed("node guard").ends(0);
+    m1.fireweed("node guard").ends(4, "fireweed node join");
+    m1.node("join").ends(0);
+    site.requireOneCluster(site.all());
+    site.requireBackupsGoOn();
+  }
+
+  @Slow
+  void aDiskThatWasLeftOutCountsInTheNextPlan() throws IOException {
+    loseAllButTheFirst();
+    m1.kill();
+    site.awaitStaleBackup();
+    m2.node("restore --lost m1,m3").ends(0);
+    m2.fireweed("recover cancel").ends(0);
+    m2.kill();
+    site.recover();
+    site.requireRecovered();
+    site.requireBackupsGoOn();
+  }
+
+  @Slow
+  void aLateDiskWithNewerWritesIsTold() throws IOException {
+    site.begin();
+    Map<String, String> saved = Map.copyOf(site.acknowledged);
+    site.write("newer");
+    m1.kill();
+    site.lose(m2, m3);
+    site.onEach(List.of(m2, m3), "recover --without m1", 0);
+    Path salvaged = m1.home.resolve("salvaged.db");
+    m1.node("join").ends(3, "missing").says("fireweed salvage " + m1.kept().getFirst());
+    m1.fireweed("salvage " + m1.kept().getFirst() + " --uncommitted keep --output " + salvaged)
+        .exitCode();
+    m1.fireweed("get " + salvaged + " last").ends(0, "newer");
+    site.forgetAllBut(saved);
+    site.requireRecovered();
+  }
+
+  @Slow
+  void aWrongNameStopsNobodyAndSpeaksForNobody() throws IOException {
+    site.begin();
+    m2.configuredName = "m1";
+    m2.node("join").ends(4, "member.name");
+    assertThat(m2.findPid()).isPresent();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    m2.node("recover").ends(4, "member.name");
+    site.lose(m2);
+    m2.node("recover").says("count as alive").abandon();
+    m2.configuredName = "m2";
+    m2.node("recover").ends(4, "fireweed recover cancel");
+    m2.fireweed("recover cancel").ends(0);
+    site.recover();
+    site.requireRecovered();
+  }
+
+  @Slow
+  void backupsThatGoOnShowAQuorumWhateverTheClocksSay() throws IOException {
+    site.every = "1m";
+    loseAllButTheFirst();
+    Repository repository = site.catalog().repository();
+    String path = site.catalog().folders().getFirst().headPath();
+    Label head = repository.findLabel(path, Head.NAME).orElseThrow();
+    Callable<Boolean> backUpAnHourBehind =
+        () -> {
+          repository
+              .store()
+              .put(
+                  path,
+                  head.with("reached", Instant.now().minus(Duration.ofHours(1))).encode(Keys.NONE));
+          return true;
+        };
+    Eventually.within(Site.PATIENCE, () -> path, backUpAnHourBehind::call);
+    Call call = m1.node("restore --lost m2,m3");
+    Eventually.within(
+        Site.PATIENCE, call::toString, () -> backUpAnHourBehind.call() && call.hasEnded());
+    call.ends(4, "a backup has just read");
+    assertThat(m1.findPid()).isPresent();
+  }
+
+  @Slow
+  void aPlanOverALivingClusterNamesTheWayOut() throws IOException {
+    site.begin();
+    m1.fireweed("recover --lost m2").ends(5);
+    m1.fireweed("recover").ends(0);
+    m2.node("join").ends(4, "fireweed recover cancel");
+    m1.fireweed("recover cancel").ends(0);
+    m2.node("join").ends(0);
+    site.requireOneCluster(site.all());
+  }
+
+  @Slow
+  void aDamagedMemberIsReplacedWhenAsked() throws IOException {
+    site.begin();
+    m2.kill();
+    Files.write(m2.db(), new byte[3 * 4096], StandardOpenOption.WRITE);
+    m2.node("join --directory ignore").ends(0, "removed the former member");
+    site.requireOneCluster(site.all());
+  }
+
+  @Slow
+  void aJoinerNamesWhoIsInItsWayAndEndsWithItsPlan() throws IOException {
+    loseAllButTheFirst();
+    site.awaitStaleBackup();
+    m1.node("restore --lost m2,m3").ends(0);
+    m2.launcher = "exit 1;";
+    m2.node("join").ends(6);
+    Call blocked = m3.node("join").says("etcdctl member remove");
+    m1.fireweed("recover cancel").ends(0);
+    blocked.ends(4, "cancelled", "fireweed node join");
+    m2.launcher = "";
+    site.onEach(List.of(m2, m3), "join", 0);
+    site.requireRecovered();
+  }
+
+  @Slow
+  void aVoterThatOnlyADiskKnowsOfIsCounted() throws IOException {
+    site.begin();
+    long third = m3.header().getMemberId();
+    site.lose(m3);
+    m1.ask(
+        client ->
+            client.members().size() == 2
+                || client
+                    .ask(Rpc.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(third).build())
+                    .hasHeader());
+    site.write("of-two");
+    site.backup();
+    m3.node("join --peer-urls " + m3.peerUrl).ends(0);
+    site.write("of-three");
+    m1.kill();
+    site.write("unknown-to-m1");
+    m3.kill();
+    site.lose(m2);
+    assertThat(site.onEach(List.of(m1, m2), "recover", 4))
+        .contains("[m3]", "fireweed recover cancel");
+    m1.fireweed("recover cancel").ends(0);
+    site.recover();
+    site.requireRecovered();
+  }
+}

@@ -1,0 +1,94 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.recovery.node.Backups;
+import io.fireweed.recovery.node.Drafting;
+import io.fireweed.recovery.plan.ConditionalWrite;
+import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/// Plans that have ended, belong elsewhere, or were opened at once.
+class PlansIT extends Scenarios {
+  @Slow
+  void aPlanFoundMonthsLaterIsRefused() throws IOException {
+    loseAllButTheFirst();
+    Plan old = open(draft(Instant.now().minus(Duration.ofDays(100))));
+    old.note(Step.LOST, "m1");
+    m1.node("recover --plan " + old.id()).ends(4, "expired", "without --plan");
+    m1.node("recover --plan " + site.store().resolve(old.path(Step.OPEN, ""))).ends(4, "expired");
+    m1.fireweed("node guard").ends(0);
+    assertThat(m1.findPid()).isPresent();
+    site.recover();
+    site.requireRecovered();
+  }
+
+  @Slow
+  void aForeignPlanIsRefused() throws IOException {
+    loseAllButTheFirst();
+    String foreign =
+        Files.readString(site.store().resolve(open(draft(Instant.now())).path(Step.OPEN, "")));
+    String id = site.plan().id();
+    anew();
+    loseAllButTheFirst();
+    Path file = Files.writeString(m1.home.resolve("plan.txt"), foreign);
+    m1.node("recover --plan " + file).ends(4, "foreign");
+    m1.node("recover --plan " + file + " --from " + site.store()).ends(4, "foreign");
+    m1.node("recover --plan " + id).ends(4, "fireweed recover status");
+    assertThat(m1.findPid()).isPresent();
+    assertThat(site.plans().all()).isEmpty();
+  }
+
+  @Slow
+  void twoOpenPlansOnRcloneAreRefusedUntilOneIsNamed() throws IOException {
+    Site.assumeProgram("rclone");
+    loseAllButTheFirst();
+    site.awaitStaleBackup();
+    site.repository = "rclone:here:" + site.store();
+    site.settings = "environment: {RCLONE_CONFIG_HERE_TYPE: local, RCLONE_CONFIG: /dev/null}";
+    Opening rival = draft(Instant.now());
+    Call first = m1.node("recover").says("waiting for");
+    String id = site.plan().id();
+    open(rival);
+    first.ends(4, "expected one open plan", "--plan ");
+    m2.node("recover").ends(4, id, rival.id());
+    assertThat(m1.findPid()).isPresent();
+    site.onEach(site.all(), "recover --plan " + id, 0);
+    m2.fireweed("node recover --plan " + rival.id()).ends(4, "cancelled");
+    site.requireRecovered();
+  }
+
+  @Slow
+  void aClockThatIsDaysBehindOpensNoPlanOverTheOthers() throws IOException {
+    loseAllButTheFirst();
+    Plan ahead = open(draft(Instant.now().plus(Duration.ofDays(3))));
+    ahead.note(Step.LOST, "m2");
+    m1.node("recover").ends(4, "clock", "--id " + ahead.id());
+    m2.fireweed("node guard").ends(4);
+    m1.fireweed("recover cancel --id " + ahead.id()).ends(0);
+    site.recover();
+    site.requireRecovered();
+  }
+
+  private Opening draft(Instant now) throws IOException {
+    try (Scratch scratch = new Scratch(site.folder)) {
+      return new Drafting(new Backups(site.catalog(), "prod", scratch, Progress.NONE), site.plans())
+          .draft(new Moment.Latest(), Optional.empty(), Optional.empty(), Optional.empty(), now)
+          .opening();
+    }
+  }
+
+  private Plan open(Opening opening) throws IOException {
+    return site.plans().open(opening, Optional.empty(), ConditionalWrite.Worth.FAILS);
+  }
+}

@@ -1,0 +1,373 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.fireweed.api.rpc.ResponseHeader;
+import io.fireweed.api.rpc.WatchCreateRequest;
+import io.fireweed.api.rpc.WatchResponse;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.client.EtcdClient;
+import io.fireweed.client.MemberWatch;
+import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.served.Ask;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+
+/// Machines, their repository, and what clients were told. Tests change its fields between calls.
+final class Site {
+  static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("node.patience", 240));
+  static final String PASSWORD = "never-to-be-shown";
+  private static final int SIZE = 3;
+
+  enum Form {
+    LOOPBACK,
+    /// A network namespace and a disk image each, and `fireweed node` as a process.
+    MACHINES
+  }
+
+  final Path folder;
+  final Kind kind;
+  final Form form;
+  final Map<String, String> acknowledged = new ConcurrentSkipListMap<>();
+  String repository;
+  String scheme = "http";
+  String every = "1s";
+  String etcdFlags = "";
+  String clusterSettings = "";
+  String settings = "";
+
+  private final List<Box> boxes = new CopyOnWriteArrayList<>();
+  private final List<Call> calls = new CopyOnWriteArrayList<>();
+  private final Thread atExit = new Thread(new FutureTask<>(this::closeBoxes));
+
+  /// The last that a client has seen of the cluster that is to be replaced.
+  private ResponseHeader old = ResponseHeader.getDefaultInstance();
+
+  Site(Path folder, Kind kind, Form form) throws IOException {
+    kind.programs();
+    assumeProgram("flock");
+    this.folder = Files.createDirectories(folder).toRealPath();
+    this.kind = kind;
+    this.form = form;
+    this.repository = "file:" + store();
+    Runtime.getRuntime().addShutdownHook(atExit);
+  }
+
+  static void assumeProgram(String name) {
+    Assumptions.assumeTrue(succeeds("command -v " + name), name + " is not installed");
+  }
+
+  static boolean succeeds(String script) {
+    return ProgramRun.of(List.of("sh", "-c", script), Map.of(), PATIENCE).exitCode() == 0;
+  }
+
+  static String run(Object... words) {
+    return ProgramRun.of(Stream.of(words).map(String::valueOf).toList(), Map.of(), PATIENCE)
+        .requireSuccess()
+        .out();
+  }
+
+  Path store() {
+    return folder.resolve("repo");
+  }
+
+  /// Each three that are added know of each other.
+  Box add(String name) throws IOException {
+    boxes.add(new Box(this, name, folder.resolve("box" + (boxes.size() + 1))));
+    return boxes.getLast();
+  }
+
+  /// {@return the first three}
+  List<Box> all() {
+    return boxes.stream().limit(SIZE).toList();
+  }
+
+  Box[] others(Box one) {
+    return all().stream().filter(box -> box != one).toArray(Box[]::new);
+  }
+
+  private List<Box> running() {
+    return boxes.stream().filter(box -> box.findPid().isPresent()).toList();
+  }
+
+  private Stream<Box> around(Box box) {
+    return boxes.stream().skip(boxes.indexOf(box) / SIZE * SIZE).limit(SIZE);
+  }
+
+  String url(String plain) {
+    return plain.replace("http", scheme);
+  }
+
+  String initialCluster(Box of) {
+    return around(of)
+        .map(box -> box.name + "=" + url(box.peerUrl))
+        .collect(Collectors.joining(","));
+  }
+
+  String endpoints(Box of) {
+    return around(of).map(box -> url(box.clientUrl)).collect(Collectors.joining(","));
+  }
+
+  Call call(String name, Call.Work work) {
+    Call call = new Call(name, this::lastWords, work);
+    calls.add(call);
+    return call;
+  }
+
+  String lastWords() {
+    return Stream.concat(
+            calls.reversed().stream().limit(SIZE).map(Call::toString),
+            boxes.stream()
+                .map(
+                    box ->
+                        box.name
+                            + " "
+                            + box.findPid()
+                            + ": "
+                            + box.log().substring(Math.max(0, box.log().length() - 600))))
+        .collect(Collectors.joining("\n-- ", "\n-- ", ""));
+  }
+
+  /// Starts a cluster whose backups have a base and a segment.
+  void begin() {
+    all().forEach(Box::start);
+    write("base");
+    backup();
+    write("segment");
+    backup();
+  }
+
+  void backup() {
+    Eventually.within(
+        PATIENCE, this::lastWords, () -> running().getFirst().fireweed("backup").exitCode() != 6);
+    calls.getLast().ends(0);
+  }
+
+  /// Puts, overwrites and deletes. {@return the revision, which every running member has then}
+  long write(String word) {
+    return write(word, running());
+  }
+
+  long write(String word, List<Box> members) {
+    members
+        .getFirst()
+        .ask(
+            client -> {
+              List.of(word, "deleted", "last")
+                  .forEach(key -> client.put(Bytes.ofUtf8(key), Bytes.ofUtf8(word)));
+              return client.delete(Bytes.ofUtf8("deleted"));
+            });
+    acknowledged.putAll(Map.of(word, word, "last", word));
+    List<ResponseHeader> headers = members.stream().map(Box::header).toList();
+    if (old.getClusterId() == 0 || old.getClusterId() == headers.getLast().getClusterId()) {
+      old = headers.getLast();
+    }
+    return headers.getLast().getRevision();
+  }
+
+  /// From now on, the cluster that runs is the old one.
+  void age() {
+    old = running().getFirst().header();
+  }
+
+  /// Later writes are not expected in the new cluster.
+  void forgetAllBut(Map<String, String> keys) {
+    acknowledged.clear();
+    acknowledged.putAll(keys);
+  }
+
+  void lose(Box... lost) {
+    List.of(lost).forEach(Box::wipe);
+  }
+
+  /// Kills all members, while only the leader's log has a put of that key. {@return the leader}
+  Box dieWithUncommitted(String key) throws IOException {
+    for (int attempt = 0; attempt < 20; attempt++) {
+      write("before-" + key);
+      long id =
+          boxes.getFirst().ask(client -> client.status(client.endpoints().getFirst())).getLeader();
+      Box leader =
+          all().stream()
+              .filter(box -> box.header().getMemberId() == id)
+              .findFirst()
+              .orElse(boxes.getFirst());
+      String value = "uncommitted-" + attempt;
+      List.of(others(leader)).forEach(box -> box.signal("STOP"));
+      assertThatThrownBy(
+              () ->
+                  leader.askOnce(
+                      client ->
+                          client.askOnce(
+                              leader.endpoint(),
+                              Rpc.PUT,
+                              Ask.put(key, value).build(),
+                              Duration.ofSeconds(1))))
+          .isInstanceOf(io.fireweed.format.fault.Fault.class);
+      if (succeeds("head -qc 1000000 '" + leader.walDir() + "'/*.wal | grep -qa " + value)) {
+        all().forEach(Box::kill);
+        return leader;
+      }
+      List.of(others(leader)).forEach(box -> box.signal("CONT"));
+      leader.ask(client -> client.delete(Bytes.ofUtf8(key)));
+    }
+    throw new AssertionError("no leader took the put" + lastWords());
+  }
+
+  /// Waits until the last read of a backup no longer counts as a quorum.
+  void awaitStaleBackup() throws IOException {
+    for (Folder saved : catalog().folders()) {
+      saved
+          .head()
+          .ifPresent(
+              head ->
+                  Eventually.within(
+                      PATIENCE,
+                      head::toString,
+                      () ->
+                          Instant.now()
+                              .isAfter(
+                                  head.reached()
+                                      .plus(head.run())
+                                      .plus(head.every().multipliedBy(2)))));
+    }
+  }
+
+  Catalog catalog() throws IOException {
+    return Catalog.read(
+        new Repository(
+            Stores.open("file:" + store(), Map.of()), boxes.getFirst().settings().keys()),
+        "");
+  }
+
+  Plans plans() throws IOException {
+    return new Plans(catalog().repository(), "prod");
+  }
+
+  Plan plan() throws IOException {
+    return plans().all().getLast();
+  }
+
+  /// Runs `node recover` on the first three at once. {@return all that they said}
+  String recover() {
+    return onEach(all(), "recover", 0);
+  }
+
+  String onEach(List<Box> some, String words, int exitCode) {
+    return finish(some.stream().map(box -> box.node(words)).toList(), exitCode);
+  }
+
+  /// Waits for commands that wait for each other, so the first that fails is told.
+  String finish(List<Call> begun, int exitCode) {
+    Eventually.within(
+        PATIENCE,
+        this::lastWords,
+        () ->
+            begun.stream().filter(Call::hasEnded).map(call -> call.ends(exitCode)).toList().size()
+                == begun.size());
+    return begun.stream().map(Call::text).collect(Collectors.joining());
+  }
+
+  void requireRecovered() {
+    requireRecovered(all());
+  }
+
+  /// The promise: these are one new cluster, and it sends watchers of the old one away.
+  void requireRecovered(List<Box> members) {
+    for (Box box : members) {
+      assertThat(box.header().getClusterId()).isNotEqualTo(old.getClusterId());
+      WatchResponse told =
+          box.ask(
+              client -> {
+                try (MemberWatch watch =
+                    client.watchAt(
+                        box.endpoint(),
+                        WatchCreateRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("last"))
+                            .setStartRevision(old.getRevision() + 1)
+                            .build())) {
+                  WatchResponse first = watch.next(PATIENCE).orElseThrow();
+                  return first.getCanceled() ? first : watch.next(PATIENCE).orElseThrow();
+                }
+              });
+      assertThat(told.getCompactRevision())
+          .as("an old watcher is told %s", told)
+          .isGreaterThan(old.getRevision() + 1);
+    }
+    requireOneCluster(members);
+  }
+
+  /// These are all its voters, equal, with exactly the acknowledged keys; no other takes writes.
+  void requireOneCluster(List<Box> members) {
+    members.forEach(
+        box -> assertThat(box.keys()).as(() -> box.name + lastWords()).isEqualTo(acknowledged));
+    long revision = write("proof-" + acknowledged.size(), members);
+    assertThat(members.stream().map(box -> box.header().getClusterId()).distinct()).hasSize(1);
+    assertThat(
+            members.stream()
+                .map(box -> box.ask(client -> client.hashKv(box.endpoint(), revision)).getHash())
+                .distinct())
+        .as("HashKV")
+        .hasSize(1);
+    assertThat(
+            members.getFirst().ask(EtcdClient::members).stream()
+                .map(member -> member.getName() + (member.getIsLearner() ? " learns" : "")))
+        .containsExactlyInAnyOrderElementsOf(members.stream().map(box -> box.name).toList());
+    running().stream().filter(box -> !members.contains(box)).forEach(Site::requireNoWrites);
+  }
+
+  static void requireNoWrites(Box box) {
+    assertThatThrownBy(
+            () -> box.askOnce(client -> client.put(Bytes.ofUtf8("stray"), Bytes.ofUtf8(""))))
+        .as("a put at " + box.name)
+        .isInstanceOf(UnavailableException.class);
+  }
+
+  /// Backups go on in the same history, and all of it is sound.
+  void requireBackupsGoOn() {
+    write("afterwards");
+    backup();
+    Box box = running().getFirst();
+    box.fireweed("verify " + repository).ends(0);
+    box.fireweed("get " + repository + "@latest last").ends(0, "afterwards");
+    box.fireweed("get " + repository + "@rev:5 base").ends(0, "base");
+  }
+
+  void close() throws IOException {
+    try {
+      calls.forEach(Call::abandon);
+    } finally {
+      closeBoxes();
+      Runtime.getRuntime().removeShutdownHook(atExit);
+    }
+  }
+
+  private Void closeBoxes() throws IOException {
+    for (Box box : boxes) {
+      box.close();
+    }
+    return null;
+  }
+}
