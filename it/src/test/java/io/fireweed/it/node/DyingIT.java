@@ -31,7 +31,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 
 /// A command inside this process dies at each change of the store and of its directories, and is
@@ -41,6 +43,7 @@ class DyingIT extends Scenarios {
 
   private final Set<String> died = new LinkedHashSet<>();
   private final Map<String, Integer> counts = new HashMap<>();
+  private final Queue<DiskFile> opened = new ConcurrentLinkedQueue<>();
   private boolean isDead;
 
   /// Nothing catches it.
@@ -103,6 +106,10 @@ class DyingIT extends Scenarios {
               IO.println("DyingIT: " + role + " died " + i + " times");
               return 0;
             } catch (Death expected) {
+              // As the kernel would, with their locks.
+              while (!opened.isEmpty()) {
+                opened.remove().close();
+              }
               out.println("died at " + List.copyOf(died).getLast());
             }
           }
@@ -157,6 +164,7 @@ class DyingIT extends Scenarios {
     return new LayeredDisk(new LocalDisk()) {
       @Override
       protected DiskFile layered(DiskFile file) {
+        opened.add(file);
         return file;
       }
 

@@ -2,6 +2,7 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.recovery.plan.Plan;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -79,6 +80,11 @@ class QuorumIT extends Scenarios {
     m1.fireweed("recover --without m3").ends(0, "left out");
     site.finish(calls, 0);
     reconnect(m3);
+    // A leader would log the put that tries it, and that would be told as missing.
+    Eventually.within(
+        Site.PATIENCE,
+        m3::log,
+        () -> m3.ask(client -> client.status(m3.endpoint())).getLeader() == 0);
     site.requireRecovered(List.of(m1, m2));
     m3.node("recover").ends(4, "fireweed node join");
     m3.node("join").ends(0);

@@ -147,7 +147,14 @@ public final class Backups {
     }
     Folder folder = folderOf(offer);
     NavigableMap<ObjectName, Long> objects = new TreeMap<>(ObjectName.ORDER);
-    Stream.concat(objects(offer).stream(), folder.all(ObjectKind.WITNESS).stream())
+    // A disk's base may stand at the revision of the backups, with other users.
+    List<ObjectName> needed =
+        offer
+            .tail()
+            .filter(tail -> tail.kind() == ObjectKind.BASE)
+            .map(List::of)
+            .orElseGet(() -> objects(offer));
+    Stream.concat(needed.stream(), folder.all(ObjectKind.WITNESS).stream())
         .forEach(name -> objects.put(name, folder.sizeBytes(List.of(name))));
     BuiltPoint point =
         build(
