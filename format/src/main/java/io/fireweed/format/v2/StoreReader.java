@@ -1,14 +1,9 @@
 package io.fireweed.format.v2;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.JsonCursor;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,29 +27,17 @@ public final class StoreReader {
   static final String REPLACED = "\\ufffd";
   private static final char REPLACEMENT = 0xfffd;
 
-  /// The length of the file bounds all of these.
-  private static final JsonFactory FACTORY =
-      JsonFactory.builder()
-          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-          .streamReadConstraints(
-              StreamReadConstraints.builder()
-                  .maxNestingDepth(Integer.MAX_VALUE)
-                  .maxNameLength(Integer.MAX_VALUE)
-                  .maxStringLength(Integer.MAX_VALUE)
-                  .build())
-          .build();
-
   /// What a snapshot holds.
   ///
   /// @param nodeCount nodes in the JSON, the root too
   /// @param garbledCount names and values in which etcd may have replaced bytes
   public record Saved(Store store, long nodeCount, long garbledCount) {}
 
-  private final JsonParser json;
+  private final JsonCursor json;
   private long nodeCount;
   private long garbledCount;
 
-  private StoreReader(JsonParser json) {
+  private StoreReader(JsonCursor json) {
     this.json = json;
   }
 
@@ -65,7 +48,7 @@ public final class StoreReader {
     if (data.isEmpty()) {
       return new Saved(Store.empty(), 0, 0);
     }
-    try (JsonParser json = FACTORY.createParser(stream(data.buffer()))) {
+    try (JsonCursor json = new JsonCursor(data)) {
       try {
         StoreReader reader = new StoreReader(json);
         Store store = reader.store();
@@ -75,7 +58,7 @@ public final class StoreReader {
         throw new CorruptException(
             file
                 + ": expected the JSON of a v2 store, found something else at column "
-                + json.currentLocation().getColumnNr(),
+                + json.column(),
             "move the file out of a copy of its directory: an older one and the log may do");
       }
     }
@@ -84,27 +67,28 @@ public final class StoreReader {
   private Store store() throws IOException {
     StoreNode root = new StoreNode(null, Bytes.EMPTY, 0);
     long index = -1;
-    require(json.nextToken() == JsonToken.START_OBJECT);
-    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-      json.nextToken();
+    json.begin();
+    require(json.isObject());
+    for (String name = json.nextField(); name != null; name = json.nextField()) {
+
       switch (name) {
         case "Root" -> tree(root);
-        case "CurrentIndex" -> index = json.getLongValue();
-        default -> json.skipChildren();
+        case "CurrentIndex" -> index = json.number();
+        default -> json.skip();
       }
     }
-    require(json.nextToken() == null && index >= 0);
+    require(json.isAtEnd() && index >= 0);
     require(root.isDirectory() && root.expiry().isEmpty());
     return new Store(root, index);
   }
 
   /// The parser stands either among the fields of `at` or among its children.
   private void tree(StoreNode root) throws IOException {
-    require(json.currentToken() == JsonToken.START_OBJECT);
+    require(json.isObject());
     boolean isAmongChildren = false;
     StoreNode at = root;
     while (at != null) {
-      String name = json.nextFieldName();
+      String name = json.nextField();
       if (name == null) {
         if (!isAmongChildren) {
           nodeCount++;
@@ -112,10 +96,10 @@ public final class StoreReader {
         }
         isAmongChildren = !isAmongChildren;
       } else if (isAmongChildren) {
-        require(json.nextToken() == JsonToken.START_OBJECT);
+        require(json.isObject());
         at = new StoreNode(at, bytes(name), 0);
         isAmongChildren = false;
-      } else if (json.nextToken() == JsonToken.START_OBJECT && name.equals("Children")) {
+      } else if (json.isObject() && name.equals("Children")) {
         at.asDirectory();
         isAmongChildren = true;
       } else {
@@ -126,17 +110,12 @@ public final class StoreReader {
 
   private void field(StoreNode node, String name) throws IOException {
     switch (name) {
-      case "CreatedIndex" -> node.createdIndex = json.getLongValue();
-      case "ModifiedIndex" -> node.modifiedIndex = json.getLongValue();
-      case "ExpireTime" -> node.expiryNanos = nanos(text());
-      case "Value" -> node.value = bytes(text());
-      default -> json.skipChildren();
+      case "CreatedIndex" -> node.createdIndex = json.number();
+      case "ModifiedIndex" -> node.modifiedIndex = json.number();
+      case "ExpireTime" -> node.expiryNanos = nanos(json.text());
+      case "Value" -> node.value = bytes(json.text());
+      default -> json.skip();
     }
-  }
-
-  private String text() throws IOException {
-    require(json.currentToken() == JsonToken.VALUE_STRING);
-    return json.getText();
   }
 
   private Bytes bytes(String text) {
@@ -166,21 +145,5 @@ public final class StoreReader {
     if (!holds) {
       throw new IOException("no store");
     }
-  }
-
-  private static InputStream stream(ByteBuffer data) {
-    return new InputStream() {
-      @Override
-      public int read() {
-        return data.hasRemaining() ? data.get() & 0xff : -1;
-      }
-
-      @Override
-      public int read(byte[] target, int offset, int length) {
-        int count = Math.min(length, data.remaining());
-        data.get(target, offset, count);
-        return count == 0 && length > 0 ? -1 : count;
-      }
-    };
   }
 }

@@ -61,11 +61,16 @@ class V2PageIT {
   void onlyEtcdutlTakesV3KeysUnasked() throws Exception {
     operator.follow(page, "The old backup command");
 
-    assertThat(v3Keys("with-v3.etcd")).contains("only-v3");
-    assertThat(v3Keys("v2-only.etcd")).doesNotContain("only-v3");
+    assertThat(v3Keys("with-v3.etcd")).contains("\"keys\":2");
+    assertThat(v3Keys("v2-only.etcd")).contains("\"keys\":0");
   }
 
   private String v3Keys(String backup) {
-    return Samples.printed(Fireweed.program(), "ls", folder.resolve(backup).toString());
+    return Samples.printed(
+        Fireweed.program(),
+        "verify",
+        "-w",
+        "json",
+        folder.resolve(backup + "/member/snap/db").toString());
   }
 }
