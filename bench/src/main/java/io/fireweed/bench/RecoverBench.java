@@ -144,18 +144,14 @@ final class RecoverBench {
           sleep 0.2
         done >/dev/null 2>&1
       }
-      """;
-    installation.run(
-        List.of(
-            "bash",
-            "-ec",
-            prelude.formatted(
-                    installation.root().resolve("bin/fireweed"),
-                    go.etcdctl(),
-                    etcdutl,
-                    plan.initialCluster(),
-                    plan.endpoints())
-                + script));
+      """
+            .formatted(
+                installation.root().resolve("bin/fireweed"),
+                go.etcdctl(),
+                etcdutl,
+                plan.initialCluster(),
+                plan.endpoints());
+    installation.run(List.of("bash", "-ec", prelude + script));
   }
 
   private Path file(String name) {

@@ -105,7 +105,7 @@ class RecoverPageIT {
     List<Future<String>> others = begin("Everything is lost", 1, 2);
     operator.await(
         "two reports",
-        () -> operator.attempt("ls backup/etcd/*/plans/*-report.m{1,2}.txt").exitCode() == 0);
+        () -> operator.attempt("ls backup/etcd/plans/*-report.m{1,2}.txt").exitCode() == 0);
     operator.follow(page, "Carry its report");
     finish(others);
     operator.follow(page, "Carry the point");
