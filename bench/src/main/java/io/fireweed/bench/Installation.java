@@ -23,7 +23,7 @@ record Installation(Path root, Path folder) {
   Sample fireweed(String... arguments) throws IOException {
     Files.deleteIfExists(folder.resolve("gc.log"));
     String options =
-        "-Xlog:gc:file=gc.log " + System.getenv().getOrDefault("FIREWEED_JAVA_OPTS", "");
+        "-Xmx256m -Xlog:gc:file=gc.log " + System.getenv().getOrDefault("FIREWEED_JAVA_OPTS", "");
     List<String> command =
         new ArrayList<>(
             List.of(

@@ -1,8 +1,4 @@
 package io.fireweed.cli.fireweed;
-import java.util.Set;
-import java.util.LinkedHashSet;
-import io.fireweed.format.wal.WalFinding;
-import io.fireweed.recovery.salvage.LogEvidence;
 
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
@@ -16,7 +12,9 @@ import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wal.WalFinding;
 import io.fireweed.recovery.salvage.Inquest;
+import io.fireweed.recovery.salvage.LogEvidence;
 import io.fireweed.recovery.salvage.Survivor;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import io.fireweed.recovery.v2.RecoveredTree;
@@ -28,9 +26,11 @@ import java.io.PrintStream;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -126,6 +126,9 @@ record V2Source(RecoveredTree tree, Optional<TreeTime> time) {
 
   void tell(PrintStream out, List<String> notes, List<String> losses) {
     findings().stream().limit(MAX_FINDINGS).forEach(line -> out.println("found     " + line));
+    if (findings().size() > MAX_FINDINGS) {
+      out.println("found     and " + (findings().size() - MAX_FINDINGS) + " more");
+    }
     notes.forEach(line -> out.println("note      " + line));
     losses.forEach(line -> out.println("loss      " + line));
   }

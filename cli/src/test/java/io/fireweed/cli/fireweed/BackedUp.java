@@ -1,6 +1,6 @@
 package io.fireweed.cli.fireweed;
-import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.archive.Progress;

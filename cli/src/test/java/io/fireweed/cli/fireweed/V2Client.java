@@ -81,7 +81,8 @@ record V2Client(HttpClient http, RealEtcd etcd) implements AutoCloseable {
 
   /// Returns once all that had no time to live is gone.
   void settle() throws Exception {
-    node("PUT", "/settled?ttl=0");
+    Eventually.within(
+        Duration.ofMinutes(2), () -> "a write", () -> node("PUT", "/settled?ttl=0").isObject());
     Eventually.within(
         Duration.ofMinutes(2), () -> "an expiry", () -> node("GET", "/settled").isMissingNode());
   }

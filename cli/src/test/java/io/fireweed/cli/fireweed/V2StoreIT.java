@@ -1,11 +1,11 @@
 package io.fireweed.cli.fireweed;
-import io.fireweed.fixtures.Eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.CrashedCluster;
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
@@ -128,6 +128,7 @@ class V2StoreIT {
     Path data = folder.resolve("data");
     List<String> tree;
     try (V2Client client = start(programs, data, "--snapshot-count=10000")) {
+      Eventually.within(Duration.ofMinutes(2), () -> "a version", () -> client.index() >= 3);
       client.node("PUT", "/plain?value=1&ttl=9000");
       client.node(
           "PUT",
@@ -169,6 +170,36 @@ class V2StoreIT {
             .contains(", m1, http://localhost:2380, ");
         assertThat(client.node("PUT", "/after?value=1").isObject()).isTrue();
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 10_000})
+  void aDirectoryWithV2KeysAloneBecomesAV3ClusterByTwoCommands(int snapshotCount) throws Exception {
+    EtcdPrograms programs = EtcdPrograms.assume("3.4");
+    StringBuilder expected = new StringBuilder();
+    try (V2Client client =
+        start(programs, folder.resolve("old"), "--snapshot-count=" + snapshotCount)) {
+      for (int i = 10; i < 30; i++) {
+        client.node("PUT", "/app/k" + i + "?value=v" + i);
+        expected.append("/app/k" + i + "\nv" + i + "\n");
+      }
+    }
+    ClusterPlan plan = ClusterPlan.of(1);
+
+    FireweedRun.of("v2", "migrate", folder.resolve("old"), "--output", folder.resolve("s.db"))
+        .requireExit(0);
+    FireweedRun.of(
+            "restore",
+            folder.resolve("s.db"),
+            "--members",
+            plan.initialCluster(),
+            "--output-dir",
+            folder)
+        .requireExit(0);
+
+    try (RealEtcd etcd = RealEtcd.start(programs, plan, folder.resolve("m1"))) {
+      assertThat(etcd.etcdctl("get", "", "--prefix").out()).isEqualTo(expected.toString());
     }
   }
 

@@ -1,6 +1,4 @@
 package io.fireweed.cli.fireweed;
-import io.fireweed.format.disk.LockMode;
-import io.fireweed.format.disk.DiskFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +8,9 @@ import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.LeaseRow;
 import io.fireweed.format.wal.LenientWal;
@@ -284,6 +284,20 @@ class V2VerbsTest {
     V2Answers.backup(folder.resolve("v23"), folder.resolve("v23")).requireExit(1);
     V2Answers.backup(folder.resolve("v23"), folder.resolve("c"), elsewhere).requireExit(1);
     assertThat(contents()).isEqualTo(before);
+  }
+
+  @Test
+  void aLogThatIsCutIsNoSourceOfABackup() throws IOException {
+    Path log;
+    try (Stream<Path> files = Files.walk(folder.resolve("v23"))) {
+      log =
+          files.filter(file -> file.toString().endsWith(".wal")).max(Path::compareTo).orElseThrow();
+    }
+    byte[] bytes = Files.readAllBytes(log);
+    Files.write(log, Arrays.copyOf(bytes, bytes.length - 3));
+
+    V2Answers.backup(folder.resolve("v23"), folder.resolve("b")).requireExit(3);
+    assertThat(folder.resolve("b/member")).doesNotExist();
   }
 
   private FireweedRun v2(int exitCode, String words) {

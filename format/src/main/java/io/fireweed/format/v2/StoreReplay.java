@@ -1,8 +1,8 @@
 package io.fireweed.format.v2;
-import io.fireweed.format.schema.EtcdVersion;
 
 import io.fireweed.format.raftlog.ConfChange;
 import io.fireweed.format.raftlog.Entry;
+import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.schema.MemberAttributes;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.wire.Bytes;

@@ -1,11 +1,11 @@
 package io.fireweed.format.wal;
-import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.disk.LockMode;
 
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LayeredDisk;
 import io.fireweed.format.disk.LayeredFile;
+import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -111,7 +111,9 @@ public final class PaddingDisk extends LayeredDisk {
       shown += end - at + Frame.padding(end - at);
       at = end;
     }
-    return new Piece(from, at, true, (int) shown + (at == bytes.size() ? Frame.LENGTH_FIELD : 0));
+    // A segment that is full was followed by another, which must be missed if it is gone.
+    boolean hasRoom = at == bytes.size() && at < WalWriter.SEGMENT_BYTES;
+    return new Piece(from, at, true, (int) shown + (hasRoom ? Frame.LENGTH_FIELD : 0));
   }
 
   private static Piece others(SegmentBytes bytes, long from) {

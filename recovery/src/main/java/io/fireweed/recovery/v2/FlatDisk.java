@@ -1,11 +1,11 @@
 package io.fireweed.recovery.v2;
-import io.fireweed.format.fault.NotFoundException;
 
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.disk.LayeredDisk;
+import io.fireweed.format.fault.NotFoundException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -144,6 +144,19 @@ public final class KeyMigration {
             case EXPIRED -> notes.add("keys left out, since they had expired: " + count);
           }
         });
+    long rewritten =
+        mapping
+            .top()
+            .walk()
+            .filter(
+                node ->
+                    mapping.fate(node) == Fate.KEY
+                        && node.value().findUtf8().isEmpty()
+                        && !mapping.value(node).equals(node.value()))
+            .count();
+    if (rewritten > 0) {
+      notes.add("values that are no text, and were rewritten as asked: " + rewritten);
+    }
     TreeAccounts accounts = TreeAccounts.of(tree.store());
     if (!accounts.users().isEmpty() || !accounts.roles().isEmpty()) {
       notes.add(

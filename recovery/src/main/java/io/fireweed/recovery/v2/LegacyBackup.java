@@ -1,5 +1,4 @@
 package io.fireweed.recovery.v2;
-import io.fireweed.format.wal.PaddingDisk;
 
 import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
@@ -19,6 +18,7 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.snap.SnapFile;
 import io.fireweed.format.v2.StoreMembers;
 import io.fireweed.format.v2.StoreWriter;
+import io.fireweed.format.wal.PaddingDisk;
 import io.fireweed.format.wal.SegmentName;
 import io.fireweed.format.wal.SnapshotPoint;
 import io.fireweed.format.wal.WalFinding;
@@ -126,6 +126,10 @@ public record LegacyBackup(Disk disk, V3State v3) {
               .forEach(finding -> damage.add(finding.message()));
     }
     survivor.markObjection().ifPresent(damage::add);
+    // The end of a log that is being written says nothing.
+    if (!(from instanceof RunningDisk) && !survivor.isWitness()) {
+      damage.add(source.walDir() + ": expected a log that is whole to its end, found it cut");
+    }
     RecoveredTree tree = TreeRecovery.of(inquest, UncommittedTail.KEEP);
     tree.logs().orElseThrow().plan().losses().stream()
         .filter(Loss.Unreachable.class::isInstance)

@@ -1,5 +1,4 @@
 package io.fireweed.recovery.v2;
-import io.fireweed.format.disk.LockMode;
 
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
@@ -7,6 +6,7 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.disk.LayeredDisk;
 import io.fireweed.format.disk.LayeredFile;
+import io.fireweed.format.disk.LockMode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.fireweed.server.metrics;
 
-
 /// All that one member measures. Fields of the groups are recorded into directly:
 /// `metrics.disk().walFsync().observe(seconds)`.
 public final class Metrics {
