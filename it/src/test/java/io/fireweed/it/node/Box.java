@@ -91,6 +91,11 @@ final class Box {
     return data.resolve("member/snap/db");
   }
 
+  /// {@return the words before a command that is to run here}
+  String enter() {
+    return host.map(Host::enter).orElse("");
+  }
+
   Host host() {
     return host.orElseThrow();
   }
@@ -109,7 +114,7 @@ final class Box {
         """
             .formatted(
                 home,
-                host.map(Host::enter).orElse(""),
+                enter(),
                 launcher,
                 kind.programs().etcd(),
                 name,

@@ -55,8 +55,10 @@ final class Call {
         copy.get();
         return process.waitFor();
       } finally {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly().waitFor();
+        List<ProcessHandle> below = process.descendants().toList();
+        below.forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly().onExit().join();
+        below.forEach(one -> one.onExit().completeOnTimeout(one, 30, TimeUnit.SECONDS).join());
       }
     };
   }

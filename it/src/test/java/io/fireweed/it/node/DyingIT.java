@@ -10,6 +10,7 @@ import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LayeredDisk;
@@ -57,7 +58,9 @@ class DyingIT extends Scenarios {
     loseAllButTheFirst();
     site.awaitStaleBackup();
     Call dying = dying(m1, Orders.Role.RECOVER).says("count as alive");
-    site.finish(List.of(dying, m2.node("recover"), m3.node("recover")), 0);
+    List<Call> others = List.of(m2.node("recover"), m3.node("recover"));
+    follow(dying);
+    site.finish(others, 0);
     assertThat(died.toString())
         .contains(
             "-open.txt",
@@ -76,10 +79,10 @@ class DyingIT extends Scenarios {
     loseAllButTheFirst();
     site.awaitStaleBackup();
     m1.fireweed("recover --founder m1 --lost m2,m3").ends(0);
-    dying(m1, Orders.Role.RESTORE).ends(0);
+    follow(dying(m1, Orders.Role.RESTORE));
     assertThat(died.toString()).contains("-point.txt", "restore");
     site.write("founded");
-    dying(m2, Orders.Role.JOIN).ends(0);
+    follow(dying(m2, Orders.Role.JOIN));
     m3.node("join").ends(0);
     site.requireRecovered();
     site.requireBackupsGoOn();
@@ -90,8 +93,18 @@ class DyingIT extends Scenarios {
     m3.keepWalApart();
     site.begin();
     site.lose(m3);
-    dying(m3, Orders.Role.JOIN).ends(0);
+    follow(dying(m3, Orders.Role.JOIN));
     site.requireOneCluster(site.all());
+  }
+
+  /// Each death is progress, and renews the patience.
+  private static void follow(Call dying) {
+    while (!dying.hasEnded()) {
+      int length = dying.text().length();
+      Eventually.within(
+          Site.PATIENCE, dying::toString, () -> dying.hasEnded() || dying.text().length() > length);
+    }
+    dying.ends(0);
   }
 
   private Call dying(Box box, Orders.Role role) {
