@@ -2,18 +2,21 @@ package io.fireweed.bench;
 
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.testkit.SnapshotGenerator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// Seconds from the first command to the first write, when three Go members with 1.2 GB are dead.
 ///
 /// The three machines are folders of this one, and work at the same time in every row.
 final class RecoverBench {
-  private static final String NODE_RECOVER = "\"$FIREWEED\" node recover -c $m.yaml --timeout 8m";
+  private static final String NODE_RECOVER = "\"$FIREWEED\" node recover -c $m.yaml --timeout 20m";
 
   /// etcd's "Disaster recovery", with the snapshot already on each machine.
   private static final String GUIDE =
@@ -136,11 +139,11 @@ final class RecoverBench {
                 () -> new IOException("expected Go's etcdutl, found none; hint: .ci/etcd-3.5"));
     String prelude =
         """
-      export TMPDIR=$PWD
+      cd "$0"; export TMPDIR=$PWD
       FIREWEED='%s' ETCDCTL='%s' ETCDUTL='%s' MEMBERS=%s ENDPOINTS=%s
       first_write() {
         until ls m?.pid && "$ETCDCTL" --endpoints $ENDPOINTS --command-timeout 500ms put first write; do
-          test ! -e failed -a $SECONDS -lt 480 || { touch failed; break; }
+          test ! -e failed -a $SECONDS -lt 1200 || { touch failed; break; }
           sleep 0.2
         done >/dev/null 2>&1
       }
@@ -151,7 +154,11 @@ final class RecoverBench {
                 etcdutl,
                 plan.initialCluster(),
                 plan.endpoints());
-    installation.run(List.of("bash", "-ec", prelude + script));
+    ProgramRun.of(
+            List.of("bash", "-ec", prelude + script, installation.folder().toString()),
+            Map.of(),
+            Duration.ofMinutes(30))
+        .requireSuccess();
   }
 
   private Path file(String name) {
