@@ -1,11 +1,17 @@
 package io.fireweed.it.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.cli.command.CommandLine;
+import io.fireweed.cli.command.Dialect;
+import io.fireweed.cli.command.Terminal;
+import io.fireweed.cli.etcdctl.EtcdCtl;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.it.cluster.Kind;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -27,16 +33,18 @@ class FounderIT extends Scenarios {
     site.all().forEach(box -> assertThat(box.log()).doesNotContain(Box.SNAPSHOT_WORDS));
     m1.fireweed("node guard --machine-id renamed").ends(0);
     m2.fireweed("node guard --machine-id renamed").ends(0);
-    ProgramRun health =
-        ProgramRun.of(
-            List.of(
-                Kind.OURS.programs().etcdctl().toString(),
-                "--endpoints",
-                m1.clientUrl,
-                "cluster-health"),
-            Map.of(),
-            Site.PATIENCE);
-    assertThat(health.requireSuccess().out())
+    ByteArrayOutputStream health = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(health, true, UTF_8);
+    // It has the short patience of the old tool.
+    Eventually.within(
+        Site.PATIENCE,
+        health::toString,
+        () ->
+            new CommandLine(
+                        EtcdCtl.program(), Dialect.ETCD, new Terminal(out, out, false, Map.of()))
+                    .run(new String[] {"--endpoints", m1.clientUrl, "cluster-health"})
+                == 0);
+    assertThat(health.toString(UTF_8))
         .contains("is healthy: got healthy result from " + m3.clientUrl)
         .endsWith("cluster is healthy\n");
   }
