@@ -104,6 +104,7 @@ class ModulesTest {
                 "cli.etcdctl..",
                 "server..",
                 "testkit..",
+                "it.node..",
                 "it.served..",
                 "it.script..",
                 "it.conformance..",
