@@ -74,6 +74,7 @@ class DyingIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
+  @Test
   @Slow
   void aFounderAndAJoinerDieAtEveryStep() throws IOException {
     loseAllButTheFirst();
@@ -88,6 +89,7 @@ class DyingIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
+  @Test
   @Slow
   void aJoinerWithoutAPlanDiesAtEveryStep() throws IOException {
     m3.keepWalApart();

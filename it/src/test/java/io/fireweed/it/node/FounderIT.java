@@ -49,6 +49,7 @@ class FounderIT extends Scenarios {
         .endsWith("cluster is healthy\n");
   }
 
+  @Test
   @Slow
   void clientsStayOutUntilAllAreIn() throws IOException {
     loseAllButTheFirst();
@@ -97,6 +98,7 @@ class FounderIT extends Scenarios {
     }
   }
 
+  @Test
   @Slow
   void aCopyOfTheFounderIsRefusedAndThenJoins() throws IOException {
     foundAlone();
@@ -118,6 +120,7 @@ class FounderIT extends Scenarios {
   }
 
   /// Go's etcd does not read the mark. Its copy is a second leader with the founder's ids.
+  @Test
   @Slow
   void aCopyThatWasStartedPastTheGuardIsStoppedByItsJoin() throws IOException {
     foundAlone();
@@ -134,6 +137,7 @@ class FounderIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aFounderThatLosesItsDiskNeedsANewPlan() throws IOException {
     foundAlone();
@@ -144,6 +148,7 @@ class FounderIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void joinersThatNoBackupHasSeenCountInTheNextPlan() throws IOException {
     foundAlone();

@@ -24,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
 
 /// The process on the only machine that survived is killed at a system call that changes a file,
 /// each time in a new cluster. Every other time its machine loses power with it.
@@ -44,6 +45,7 @@ class KilledIT extends Scenarios {
     }
   }
 
+  @Test
   @Slow
   @org.junit.jupiter.api.Timeout(value = 3, unit = TimeUnit.HOURS)
   void killedAtASystemCallItGoesOn() throws Exception {

@@ -85,7 +85,7 @@ class MachinesIT {
         Executors.newFixedThreadPool(Integer.getInteger("node.jobs", 2))) {
       for (Supplier<Scenarios> group : ALL) {
         for (Method method : group.get().getClass().getDeclaredMethods()) {
-          if ((method.isAnnotationPresent(Test.class) || method.isAnnotationPresent(Slow.class))
+          if (method.isAnnotationPresent(Test.class)
               && wanted.matcher(method.getName()).lookingAt()) {
             Path folder = Path.of(args[1], "site" + played.size());
             played.add(players.submit(() -> holds(group.get(), method, kind, folder)));

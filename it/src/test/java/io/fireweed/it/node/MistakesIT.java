@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
 
 /// What goes wrong at night: names, mounts, clocks, reboots, and second thoughts.
 class MistakesIT extends Scenarios {
+  @Test
   @Slow
   void aDiskThatIsMountedAfterItsReportIsNotPassedOver() throws IOException {
     loseAllButTheFirst();
@@ -38,6 +40,7 @@ class MistakesIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aMachineThatHasReportedStaysStoppedWithoutTheStore() throws IOException {
     loseAllButTheFirst();
@@ -53,6 +56,7 @@ class MistakesIT extends Scenarios {
     m1.fireweed("node guard").ends(0);
   }
 
+  @Test
   @Slow
   void aCancelledPlanGuardsUntilItsMembersAreCalledLost() throws IOException {
     site.begin();
@@ -76,6 +80,7 @@ class MistakesIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
+  @Test
   @Slow
   void aDiskThatWasLeftOutCountsInTheNextPlan() throws IOException {
     loseAllButTheFirst();
@@ -89,6 +94,7 @@ class MistakesIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
+  @Test
   @Slow
   void aLateDiskWithNewerWritesIsTold() throws IOException {
     site.begin();
@@ -106,6 +112,7 @@ class MistakesIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aWrongNameStopsNobodyAndSpeaksForNobody() throws IOException {
     site.begin();
@@ -124,6 +131,7 @@ class MistakesIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void backupsThatGoOnShowAQuorumWhateverTheClocksSay() throws IOException {
     site.every = "1m";
@@ -148,6 +156,7 @@ class MistakesIT extends Scenarios {
     assertThat(m1.findPid()).isPresent();
   }
 
+  @Test
   @Slow
   void aPlanOverALivingClusterNamesTheWayOut() throws IOException {
     site.begin();
@@ -159,6 +168,7 @@ class MistakesIT extends Scenarios {
     site.requireOneCluster(site.all());
   }
 
+  @Test
   @Slow
   void aDamagedMemberIsReplacedWhenAsked() throws IOException {
     site.begin();
@@ -168,6 +178,7 @@ class MistakesIT extends Scenarios {
     site.requireOneCluster(site.all());
   }
 
+  @Test
   @Slow
   void aJoinerNamesWhoIsInItsWayAndEndsWithItsPlan() throws IOException {
     loseAllButTheFirst();
@@ -183,6 +194,7 @@ class MistakesIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aVoterThatOnlyADiskKnowsOfIsCounted() throws IOException {
     site.begin();

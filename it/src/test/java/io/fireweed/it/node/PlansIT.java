@@ -17,9 +17,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 /// Plans that have ended, belong elsewhere, or were opened at once.
 class PlansIT extends Scenarios {
+  @Test
   @Slow
   void aPlanFoundMonthsLaterIsRefused() throws IOException {
     loseAllButTheFirst();
@@ -33,6 +35,7 @@ class PlansIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aForeignPlanIsRefused() throws IOException {
     loseAllButTheFirst();
@@ -49,6 +52,7 @@ class PlansIT extends Scenarios {
     assertThat(site.plans().all()).isEmpty();
   }
 
+  @Test
   @Slow
   void twoOpenPlansOnRcloneAreRefusedUntilOneIsNamed() throws IOException {
     Site.assumeProgram("rclone");
@@ -68,6 +72,7 @@ class PlansIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aClockThatIsDaysBehindOpensNoPlanOverTheOthers() throws IOException {
     loseAllButTheFirst();

@@ -26,6 +26,7 @@ class QuorumIT extends Scenarios {
     site.requireOneCluster(site.all());
   }
 
+  @Test
   @Slow
   void aQuorumThatIsOnlySlowIsLeftAlone() throws IOException {
     site.begin();
@@ -35,6 +36,7 @@ class QuorumIT extends Scenarios {
     site.requireOneCluster(site.all());
   }
 
+  @Test
   @Slow
   void silentMembersCountAsAliveAndMayComeBack() throws IOException {
     site.begin();
@@ -50,6 +52,7 @@ class QuorumIT extends Scenarios {
   }
 
   /// On loopback the two are dead, which looks the same from `m1`.
+  @Test
   @Slow
   void aFreshReadOutweighsTheOperator() throws IOException {
     site.every = "2m";
@@ -68,6 +71,7 @@ class QuorumIT extends Scenarios {
     site.requireOneCluster(site.all());
   }
 
+  @Test
   @Slow
   void oneCutOffButAliveTakesNoWritesAndJoinsLater() throws IOException {
     site.begin();
@@ -91,6 +95,7 @@ class QuorumIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aMajorityThatWasLeftOutIsKeptFromStarting() throws IOException {
     site.begin();
@@ -114,6 +119,7 @@ class QuorumIT extends Scenarios {
     site.all().forEach(box -> box.fireweed("node guard").ends(0));
   }
 
+  @Test
   @Slow
   void theGuardLetsEtcdStartIfTheStoreHangs() throws IOException {
     Site.assumeProgram("rclone");

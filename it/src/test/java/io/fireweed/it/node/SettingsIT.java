@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /// The member starts, however its machine is set up.
 class SettingsIT extends Scenarios {
+  @Test
   @Slow
   void withTlsAndUsersThatChangedSinceTheBackup() throws IOException {
     Authority authority = Authority.create(site.folder, "ca");
@@ -68,6 +70,7 @@ class SettingsIT extends Scenarios {
                     .hasHeader());
   }
 
+  @Test
   @Slow
   void anEncryptedRepositoryNeedsTheKitAndShowsNoKey() throws IOException {
     Path kit = site.folder.resolve("kit.txt");
@@ -84,6 +87,7 @@ class SettingsIT extends Scenarios {
     m1.fireweed("verify " + site.repository + " --identity " + kit).ends(0);
   }
 
+  @Test
   @Slow
   void ownerGroupAndModesStayOnMountPointsAndWithTheWalApart() throws IOException {
     Site.assumeProgram("setpriv");
@@ -124,6 +128,7 @@ class SettingsIT extends Scenarios {
   }
 
   /// The room that is left takes one segment of the log, but not the next that etcd prepares.
+  @Test
   @Slow
   void roomIsCheckedBeforeAnythingIsStopped() throws IOException {
     m1.mount(m1.data, 400L << 20);
@@ -139,6 +144,7 @@ class SettingsIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void theRowsFitTheOldestReleaseThatWillStart() throws IOException {
     Kind.GO_3_4.programs();
@@ -152,6 +158,7 @@ class SettingsIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aStartThatFailsIsToldAndCanBeRepeated() throws IOException {
     loseAllButTheFirst();

@@ -2,11 +2,9 @@ package io.fireweed.it.node;
 
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// A test that runs only with `-Dslow=true`.
 @Retention(RetentionPolicy.RUNTIME)
-@Test
 @EnabledIfSystemProperty(named = "slow", matches = "true")
 @interface Slow {}

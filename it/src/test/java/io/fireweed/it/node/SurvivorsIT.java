@@ -36,6 +36,7 @@ class SurvivorsIT extends Scenarios {
     m1.fireweed("get " + site.repository + "@rev:" + revision + " last").ends(0, "newer");
   }
 
+  @Test
   @Slow
   void uncommittedWritesAreKeptAndListed() throws IOException {
     site.begin();
@@ -45,6 +46,7 @@ class SurvivorsIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void uncommittedWritesAreDroppedIfOneMachineIsToldSo() throws IOException {
     site.begin();
@@ -59,6 +61,7 @@ class SurvivorsIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
+  @Test
   @Slow
   void aStaleLeadersTailLosesToALaterTerm() throws IOException {
     outliveALeader();
@@ -67,6 +70,7 @@ class SurvivorsIT extends Scenarios {
   }
 
   /// The db of 3.4 does not say its term.
+  @Test
   @Slow
   void aStaleLeadersTailLosesToADbWithoutItsLog() throws IOException {
     new LocalDisk().deleteTree(outliveALeader().walDir());
@@ -88,6 +92,7 @@ class SurvivorsIT extends Scenarios {
     return others[0];
   }
 
+  @Test
   @Slow
   void anotherHistoryUnderTheSameIdsIsNotJoined() throws IOException {
     site.begin();
@@ -102,6 +107,7 @@ class SurvivorsIT extends Scenarios {
     assertThat(m1.kept()).hasSize(1);
   }
 
+  @Test
   @Slow
   void membersThatStartedEmptyDoNotOutvoteTheSurvivor() throws IOException {
     loseAllButTheFirst();
@@ -114,6 +120,7 @@ class SurvivorsIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aGoodLogMakesUpForADamagedDb() throws IOException {
     site.etcdFlags = "--snapshot-count 5";
@@ -124,6 +131,7 @@ class SurvivorsIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aDirectoryOfRubbishIsToldAndKept() throws IOException {
     site.begin();
@@ -138,6 +146,7 @@ class SurvivorsIT extends Scenarios {
     assertThat(m1.kept()).hasSize(1);
   }
 
+  @Test
   @Slow
   void aSurvivorThatCompactedBeyondTheBackupCounts() throws IOException {
     site.begin();
@@ -147,6 +156,7 @@ class SurvivorsIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
+  @Test
   @Slow
   void aSurvivorWithNoRowToCompareIsTheOperatorsToJudge() throws IOException {
     site.begin();
@@ -159,6 +169,7 @@ class SurvivorsIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aSharedBeginningDoesNotJoinAnotherHistory() throws IOException {
     site.begin();
@@ -192,6 +203,7 @@ class SurvivorsIT extends Scenarios {
   }
 
   /// The directory that the first plan built is a billion revisions ahead, and has less.
+  @Test
   @Slow
   void anOldClusterThatRanAfterItsReportsIsRecoveredByTheNextPlan() throws IOException {
     site.begin();

@@ -35,6 +35,7 @@ class TogetherIT extends Scenarios {
   }
 
   /// Each plan but the first recovers the cluster of the one before, which was never backed up.
+  @Test
   @Slow
   void everyOrderWorksPlanAfterPlan() throws IOException {
     site.begin();
@@ -55,6 +56,7 @@ class TogetherIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
+  @Test
   @Slow
   void commandsThatNeverRunAtTheSameTimeGetThere() throws IOException {
     loseAllButTheFirst();
@@ -68,6 +70,7 @@ class TogetherIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aSecondPlanStandsOnTheBackupsOfTheFirstOnesCluster() throws IOException {
     loseAllButTheFirst();
@@ -81,6 +84,7 @@ class TogetherIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
+  @Test
   @Slow
   void aClientThatNeverStopsLosesNothingThroughAPowerCut() throws IOException {
     site.begin();
@@ -105,6 +109,7 @@ class TogetherIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void otherMachinesTakeOverWithWhatAnOldOneHeld() throws IOException {
     loseAllButTheFirst();
@@ -123,6 +128,7 @@ class TogetherIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
+  @Test
   @Slow
   void anEarlierPointLeavesOutWhatCameAfter() throws IOException {
     site.begin();
@@ -140,6 +146,7 @@ class TogetherIT extends Scenarios {
     site.requireBackupsGoOn();
   }
 
+  @Test
   @Slow
   void aMachineWithoutTheStoreGetsAllByHand() throws IOException {
     loseAllButTheFirst();
@@ -165,6 +172,7 @@ class TogetherIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
   @Slow
   void aDiskLostRightAfterwardsJoinsAsANewMember() throws IOException {
     loseAllButTheFirst();
@@ -181,6 +189,7 @@ class TogetherIT extends Scenarios {
   }
 
   /// Built again, `m2` would elect `m3` or itself, and both lack the write.
+  @Test
   @Slow
   void aDiskLostWhileThePlanIsOpenIsNotBuiltTwice() throws IOException {
     site.begin();
