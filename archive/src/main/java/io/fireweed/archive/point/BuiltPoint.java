@@ -18,7 +18,7 @@ public record BuiltPoint(
     Path file,
     Line line,
     Route route,
-    Examination.Contents contents,
+    Examination examination,
     Surroundings surroundings,
     String version,
     long provenRevision,
@@ -28,6 +28,10 @@ public record BuiltPoint(
   public BuiltPoint {
     losses = List.copyOf(losses);
     warnings = List.copyOf(warnings);
+  }
+
+  public Examination.Contents contents() {
+    return examination.contents().orElseThrow();
   }
 
   public long revision() {

@@ -189,8 +189,7 @@ public final class PointBuilder {
               + written.told(),
           "take an earlier point, such as REPO@proven");
     }
-    Examination.Contents contents = written.contents().orElseThrow();
-    HashKv hash = contents.hashKv();
+    HashKv hash = written.contents().orElseThrow().hashKv();
     // The witnesses were compared with the ledger: so the file must be what the ledger is.
     if (hash.hashRevision() != route.revision()
         || !replay
@@ -209,7 +208,7 @@ public final class PointBuilder {
         file,
         line,
         route,
-        contents,
+        written,
         replay.surroundings(),
         replay.baseVersion(),
         replay.testimony().provenUpTo(route.revision()),

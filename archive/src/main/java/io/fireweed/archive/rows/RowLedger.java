@@ -6,7 +6,6 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Crc32c;
 import io.fireweed.format.checksum.Fnv1a64;
 import io.fireweed.format.disk.DiskFile;
-import io.fireweed.format.disk.SequentialFile;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.schema.MetaRows;
@@ -17,7 +16,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -33,6 +34,7 @@ import java.util.zip.CRC32C;
 /// of it. Keys are told apart by 96 bits. For one thread.
 public final class RowLedger implements AutoCloseable {
   private static final int ENTRY_BYTES = 40;
+  private static final int BLOCK_ROWS = 1 << 14;
   private static final int MAIN = 0;
   private static final int LEASE = 8;
   private static final int KEY_HASH = 16;
@@ -49,8 +51,11 @@ public final class RowLedger implements AutoCloseable {
   private final KeyValueView view = new KeyValueView();
   private final CRC32C checksum = new CRC32C();
   private final CrcJoiner joiner = new CrcJoiner();
-  private Arena arena = Arena.ofConfined();
-  private MemorySegment entries = arena.allocate(1024 * ENTRY_BYTES, Long.BYTES);
+  private final Arena arena = Arena.ofConfined();
+
+  /// In blocks, so that growing copies nothing.
+  private final List<MemorySegment> blocks = new ArrayList<>();
+
   private int count;
   private long compactRevision;
 
@@ -78,7 +83,8 @@ public final class RowLedger implements AutoCloseable {
       view.require(value, 0, value.byteSize(), new Origin("revision " + row.main(), 0));
     }
     reserve(1);
-    long at = (long) count++ * ENTRY_BYTES;
+    MemorySegment entries = blockOf(count);
+    long at = offsetOf(count++);
     MemorySegment key = view.key();
     checksum.reset();
     int length = row.feed(checksum);
@@ -92,12 +98,8 @@ public final class RowLedger implements AutoCloseable {
   }
 
   private void reserve(long more) {
-    long needed = (count + more) * ENTRY_BYTES;
-    if (needed > entries.byteSize()) {
-      Arena larger = Arena.ofConfined();
-      entries = larger.allocate(needed + needed / 2, Long.BYTES).copyFrom(used());
-      arena.close();
-      arena = larger;
+    while ((long) blocks.size() * BLOCK_ROWS < count + more) {
+      blocks.add(arena.allocate(BLOCK_ROWS * ENTRY_BYTES, Long.BYTES));
     }
   }
 
@@ -170,8 +172,8 @@ public final class RowLedger implements AutoCloseable {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       if (living.get(i) || longAt(i, MAIN) > revision) {
-        MemorySegment.copy(
-            entries, (long) i * ENTRY_BYTES, entries, (long) kept++ * ENTRY_BYTES, ENTRY_BYTES);
+        MemorySegment.copy(blockOf(i), offsetOf(i), blockOf(kept), offsetOf(kept), ENTRY_BYTES);
+        kept++;
       }
     }
     lastLivingEnd = living.cardinality();
@@ -240,9 +242,12 @@ public final class RowLedger implements AutoCloseable {
   public void save(DiskFile file, Bytes link) throws IOException {
     ByteBuffer header =
         ByteBuffer.allocate(HEADER_BYTES).put(link.buffer()).putLong(compactRevision);
-    file.write(header.putInt(checksumOf(header, used())).flip(), 0);
-    for (long at = 0; at < used().byteSize(); at += SequentialFile.BLOCK_BYTES) {
-      file.write(block(used(), at), HEADER_BYTES + at);
+    List<MemorySegment> rows = pieces(0, count);
+    file.write(header.putInt(checksumOf(header, rows)).flip(), 0);
+    long at = HEADER_BYTES;
+    for (MemorySegment piece : rows) {
+      file.write(piece.asByteBuffer(), at);
+      at += piece.byteSize();
     }
   }
 
@@ -255,9 +260,11 @@ public final class RowLedger implements AutoCloseable {
     file.readFully(header, 0);
     int more = Math.toIntExact((file.size() - HEADER_BYTES) / ENTRY_BYTES);
     reserve(more);
-    MemorySegment read = entries.asSlice(used().byteSize(), (long) more * ENTRY_BYTES);
-    for (long at = 0; at < read.byteSize(); at += SequentialFile.BLOCK_BYTES) {
-      file.readFully(block(read, at), HEADER_BYTES + at);
+    List<MemorySegment> read = pieces(count, count + more);
+    long at = HEADER_BYTES;
+    for (MemorySegment piece : read) {
+      file.readFully(piece.asByteBuffer(), at);
+      at += piece.byteSize();
     }
     if (header.getInt(HEADER_BYTES - Integer.BYTES) != checksumOf(header, read)) {
       return Optional.empty();
@@ -267,26 +274,40 @@ public final class RowLedger implements AutoCloseable {
     return Optional.of(Bytes.of(header.array()).slice(0, LINK_BYTES));
   }
 
-  private static int checksumOf(ByteBuffer header, MemorySegment rows) {
+  private static int checksumOf(ByteBuffer header, List<MemorySegment> rows) {
+    int crc = 0;
+    for (MemorySegment piece : rows) {
+      crc = Crc32c.update(crc, piece);
+    }
     return Crc32c.update(
-        Crc32c.of(rows), MemorySegment.ofBuffer(header.slice(0, HEADER_BYTES - Integer.BYTES)));
+        crc, MemorySegment.ofBuffer(header.slice(0, HEADER_BYTES - Integer.BYTES)));
   }
 
-  private static ByteBuffer block(MemorySegment all, long at) {
-    return all.asSlice(at, Math.min(SequentialFile.BLOCK_BYTES, all.byteSize() - at))
-        .asByteBuffer();
+  /// {@return the memory of the places from `from` to before `to`}
+  private List<MemorySegment> pieces(int from, int to) {
+    List<MemorySegment> pieces = new ArrayList<>();
+    for (int place = from; place < to; ) {
+      int rowCount = Math.min(to - place, BLOCK_ROWS - place % BLOCK_ROWS);
+      pieces.add(blockOf(place).asSlice(offsetOf(place), (long) rowCount * ENTRY_BYTES));
+      place += rowCount;
+    }
+    return pieces;
   }
 
-  private MemorySegment used() {
-    return entries.asSlice(0, (long) count * ENTRY_BYTES);
+  private MemorySegment blockOf(int place) {
+    return blocks.get(place / BLOCK_ROWS);
+  }
+
+  private static long offsetOf(int place) {
+    return (long) (place % BLOCK_ROWS) * ENTRY_BYTES;
   }
 
   private long longAt(int place, int field) {
-    return entries.get(ValueLayout.JAVA_LONG, (long) place * ENTRY_BYTES + field);
+    return blockOf(place).get(ValueLayout.JAVA_LONG, offsetOf(place) + field);
   }
 
   private int intAt(int place, int field) {
-    return entries.get(ValueLayout.JAVA_INT, (long) place * ENTRY_BYTES + field);
+    return blockOf(place).get(ValueLayout.JAVA_INT, offsetOf(place) + field);
   }
 
   @Override

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -111,6 +112,28 @@ class RowLedgerPropertyTest {
           }
           disk.delete(path);
         });
+  }
+
+  @Test
+  void longLedgerLoadedInPartsHashesAsItsDb() throws IOException {
+    List<Row> rows =
+        LongStream.range(2, 50_002)
+            .mapToObj(main -> put(main, 0, Bytes.ofUtf8("k" + main % 17_000), "v"))
+            .toList();
+    try (SnapshotImage image = db(rows);
+        ReadTx tx = image.db().read();
+        RowLedger read = new RowLedger()) {
+      for (List<Row> part : List.of(rows.subList(0, 20_000), rows.subList(20_000, 50_000))) {
+        try (RowLedger ledger = ledger(part);
+            DiskFile file = disk.create(folder.resolve("ledger" + part.size()))) {
+          ledger.save(file, LINK);
+          assertThat(read.load(file)).contains(LINK);
+        }
+      }
+      read.compact(30_000);
+
+      assertThat(read.hash(45_000, 30_000)).hasValue(HashKv.computeAs(tx, 45_000, 30_000).hash());
+    }
   }
 
   private static List<Row> history(Random random) {

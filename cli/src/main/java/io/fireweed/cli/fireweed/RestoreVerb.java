@@ -190,7 +190,8 @@ final class RestoreVerb implements Action {
     }
     RestoreOutcome outcome;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      outcome = new Restore(disk, progress).execute(plan);
+      outcome =
+          new Restore(disk, progress).execute(plan, point.map(from -> from.built().examination()));
     }
     RestoreReport report = requireRestored(plan, outcome);
     point.ifPresent(from -> record(call, from, report));

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -50,6 +51,15 @@ public final class Restore {
   /// @throws CorruptException if the snapshot is no sound db of etcd
   /// @throws IOException if a file cannot be read or written; nothing is left behind
   public RestoreOutcome execute(RestorePlan plan) throws IOException {
+    return execute(plan, Optional.empty());
+  }
+
+  /// The same, without walking a file again that was examined when its digest was made.
+  public RestoreOutcome execute(RestorePlan plan, Optional<Examination> examined)
+      throws IOException {
+    Optional<Examination> known =
+        examined.filter(
+            earlier -> plan.proof() == Proof.DIGEST && earlier.file().equals(plan.source()));
     requireFree(plan);
     try (SnapshotImage image = SnapshotImage.open(disk, plan.source())) {
       boolean unproven =
@@ -58,7 +68,7 @@ public final class Restore {
         return new RestoreOutcome.DigestMissing();
       }
       try (ExecutorService other = Executors.newSingleThreadExecutor()) {
-        return build(plan, image, other);
+        return build(plan, image, known, other);
       }
     }
   }
@@ -121,7 +131,8 @@ public final class Restore {
     };
   }
 
-  private RestoreOutcome build(RestorePlan plan, SnapshotImage image, ExecutorService other)
+  private RestoreOutcome build(
+      RestorePlan plan, SnapshotImage image, Optional<Examination> known, ExecutorService other)
       throws IOException {
     List<MemberDir> places = plan.placements().stream().map(Placement::places).toList();
     try (Publication publication = Publication.begin(disk, places)) {
@@ -132,7 +143,7 @@ public final class Restore {
         Examination content;
         Bytes computed;
         try {
-          content = Examination.of(image);
+          content = known.isPresent() ? known.get() : Examination.of(image);
         } finally {
           computed = Waiting.on(digest);
         }
