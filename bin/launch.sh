@@ -278,6 +278,8 @@ choose_flags() {
     -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8
     -Dio.netty.machineId=00:00:00:00:00:00:00:01 -Dio.netty.processId=1
     -Dio.netty.jfr.enabled=false -Dio.netty.osClassifiers='
+  # Reflection generates no classes: it is used while libraries set themselves up, and for little else.
+  flags="$flags -Djdk.reflect.useNativeAccessorOnly=true"
   [ "$feature" -ne 25 ] ||
     flags="$flags -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
   no_log='-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider
@@ -285,8 +287,8 @@ choose_flags() {
   case $1 in
     short)
       tuning="-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1 $no_log"
-      # Reflection generates no classes, and Netty sets up only the kind of allocator that gRPC uses.
-      tuning="$tuning -Djdk.reflect.useNativeAccessorOnly=true -Dio.netty.allocator.type=pooled"
+      # Netty sets up only the kind of allocator that gRPC uses.
+      tuning="$tuning -Dio.netty.allocator.type=pooled"
       ;;
     timer)
       # Short work, but for the rare run that takes a base: only the second compiler digests and
@@ -480,6 +482,13 @@ use_start_jar() {
   class_path=$lib/fireweed-start-$1.jar
 }
 
+# Makes /proc/self/fd/7 a name of the jars' folder, unless the caller uses that descriptor. Caches are
+# trained under this name: for each class, the JVM looks for its jar where it was in the training,
+# and failing to find it there takes a fifth of a start.
+open_lib() {
+  [ -d /proc/self/fd ] && [ ! -L /proc/self/fd/7 ] && exec 7<"$lib"
+}
+
 # Adds to flags what a cache is made and used with. It holds no machine code, which would be that of
 # the builder's processor. Its pointers are short, so the heap stays below 32 GiB unless told.
 add_cache_flags() {
@@ -519,6 +528,7 @@ start() {
           add_cache_flags
           share=-XX:AOTCache=$archive
           use_start_jar "$kind"
+          open_lib || :
           flags="$flags -Dfireweed.cached=true"
           delay_compilers
         fi

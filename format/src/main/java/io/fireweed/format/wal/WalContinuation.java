@@ -68,7 +68,13 @@ public final class WalContinuation {
   }
 
   /// {@return a disk on which readers see the log without a snapshot that no state confirms}
+  ///
+  /// A sound log ends there with its last record, so that its zeros are not read again.
   public Disk view(Disk disk) {
+    if (tail.unconfirmed.isEmpty() && survey.findings().isEmpty()) {
+      SegmentReport last = survey.segments().getLast();
+      return new CutDisk(disk, last.file(), last.endOffset());
+    }
     return tail.unconfirmed
         .<Disk>map(place -> new CutDisk(disk, place.file(), place.offset()))
         .orElse(disk);

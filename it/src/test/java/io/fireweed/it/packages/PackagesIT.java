@@ -242,6 +242,9 @@ class PackagesIT {
     for (String program : List.of("etcd", "etcdctl", "etcdutl", "fireweed")) {
       assertThat(isCached(program, "")).as(program).isTrue();
     }
+    assertThat(machine.run("FIREWEED_JAVA_OPTS=-Xlog:exceptions '/opt/a copy/bin/etcdctl' version"))
+        .as("failed searches for the jars of the training")
+        .doesNotContain("UnixException");
     assertThat(isCached("etcd", "-XX:MaxRAM=512g")).isTrue();
     assertThat(isCached("etcd", "-XX:UseAVX=0 -XX:UseSSE=2")).isTrue();
     assertThat(machine.run("FIREWEED_JAVA_OPTS='-Xlog:aot*=debug' /opt/fireweed/bin/etcd -version"))
