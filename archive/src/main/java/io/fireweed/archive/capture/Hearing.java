@@ -39,12 +39,16 @@ record Hearing(Witness witness, Witness.Verdict verdict, List<LiveMember> dissen
       }
       Optional<Boolean> agrees = comparison.apply(witness.get());
       if (agrees.isEmpty()) {
+        witness = Optional.of(renewed(member, witness.get()));
+        agrees = comparison.apply(witness.get());
+      }
+      if (agrees.isEmpty()) {
         if (dissent.isEmpty()) {
           return Optional.of(new Hearing(witness.get(), Witness.Verdict.OPEN, dissenters));
         }
       } else if (!agrees.get()) {
         dissenters.add(member);
-        dissent = dissent.or(() -> witness);
+        dissent = dissent.isPresent() ? dissent : witness;
       } else if (assent.isPresent()
           || (member.id() != baseMember && !sources.contains(member.id()))) {
         return Optional.of(
@@ -69,6 +73,14 @@ record Hearing(Witness witness, Witness.Verdict verdict, List<LiveMember> dissen
       return member.revision() < revision ? Optional.empty() : member.findHash(revision);
     } catch (MemberFailure silent) {
       return Optional.empty();
+    }
+  }
+
+  private static Witness renewed(LiveMember member, Witness told) {
+    try {
+      return member.findHashSince(told).orElse(told);
+    } catch (MemberFailure silent) {
+      return told;
     }
   }
 }

@@ -154,20 +154,34 @@ record LiveMember(EtcdClient client, Endpoint endpoint, StatusResponse first) {
   Optional<Witness> findHash(long revision) {
     // Up to 3.5 the compact revision itself is hashed only when it is asked for as "the newest".
     return unlessCompacted(() -> hash(revision))
-        .or(
-            () ->
-                revision() == revision
-                    ? Optional.of(hash(0))
-                        .filter(
-                            newest ->
-                                newest.getHeader().getRevision() == revision
-                                    && revision() == revision)
-                    : Optional.empty())
-        .filter(answer -> answer.getCompactRevision() <= revision)
-        .map(
-            answer ->
-                new Witness(
-                    id(), revision, Math.max(0, answer.getCompactRevision()), answer.getHash()));
+        .or(() -> findNewestHash(revision))
+        .flatMap(answer -> witness(revision, answer));
+  }
+
+  /// {@return the hash of what a compaction at that revision left, if `told` is from before it}
+  ///
+  /// From 3.5 on, a member that is asked for its compact revision repeats what it hashed while it
+  /// compacted, with rows that no later snapshot has. Only "the newest" is always computed.
+  Optional<Witness> findHashSince(Witness told) {
+    long revision = told.revision();
+    return told.compactRevision() < revision && compactRevision(told.compactRevision()) == revision
+        ? findNewestHash(revision).flatMap(answer -> witness(revision, answer))
+        : Optional.empty();
+  }
+
+  private Optional<HashKVResponse> findNewestHash(long revision) {
+    return revision() == revision
+        ? Optional.of(hash(0))
+            .filter(
+                newest -> newest.getHeader().getRevision() == revision && revision() == revision)
+        : Optional.empty();
+  }
+
+  private Optional<Witness> witness(long revision, HashKVResponse answer) {
+    return answer.getCompactRevision() <= revision
+        ? Optional.of(
+            new Witness(id(), revision, Math.max(0, answer.getCompactRevision()), answer.getHash()))
+        : Optional.empty();
   }
 
   private HashKVResponse hash(long revision) {
