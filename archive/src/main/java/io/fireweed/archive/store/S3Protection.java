@@ -17,6 +17,7 @@ final class S3Protection {
 
   private final Map<String, String> headers = new HashMap<>();
   private final int lockDays;
+  private volatile boolean isLockUnknown;
 
   S3Protection(BucketUrl url) {
     url.find("sse", "AES256|aws:kms", "AES256 or aws:kms").ifPresent(sse -> headers.put(SSE, sse));
@@ -37,7 +38,17 @@ final class S3Protection {
     return lockDays > 0;
   }
 
+  /// The credentials may not ask whether the bucket locks. They serve for reading all the same.
+  void refuseWrites() {
+    isLockUnknown = true;
+  }
+
   void ask(AwsRequestOverrideConfiguration.Builder request) {
+    if (isLockUnknown) {
+      throw new RefusedException(
+          "expected the permission s3:GetBucketObjectLockConfiguration, found 403 AccessDenied",
+          "grant it and s3:PutObjectRetention, or leave out lock and lock-days");
+    }
     headers.forEach(request::putHeader);
     if (locks()) {
       request.putHeader(
@@ -48,12 +59,16 @@ final class S3Protection {
 
   /// Some stores pass over a header that they do not know.
   <T extends S3Response> T requireHonoured(T answer) {
-    String asked = headers.get(SSE);
-    if (asked != null && !answer.sdkHttpResponse().matchingHeaders(SSE).contains(asked)) {
+    if (!isConfirmedBy(answer)) {
       throw new RefusedException(
-          "expected the store to confirm sse=" + asked + ", found that it does not",
+          "expected the store to confirm sse=" + headers.get(SSE) + ", found that it does not",
           "leave out sse, and encrypt with recipients instead");
     }
     return answer;
+  }
+
+  boolean isConfirmedBy(S3Response answer) {
+    String asked = headers.get(SSE);
+    return asked == null || answer.sdkHttpResponse().matchingHeaders(SSE).contains(asked);
   }
 }

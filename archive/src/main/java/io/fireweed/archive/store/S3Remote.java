@@ -66,7 +66,7 @@ record S3Remote(
             url.prefix(),
             protection,
             attempts);
-    if (protection.locks() && !attempts.run("", remote::canLock)) {
+    if (protection.locks() && attempts.run("", remote::lacksLock)) {
       throw new RefusedException(
           location + ": expected a bucket with Object Lock, found one without",
           "enable it on the bucket, or leave out lock and lock-days");
@@ -74,16 +74,20 @@ record S3Remote(
     return new RemoteStore(remote, attempts);
   }
 
-  private boolean canLock() {
+  private boolean lacksLock() {
     try {
       ObjectLockConfiguration lock =
           s3.getObjectLockConfiguration(get -> get.bucket(bucket)).objectLockConfiguration();
-      return lock != null && lock.objectLockEnabled() == ObjectLockEnabled.ENABLED;
+      return lock == null || lock.objectLockEnabled() != ObjectLockEnabled.ENABLED;
     } catch (S3Exception e) {
+      if (code(e).equals("AccessDenied")) {
+        protection.refuseWrites();
+        return false;
+      }
       if (e.statusCode() == 501
           || code(e).equals("InvalidRequest")
           || (e.statusCode() == 404 && !code(e).equals("NoSuchBucket"))) {
-        return false;
+        return true;
       }
       throw e;
     }
@@ -174,7 +178,6 @@ record S3Remote(
                             .overrideConfiguration(protection::ask)));
     String id = upload.uploadId();
     try {
-      protection.requireHonoured(upload);
       List<CompletedPart> parts =
           Parts.send(
               file,
@@ -193,6 +196,12 @@ record S3Remote(
         e.addSuppressed(left);
       }
       throw e;
+    }
+    // MinIO does not confirm encryption at the start of an upload.
+    if (!protection.isConfirmedBy(upload)) {
+      attempts.run(
+          name,
+          () -> protection.requireHonoured(s3.headObject(head -> head.bucket(bucket).key(key))));
     }
   }
 

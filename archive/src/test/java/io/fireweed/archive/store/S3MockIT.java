@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.StoreServer;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -74,5 +75,26 @@ class S3MockIT extends ObjectStoreContract {
                 .headers()
                 .firstValue("x-amz-server-side-encryption"))
         .contains("AES256");
+  }
+
+  @Test
+  void anUploadThatBeginsUnconfirmedIsJudgedByItsObject() throws Exception {
+    Path large = file(noise(LARGE_BYTES));
+    try (FaultyProxy proxy = new FaultyProxy(server.port());
+        ObjectStore encrypting =
+            Stores.open(server.location("place", proxy.port()) + "&sse=AES256", environment)) {
+      proxy.treatNext("POST", begun("sealed", Map.of("x-amz-server-side-encryption", "AES256")));
+      encrypting.put("sealed", large);
+      assertThat(store.exists("sealed")).isTrue();
+
+      proxy.treatNext("POST", begun("clear", Map.of()));
+      assertThatThrownBy(() -> encrypting.put("clear", large)).hasMessageContaining("confirm sse");
+    }
+  }
+
+  /// {@return the start of an upload, without the headers of the answer}
+  private FaultyProxy.Answer begun(String name, Map<String, String> headers) throws Exception {
+    return new FaultyProxy.Answer(
+        server.send("POST", "backups/place/" + name + "?uploads", headers).body());
   }
 }

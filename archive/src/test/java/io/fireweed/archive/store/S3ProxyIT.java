@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.StoreServer;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -84,6 +85,19 @@ class S3ProxyIT extends BucketContract {
     proxy.treat(_ -> new FaultyProxy.Answer(""));
     assertThatThrownBy(() -> faulty("&sse=AES256").put("a", ONE))
         .hasMessageContaining("confirm sse");
+  }
+
+  @Test
+  void whoMayNotAskForTheLockReadsButDoesNotWrite() throws IOException {
+    store.put("reader/a", ONE);
+    proxy.treatNext("GET", new FaultyProxy.Fail(403, "AccessDenied"));
+    ObjectStore reader = faulty("&lock=compliance&lock-days=1");
+
+    assertThat(read(reader, "reader/a")).isEqualTo(ONE);
+    assertThatThrownBy(() -> reader.put("reader/a", TWO))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("s3:GetBucketObjectLockConfiguration");
+    assertThat(proxy.requests()).allMatch(request -> request.method().equals("GET"));
   }
 
   @Test
