@@ -11,8 +11,11 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.raftlog.Dialect;
+import io.fireweed.format.raftlog.RaftSnapshot;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.LeaseRow;
+import io.fireweed.format.snap.SnapFile;
 import io.fireweed.format.wal.LenientWal;
 import io.fireweed.format.wal.WalRecord;
 import io.fireweed.format.wire.Bytes;
@@ -298,6 +301,90 @@ class V2VerbsTest {
 
     V2Answers.backup(folder.resolve("v23"), folder.resolve("b")).requireExit(3);
     assertThat(folder.resolve("b/member")).doesNotExist();
+  }
+
+  @Test
+  void aSnapFileOfAnotherLifeWithTheRightNameIsNotBelieved() throws IOException {
+    rewrite(snaps("v23").getLast(), 0);
+
+    assertThat(v2(3, "ls @v23").err()).contains(snaps("v23").getLast() + ": expected the keys");
+    V2Answers.backup(folder.resolve("v23"), folder.resolve("b")).requireExit(3);
+    Files.delete(snaps("v23").getLast());
+    assertThat(V2Answers.listed(v2(0, "export @v23"))).isEqualTo(answer("v23"));
+  }
+
+  @Test
+  void aSnapFileThatNoLogNamesIsPointedOut() throws IOException {
+    rewrite(snaps("m3").getLast(), 1000);
+
+    assertThat(v2(3, "ls @m1 @m2 @m3").err()).contains("expected a log that names it");
+    assertThat(v2(3, "ls @m3").err()).contains("expected a log that names it");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "v23, v23/member/wal, log",
+    "v23, link/snap/new, log",
+    "v23, b, v23/member/wal/new",
+    "v23/member, v23/member, log",
+    "v23/member, v23/member/snap, log"
+  })
+  void noBackupIsWrittenAmongTheFilesOfItsSource(String from, String to, String log)
+      throws IOException {
+    Files.createSymbolicLink(folder.resolve("link"), folder.resolve("v23/member"));
+    Map<Path, Bytes> before = contents();
+
+    V2Answers.backup(
+            folder.resolve(from), folder.resolve(to), "--backup-wal-dir=" + folder.resolve(log))
+        .requireExit(1);
+    assertThat(contents()).isEqualTo(before);
+  }
+
+  @Test
+  void noMigrationIsWrittenAmongTheFilesOfItsSource() {
+    v2(4, "migrate @v23 -o @v23/member/snap/db");
+    v2(0, "migrate @v23 -o @v23/beside.db");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"stepwise", "copied"})
+  void theTreeOf31To33IsWhatTheServerAnswered(String name) throws IOException {
+    CrashedCluster.unpack("v2-early", folder);
+
+    assertThat(V2Answers.listed(v2(0, "export @v2-early/" + name)))
+        .isNotEmpty()
+        .isEqualTo(answer("v2-early/" + name));
+  }
+
+  @Test
+  void v3KeysThatWentPastTheLogAreNotLostInSilence() throws IOException {
+    Path copied = CrashedCluster.unpack("v2-early", folder).resolve("copied");
+
+    assertThat(v2(3, "migrate -o @s.db " + copied).out()).containsPattern("loss .*etcdctl migrate");
+    V2Answers.backup(copied, folder.resolve("b")).requireExit(3);
+    V2Answers.backup(copied, folder.resolve("b"), "--with-v3=false").requireExit(0);
+    v2(0, "migrate -o @t.db --v3 drop " + copied);
+    Files.delete(copied.resolve("member/snap/db"));
+    assertThat(v2(0, "migrate -o @u.db " + copied).out()).containsPattern("note .*etcdctl migrate");
+    assertThat(V2Answers.backup(copied, folder.resolve("c")).err()).contains("etcdctl migrate");
+  }
+
+  @Test
+  void aBackupOfEtcd2SaysWhatStartsIt() {
+    assertThat(V2Answers.backup(folder.resolve("v23"), folder.resolve("b")).err())
+        .contains("etcd 2 cannot start");
+  }
+
+  /// Writes a whole file with one other value, some entries later.
+  private static void rewrite(Path snap, long later) throws IOException {
+    RaftSnapshot was = SnapFile.read(new LocalDisk(), snap);
+    Bytes data = Bytes.ofUtf8(was.data().toUtf8().replace("Weiden", "Heiden"));
+    Files.delete(snap);
+    SnapFile.write(
+        new LocalDisk(),
+        snap.getParent(),
+        new RaftSnapshot(data, was.confState(), was.index() + later, was.term()),
+        Dialect.EXPLICIT_ZEROS);
   }
 
   private FireweedRun v2(int exitCode, String words) {

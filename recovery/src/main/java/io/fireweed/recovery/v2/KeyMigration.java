@@ -101,7 +101,9 @@ public final class KeyMigration {
   ///
   /// @throws RefusedException if keys collide, or nothing tells how long leases are
   public Report write(RecoveredTree tree, V3State v3) throws IOException {
+    SourceFiles.requireApart(tree, output);
     List<String> notes = new ArrayList<>(tree.notes());
+    v3.note(tree).ifPresent(notes::add);
     notes.addAll(leftOut(tree));
     disk.delete(work);
     try {

@@ -30,6 +30,7 @@ import io.fireweed.recovery.salvage.LogEvidence;
 import io.fireweed.recovery.salvage.Loss;
 import io.fireweed.recovery.salvage.Survivor;
 import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ public record LegacyBackup(Disk disk, V3State v3) {
   /// What `--force-new-cluster` gives a member that its log does not name.
   private static final String PEER_URL = "http://localhost:2380";
 
-  /// A log that grows while it is read may look damaged.
+  /// A member may end a segment, or purge files, while they are read.
   private static final int ATTEMPTS = 5;
 
   /// Writes the backup. {@return warnings}
@@ -56,6 +57,9 @@ public record LegacyBackup(Disk disk, V3State v3) {
     requireNew(target.memberDir());
     requireNew(target.walDir());
     RecoveredTree tree = read(source);
+    SourceFiles.requireApart(tree, target.memberDir());
+    SourceFiles.requireApart(tree, target.walDir());
+    List<String> warnings = warnings(tree);
     Path member = staged(target.memberDir());
     Path log = target.walDir().toAbsolutePath().normalize();
     Path inside = target.memberDir().toAbsolutePath().normalize();
@@ -74,7 +78,7 @@ public record LegacyBackup(Disk disk, V3State v3) {
         disk.delete(wal.resolve(SegmentName.FIRST.fileName()));
       }
     }
-    return warnings(tree);
+    return warnings;
   }
 
   private void requireNew(Path directory) throws IOException {
@@ -103,7 +107,7 @@ public record LegacyBackup(Disk disk, V3State v3) {
     for (int attempt = 1; ; attempt++) {
       try {
         return whole(new RunningDisk(disk, source), source);
-      } catch (CorruptException | NoSuchFileException moving) {
+      } catch (CorruptException | NoSuchFileException | EOFException moving) {
         if (attempt == ATTEMPTS) {
           throw moving;
         }
@@ -134,6 +138,7 @@ public record LegacyBackup(Disk disk, V3State v3) {
     tree.logs().orElseThrow().plan().losses().stream()
         .filter(Loss.Unreachable.class::isInstance)
         .forEach(loss -> damage.add(source.dataDir() + ": " + loss.message()));
+    tree.logs().orElseThrow().mixture().ifPresent(damage::add);
     requireNone(damage);
     return tree;
   }
@@ -171,6 +176,10 @@ public record LegacyBackup(Disk disk, V3State v3) {
   private List<String> warnings(RecoveredTree tree) {
     List<String> warnings = new ArrayList<>(tree.notes());
     warnings.addAll(tree.losses());
+    v3.note(tree).ifPresent(warnings::add);
+    if (!V3State.mayExist(tree)) {
+      warnings.add("etcd 2 cannot start from this backup: take 3.1 to 3.5");
+    }
     long binary =
         tree.store()
             .root()

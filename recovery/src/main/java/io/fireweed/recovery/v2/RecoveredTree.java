@@ -25,7 +25,10 @@ public record RecoveredTree(
     List<String> notes,
     List<String> losses) {
   /// The directories, and what was decided about them.
-  public record Logs(Inquest inquest, SalvagePlan plan, UncommittedTail tail) {}
+  ///
+  /// @param mixture the loss which says that `.snap` file and log may not belong together
+  public record Logs(
+      Inquest inquest, SalvagePlan plan, UncommittedTail tail, Optional<String> mixture) {}
 
   public RecoveredTree {
     notes = List.copyOf(notes);

@@ -110,7 +110,10 @@ public final class TreeRecovery {
     SalvagePlan.Evidence evidence = withSnapFiles(inquest.evidence());
     SalvagePlan plan = SalvagePlan.decide(evidence, tail);
     plan.losses().forEach(loss -> losses.add(loss.message()));
-    Store store = base(evidence, plan.base());
+    SnapKinship files = new SnapKinship(inquest, evidence);
+    Optional<String> mixture = files.doubt(plan.base());
+    mixture.ifPresent(losses::add);
+    Store store = base(files, plan.base());
     StoreReplay replay = new StoreReplay(store);
     inquest.read(plan, plan.limit(), replay::apply);
     if (replay.isInDispute()) {
@@ -124,7 +127,7 @@ public final class TreeRecovery {
         store,
         new LogPosition(term, plan.limit()),
         lastFile(plan),
-        Optional.of(new RecoveredTree.Logs(inquest, plan, tail)),
+        Optional.of(new RecoveredTree.Logs(inquest, plan, tail, mixture)),
         notes,
         losses);
   }
@@ -149,7 +152,7 @@ public final class TreeRecovery {
     SalvagePlan.Evidence named = logs.withBases(bases);
     bases.addAll(orphans);
     SalvagePlan.Evidence all = logs.withBases(bases);
-    long reach = furthest(all).map(SalvagePlan::limit).orElse(0L);
+    long reach = SnapKinship.furthest(all).map(SalvagePlan::limit).orElse(0L);
     if (reach == 0) {
       throw new CorruptException(
           "expected an intact .snap file or a log from its first entry, found neither"
@@ -157,36 +160,27 @@ public final class TreeRecovery {
           "give the directories of other members, and --wal-dir if the log lies elsewhere; a db"
               + " holds no v2 keys");
     }
-    return furthest(named).filter(plan -> plan.limit() >= reach).isPresent() ? named : all;
+    return SnapKinship.furthest(named).filter(plan -> plan.limit() >= reach).isPresent()
+        ? named
+        : all;
   }
 
   private void passOver(Path file, String reason) {
     notes.add("passed over " + (reason.startsWith(file.toString()) ? "" : file + ": ") + reason);
   }
 
-  private static Optional<SalvagePlan> furthest(SalvagePlan.Evidence evidence) {
-    try {
-      return Optional.of(SalvagePlan.decide(evidence, UncommittedTail.KEEP));
-    } catch (CorruptException nothingToStartFrom) {
-      return Optional.empty();
-    }
-  }
-
   /// Bytes that etcd replaced in a `.snap` file are still in the log, if that reaches back to a
   /// state without any.
-  private Store base(SalvagePlan.Evidence evidence, BaseCandidate base) throws IOException {
-    StoreReader.Saved saved = read(base);
+  private Store base(SnapKinship files, BaseCandidate base) throws IOException {
+    StoreReader.Saved saved = files.read(base);
     if (saved.garbledCount() == 0) {
       return saved.store();
     }
-    for (BaseCandidate older : evidence.bases()) {
-      Optional<SalvagePlan> way =
-          furthest(evidence.withBases(List.of(older)))
-              .filter(plan -> older.index() < base.index() && leadsTo(plan, base));
-      StoreReader.Saved earlier = way.isPresent() ? read(older) : saved;
+    for (SalvagePlan way : files.waysTo(base).reversed()) {
+      StoreReader.Saved earlier = files.read(way.base());
       if (earlier.garbledCount() == 0) {
         Store exact = earlier.store();
-        inquest.read(way.orElseThrow(), base.index(), new StoreReplay(exact)::apply);
+        inquest.read(way, base.index(), new StoreReplay(exact)::apply);
         if (exact.index() == saved.store().index()
             && exact.root().walk().count() == saved.nodeCount()) {
           return exact;
@@ -197,22 +191,10 @@ public final class TreeRecovery {
     return saved.store();
   }
 
-  private static boolean leadsTo(SalvagePlan plan, BaseCandidate base) {
-    return plan.replay()
-        .filter(chain -> chain.termAt(base.index()).equals(base.term()))
-        .isPresent();
-  }
-
   private static String garbled(StoreReader.Saved saved) {
     return "etcd saved bytes that are no UTF-8 as U+FFFD, and no log here leads to the original;"
         + " names and values affected: "
         + saved.garbledCount();
-  }
-
-  private StoreReader.Saved read(BaseCandidate base) throws IOException {
-    return base.source() instanceof Source.V2Store(_, Path file)
-        ? StoreReader.read(SnapFile.read(inquest.disk(), file).data(), file.toString())
-        : new StoreReader.Saved(Store.empty(), 0, 0);
   }
 
   private void judge(StoreMembers members, SalvagePlan plan) {

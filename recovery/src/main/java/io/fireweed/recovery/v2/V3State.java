@@ -15,6 +15,7 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MetaKey;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.v2.StoreMembers;
+import io.fireweed.recovery.salvage.DbEvidence;
 import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.Loss;
 import io.fireweed.recovery.salvage.SalvagePlan;
@@ -22,11 +23,23 @@ import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What becomes of the keys, leases and users of the v3 API that lie beside a v2 store.
 public enum V3State {
   KEEP,
   DROP;
+
+  private static final String UNLOGGED =
+      "keys that Go's etcdctl migrate copied into the db, if it ever ran, are in no log and are missing";
+
+  /// {@return what to know if the log alone gives that state}
+  Optional<String> note(RecoveredTree tree) {
+    return this == KEEP && mayExist(tree) && dbs(tree).allMatch(V3State::isNothing)
+        ? Optional.of("v3 keys: there is no db; " + UNLOGGED)
+        : Optional.empty();
+  }
 
   /// Writes a db for a new cluster, with that state or empty.
   ///
@@ -70,7 +83,7 @@ public enum V3State {
     }
   }
 
-  private static boolean mayExist(RecoveredTree tree) {
+  static boolean mayExist(RecoveredTree tree) {
     return tree.logs().isPresent()
         && new StoreMembers(tree.store()).version().filter(known -> known.major() < 3).isEmpty();
   }
@@ -81,8 +94,8 @@ public enum V3State {
     UncommittedTail tail = logs.tail() == UncommittedTail.ASK ? UncommittedTail.KEEP : logs.tail();
     try {
       SalvagePlan plan = SalvagePlan.decide(inquest.evidence(), tail);
-      return TreeRecovery.salvage(inquest.disk()).writeDb(inquest, plan, db).stream()
-          .map(Loss::message)
+      List<Loss> losses = TreeRecovery.salvage(inquest.disk()).writeDb(inquest, plan, db);
+      return Stream.concat(losses.stream().map(Loss::message), passedOver(tree).stream())
           .filter(loss -> !tree.losses().contains(loss))
           .map(loss -> "v3 keys: " + loss)
           .toList();
@@ -90,5 +103,26 @@ public enum V3State {
       inquest.disk().delete(db);
       return List.of("v3 keys, if there were any, are missing: " + lost.getMessage());
     }
+  }
+
+  /// Go's `etcdctl migrate` writes rows that no server would, so its db looks damaged, and the log
+  /// only seems to replace it.
+  private static Optional<String> passedOver(RecoveredTree tree) {
+    if (dbs(tree)
+        .anyMatch(db -> db instanceof DbEvidence.Whole whole && whole.damage().isEmpty())) {
+      return Optional.empty();
+    }
+    return dbs(tree)
+        .filter(db -> !isNothing(db))
+        .findFirst()
+        .map(db -> db.path() + " was passed over; " + UNLOGGED);
+  }
+
+  private static boolean isNothing(DbEvidence db) {
+    return db instanceof DbEvidence.Absent || db instanceof DbEvidence.Blank;
+  }
+
+  private static Stream<DbEvidence> dbs(RecoveredTree tree) {
+    return tree.survivors().stream().flatMap(survivor -> survivor.dbs().stream());
   }
 }
