@@ -83,6 +83,11 @@ final class Network {
     if (status == 501) {
       return new RefusedException(text, "leave out the parameters that this store does not know");
     }
+    if (code.endsWith("QuotaExceeded")) {
+      return new RefusedException(
+          text,
+          "raise the quota, or make room with fireweed expire; old versions in a bucket count too");
+    }
     return switch (code) {
       case "NoSuchBucket", "ContainerNotFound" ->
           new RefusedException(text, "check the name of the bucket or container, or make it");

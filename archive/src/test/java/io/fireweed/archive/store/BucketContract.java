@@ -43,6 +43,15 @@ abstract class BucketContract extends FaultyStoreContract {
   }
 
   @Test
+  void aFullBucketIsNotBlamedOnTheCredentials() {
+    proxy.treat(_ -> new FaultyProxy.Fail(400, "XMinioAdminBucketQuotaExceeded"));
+    assertThatThrownBy(() -> faulty().put("full/a", ONE))
+        .isInstanceOfSatisfying(
+            RefusedException.class,
+            full -> assertThat(full.hint().orElseThrow()).contains("quota"));
+  }
+
+  @Test
   void aSilentServerIsGivenUp() {
     proxy.treat(_ -> new FaultyProxy.Delay(Duration.ofHours(1)));
     assertThatThrownBy(() -> faulty("&timeout=1s").put("silent/a", ONE))
