@@ -15,6 +15,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoWriter;
 import java.util.List;
+import java.util.Optional;
 
 /// A short text that changes when users or roles do.
 ///
@@ -55,6 +56,17 @@ final class Accounts {
       }
     }
     return "lists:" + keys.digest("accounts", all.toBytes()).slice(0, 16).toHex();
+  }
+
+  /// {@return why the users and roles of a base may not be those of now}
+  static Optional<String> findChange(String then, String now) {
+    if (then.equals(now)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        then.startsWith(BY_REVISION) == now.startsWith(BY_REVISION)
+            ? "users or roles changed"
+            : "members changed, so that users and roles cannot be compared");
   }
 
   private static boolean hasAuthStatus(String version) {

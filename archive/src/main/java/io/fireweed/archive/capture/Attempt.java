@@ -179,10 +179,7 @@ final class Attempt {
             && (run.hasTriedBase()
                 || hasPassed(Collections.min(List.of(full, BASE_RETRY)), head.baseTried()));
     return head.findBaseWanted()
-        .or(
-            () ->
-                Optional.of("users or roles changed")
-                    .filter(_ -> !head.accounts().equals(accounts)))
+        .or(() -> Accounts.findChange(head.accounts(), accounts))
         .or(() -> Optional.of("it was asked for").filter(_ -> run.wantsBase()))
         .or(() -> Optional.of("the last one is old").filter(_ -> isOld));
   }

@@ -109,6 +109,17 @@ class SurroundingsIT {
   }
 
   @Test
+  void memberOfUnknownVersionIsNotToldAsAChangeOfUsers() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      saver.backup();
+      site.etcdctl("member add late --learner --peer-urls=http://127.0.0.1:" + FreePorts.one());
+
+      assertThat(saver.backup().notes()).singleElement().asString().contains("members changed");
+    }
+  }
+
+  @Test
   void alarmsMembersAndVersionsAreSavedWithoutARevision() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
       Saver saver = new Saver(folder, site.urls());
