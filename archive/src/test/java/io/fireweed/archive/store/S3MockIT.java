@@ -83,18 +83,17 @@ class S3MockIT extends ObjectStoreContract {
     try (FaultyProxy proxy = new FaultyProxy(server.port());
         ObjectStore encrypting =
             Stores.open(server.location("place", proxy.port()) + "&sse=AES256", environment)) {
-      proxy.treatNext("POST", begun("sealed", Map.of("x-amz-server-side-encryption", "AES256")));
-      encrypting.put("sealed", large);
-      assertThat(store.exists("sealed")).isTrue();
+      // The objects are there before: the proxy plays the uploads, and confirms nothing.
+      encrypting.put("sealed", ONE);
+      store.put("clear", ONE);
+      proxy.treat(
+          request ->
+              request.method().equals("HEAD")
+                  ? new FaultyProxy.Pass()
+                  : new FaultyProxy.Answer("<Result><UploadId>1</UploadId></Result>"));
 
-      proxy.treatNext("POST", begun("clear", Map.of()));
+      encrypting.put("sealed", large);
       assertThatThrownBy(() -> encrypting.put("clear", large)).hasMessageContaining("confirm sse");
     }
-  }
-
-  /// {@return the start of an upload, without the headers of the answer}
-  private FaultyProxy.Answer begun(String name, Map<String, String> headers) throws Exception {
-    return new FaultyProxy.Answer(
-        server.send("POST", "backups/place/" + name + "?uploads", headers).body());
   }
 }
