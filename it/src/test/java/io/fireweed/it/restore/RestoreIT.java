@@ -6,6 +6,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
+import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
@@ -144,15 +145,15 @@ class RestoreIT {
   }
 
   private static List<String> command(String... words) {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "-Xmx256m",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.fireweed.cli.etcdutl.EtcdUtl"));
+    List<String> command = new ArrayList<>(OwnJvm.command());
+    command.addAll(
+        List.of(
+            "-Xmx256m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            OwnJvm.classPath(),
+            "io.fireweed.cli.etcdutl.EtcdUtl"));
     command.addAll(List.of(words));
     return command;
   }
