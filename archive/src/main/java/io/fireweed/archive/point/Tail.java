@@ -233,6 +233,7 @@ public final class Tail implements AutoCloseable {
         Chain.tip(keys, new DbRows(tx), revision, () -> compactRevision)
             .withLink(keys.digest("base", content))
             .into(start)
+            .with("history", point.route().folder().history())
             .with("keys", status.userKeyCount())
             .with("bytes", Files.size(tx.file()))
             .with("content", content)

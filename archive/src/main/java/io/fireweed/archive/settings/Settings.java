@@ -65,10 +65,10 @@ public record Settings(
     String lower = name.strip().toLowerCase(Locale.ROOT);
     if (!lower.matches("[a-z0-9][a-z0-9._-]{0,62}")
         || lower.endsWith(".")
-        || Set.of("plans", "turns", "head", "repository").contains(lower)) {
+        || Set.of("plans", "survivors", "turns", "head", "repository").contains(lower)) {
       throw new RefusedException(
           what
-              + " expected up to 63 letters, digits, '.', '_' or '-', and none of plans, turns, head, repository; found '"
+              + " expected up to 63 letters, digits, '.', '_' or '-', and none of plans, survivors, turns, head, repository; found '"
               + Bytes.ofUtf8(name)
               + "'");
     }

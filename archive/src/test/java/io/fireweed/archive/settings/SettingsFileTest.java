@@ -207,4 +207,11 @@ class SettingsFileTest {
   private Path write(String name, String text) throws IOException {
     return Files.writeString(folder.resolve(name), text);
   }
+
+  @Test
+  void noClusterIsNamedAsTheFolderOfSurvivingDisks() {
+    assertThatThrownBy(() -> Settings.folderName("Survivors", "name"))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("survivors");
+  }
 }
