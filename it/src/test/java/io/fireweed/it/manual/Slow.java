@@ -7,4 +7,4 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /// A test that runs with `-Dslow=true` alone.
 @Retention(RetentionPolicy.RUNTIME)
 @EnabledIfSystemProperty(named = "slow", matches = "true")
-@interface Slow {}
+public @interface Slow {}

@@ -203,7 +203,11 @@ final class Box {
   }
 
   private List<String> configured(String words) {
-    return List.of((words.startsWith("salvage") ? words : words + " -c " + configure()).split(" "));
+    return List.of(
+        (words.startsWith("salvage") || words.contains(" -c ")
+                ? words
+                : words + " -c " + configure())
+            .split(" "));
   }
 
   void start() {

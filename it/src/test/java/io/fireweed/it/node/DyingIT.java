@@ -16,6 +16,7 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LayeredDisk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.backup.HookedStore;
+import io.fireweed.it.manual.Slow;
 import io.fireweed.recovery.node.Backups;
 import io.fireweed.recovery.node.Decisions;
 import io.fireweed.recovery.node.Machine;

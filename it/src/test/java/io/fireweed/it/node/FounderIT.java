@@ -9,6 +9,7 @@ import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.etcdctl.EtcdCtl;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.manual.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -39,6 +39,7 @@ class MachinesIT {
           PlansIT::new,
           SettingsIT::new,
           MistakesIT::new,
+          ChangesIT::new,
           DyingIT::new);
 
   @ParameterizedTest

@@ -10,6 +10,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.it.manual.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,7 +124,7 @@ class MistakesIT extends Scenarios {
     site.awaitStaleBackup();
     m2.node("recover").ends(4, "member.name");
     site.lose(m2);
-    m2.node("recover").says("count as alive").abandon();
+    m2.node("recover --peer-urls " + m1.peerUrl).says("count as alive").abandon();
     m2.configuredName = "m2";
     m2.node("recover").ends(4, "fireweed recover cancel");
     m2.fireweed("recover cancel").ends(0);
@@ -217,6 +218,21 @@ class MistakesIT extends Scenarios {
     assertThat(site.onEach(List.of(m1, m2), "recover", 4))
         .contains("[m3]", "fireweed recover cancel");
     m1.fireweed("recover cancel").ends(0);
+    site.recover();
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void anEmptyMachineAtTheAddressOfAnotherNameIsRefused() throws IOException {
+    loseAllButTheFirst();
+    m2.configuredName = "m3";
+    // On loopback every machine has every address.
+    m2.node(
+            "recover --timeout 1ms"
+                + (site.form == Site.Form.LOOPBACK ? " --peer-urls " + m2.peerUrl : ""))
+        .ends(4, "member.name", "that of m2");
+    m2.configuredName = "m2";
     site.recover();
     site.requireRecovered();
   }

@@ -1,10 +1,14 @@
 package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.archive.Progress;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.it.manual.Slow;
 import io.fireweed.recovery.node.Backups;
 import io.fireweed.recovery.node.Drafting;
 import io.fireweed.recovery.plan.ConditionalWrite;
@@ -83,6 +87,46 @@ class PlansIT extends Scenarios {
     m1.fireweed("recover cancel --id " + ahead.id()).ends(0);
     site.recover();
     site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void aClockThatIsDaysAheadEndsNoPlanOfTheOthers() throws IOException {
+    loseAllButTheFirst();
+    site.awaitStaleBackup();
+    m2.node("recover").says("count as alive").abandon();
+    String id = site.plan().id();
+    Instant ahead = Instant.now().plus(Duration.ofDays(3));
+    assertThatThrownBy(() -> draft(ahead))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining(id);
+    m1.fireweed("recover cancel --id " + id).ends(0);
+    assertThat(draft(ahead).number()).isEqualTo(2);
+  }
+
+  @Test
+  @Slow
+  void anotherHistoryThanTheOpenPlansIsRefused() throws IOException {
+    site.begin();
+    String wanted = "--history " + site.catalog().folders().getFirst().id();
+    site.lose(m1, m2, m3);
+    site.all().forEach(Box::start);
+    site.all().forEach(Box::header);
+    m1.fireweed("backup").exitCode();
+    site.lose(m1, m2, m3);
+    m1.fireweed(
+            "recover --history "
+                + site.catalog().folders().stream()
+                    .map(Folder::id)
+                    .filter(id -> !wanted.endsWith(id))
+                    .findFirst()
+                    .orElseThrow())
+        .ends(0);
+    m2.node("recover " + wanted).ends(4, "--history", "fireweed recover cancel");
+    m2.fireweed("recover cancel").ends(0);
+    site.onEach(site.all(), "recover " + wanted, 0);
+    site.requireRecovered();
+    site.requireBackupsGoOn();
   }
 
   private Opening draft(Instant now) throws IOException {

@@ -9,6 +9,7 @@ import io.fireweed.api.rpc.AuthUserListRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.conformance.Authority;
+import io.fireweed.it.manual.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

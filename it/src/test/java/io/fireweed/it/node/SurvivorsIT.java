@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.api.rpc.RequestOp;
 import io.fireweed.api.rpc.TxnRequest;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.it.manual.Slow;
 import io.fireweed.it.served.Ask;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -152,6 +155,10 @@ class SurvivorsIT extends Scenarios {
     site.begin();
     compactAndLoseTwo();
     site.recover();
+    Folder saved = site.catalog().folders().getFirst();
+    ObjectName tail = site.plan().findVerdict().orElseThrow().offer().tail().orElseThrow();
+    assertThat(site.catalog().repository().label(saved.path(), tail).find("history"))
+        .contains(saved.history());
     site.requireRecovered();
     site.requireBackupsGoOn();
   }

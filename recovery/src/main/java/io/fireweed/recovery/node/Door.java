@@ -10,6 +10,7 @@ import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -51,12 +52,13 @@ public final class Door {
       List<String> expected =
           plan.map(Plan::expected).or(() -> mark.map(RecoveryMark::awaited)).orElse(List.of());
       List<String> leftOut = plan.map(one -> one.having(Step.WITHOUT)).orElse(List.of());
+      Map<Long, Plan> replaced = plans.isPresent() ? plans.get().replaced() : Map.of();
       try (RollCall call =
           new RollCall(machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
         Agreement.Look look =
             Agreement.look(
                 call,
-                id -> open.isEmpty() || made.equals(Optional.of(id)),
+                id -> open.isEmpty() ? !replaced.containsKey(id) : made.equals(Optional.of(id)),
                 listed ->
                     scope == Scope.THIS_MEMBER
                         ? List.of(machine.name())
@@ -74,7 +76,7 @@ public final class Door {
                       ? "for plan "
                           + open.get().id()
                           + " to make its cluster; if it is not wanted: fireweed recover cancel REPO"
-                      : what);
+                      : what + passedOver(call, replaced));
           case Agreement.Look.Agreed(Agreement agreement) -> {
             if (scope == Scope.ALL
                 && mark.filter(
@@ -82,12 +84,24 @@ public final class Door {
                             found.member().equals(machine.name())
                                 && found.machine().equals(machine.id()))
                     .isPresent()) {
-              disk.delete(RecoveryMark.path(machine.place()));
+              RecoveryMark.delete(disk, machine.place());
             }
             return agreement;
           }
         }
       }
     }
+  }
+
+  private static String passedOver(RollCall call, Map<Long, Plan> replaced) {
+    return call.findServing(replaced::containsKey)
+        .map(voice -> replaced.get(voice.clusterId()))
+        .map(
+            plan ->
+                "; the cluster that plan "
+                    + plan.id()
+                    + " has replaced answers, and does not count: stop it; or, "
+                    + plan.howToAbandon())
+        .orElse("");
   }
 }

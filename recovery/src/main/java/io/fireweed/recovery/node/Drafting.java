@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -39,6 +41,7 @@ public record Drafting(Backups backups, Plans plans) {
       Optional<String> founder,
       Instant now)
       throws IOException {
+    requireNoneUnderWay(now);
     BuiltPoint newest = backups.build(new Moment.Latest(), history);
     BuiltPoint point = moment instanceof Moment.Latest ? newest : backups.build(moment, history);
     List<MemberRow> voters =
@@ -46,7 +49,18 @@ public record Drafting(Backups backups, Plans plans) {
             .filter(row -> row.role() == MemberRow.Role.VOTER)
             .toList();
     List<Peer> old = voters.stream().map(Peer::of).toList();
-    List<Peer> usual = voters.stream().filter(row -> !row.name().isEmpty()).map(Peer::of).toList();
+    // After a restore by 3.4, a base lists each member under its former id too.
+    Set<Map.Entry<String, List<String>>> seen = new HashSet<>();
+    List<Peer> usual =
+        voters.stream()
+            .filter(row -> !row.name().isEmpty() && seen.add(Map.entry(row.name(), row.peerUrls())))
+            .map(Peer::of)
+            .toList();
+    List<String> learners =
+        newest.surroundings().members().stream()
+            .filter(row -> row.role() != MemberRow.Role.VOTER && !row.name().isEmpty())
+            .map(MemberRow::name)
+            .toList();
     SequencedSet<Long> saved = new LinkedHashSet<>();
     backups.catalog().folders().forEach(folder -> folder.findClusterId().ifPresent(saved::add));
     SequencedSet<Long> clusters = new LinkedHashSet<>(saved);
@@ -66,6 +80,7 @@ public record Drafting(Backups backups, Plans plans) {
           ? hasJoinedSince(earlier, newest.revision(), old)
           : isOfThisLine) {
         old = votersOf(earlier);
+        learners = List.of();
         usual = earlier.opening().members();
       }
     }
@@ -84,10 +99,39 @@ public record Drafting(Backups backups, Plans plans) {
             moment instanceof Moment.Latest ? Optional.empty() : Optional.of(point.revision()),
             List.copyOf(clusters),
             old,
+            learners,
             wanted,
             founder);
     require(opening);
     return new Draft(opening, point.revision());
+  }
+
+  /// A new plan ends the last one for every machine, which one clock alone must not bring about. A
+  /// backup from after its end shows that the time has really passed.
+  private void requireNoneUnderWay(Instant now) {
+    for (Plan plan : plans.all()) {
+      Instant opened = plan.opening().time();
+      if (plan.opening().number() == plans.nextNumber() - 1
+          && plan.state(now) == Plan.State.EXPIRED
+          && !plan.isAheadOf(now)
+          && !(plan.having(Step.DOWN).isEmpty() && plan.having(Step.REPORT).isEmpty())
+          && backups.catalog().folders().stream()
+              .noneMatch(
+                  folder ->
+                      folder.reached().isAfter(opened)
+                          && plan.state(folder.reached()) == Plan.State.EXPIRED)) {
+        throw new RefusedException(
+            "plan "
+                + plan.id()
+                + " of "
+                + opened
+                + " expected finished or cancelled, found it begun, and expired by this machine's time, "
+                + now,
+            "set this machine's clock; if it is right: fireweed recover cancel REPO --id "
+                + plan.id()
+                + ", then this command again");
+      }
+    }
   }
 
   /// {@return whether a member came in after the last backup had seen the voters}

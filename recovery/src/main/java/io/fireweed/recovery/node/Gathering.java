@@ -5,6 +5,7 @@ import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
@@ -76,7 +77,9 @@ final class Gathering {
                     + unreported
                     + ": run this command there too, or go on with: --without "
                     + String.join(",", unreported));
-      } else if (isGone(plan.stoppedBy(Step.REPORT), 0) && !isFixed()) {
+      } else if (isGone(quorum, plan.stoppedBy(Step.REPORT), 0)
+          && isGoneAsDisksKnowIt()
+          && !isFixed()) {
         fix();
       }
     }
@@ -117,15 +120,16 @@ final class Gathering {
       }
       stopped = plan.stoppedBy(Step.DOWN);
       stopped.addAll(plan.stoppedBy(Step.REPORT));
-    } while (!isGone(stopped, System.nanoTime() - beganNanos));
+    } while (!isGone(quorum, stopped, System.nanoTime() - beganNanos));
     node.backups().refresh();
     BuiltPoint point = node.backups().build(plan.opening());
     node.requireRoom(point.contents().status().sizeBytes());
     node.patience().say("no quorum can live; stopping " + name);
     node.directories().keepStopped(plan.id());
     node.process().stop();
+    old.requireNoFurtherStranger(point.revision());
     Report report =
-        new Remains(node.backups(), plan, point, node.orders().directory(), node.patience())
+        new Remains(node, plan, point)
             .report(
                 old.find(),
                 node.directories().logEnd(),
@@ -146,12 +150,28 @@ final class Gathering {
                 .with("access", node.orders().access().name().toLowerCase(Locale.ROOT)));
   }
 
+  /// Members that were removed since the last backup leave a smaller quorum behind.
+  private boolean isGoneAsDisksKnowIt() throws IOException {
+    Optional<List<Peer>> fewer =
+        plan.findDiskVoters(0)
+            .filter(
+                voters ->
+                    voters.size() < plan.opening().oldVoters().size()
+                        && plan.opening().unknown(voters).isEmpty());
+    return fewer.isEmpty()
+        || isGone(
+            new OldQuorum(fewer.get(), node.machine().cluster().client()),
+            plan.stoppedBy(Step.REPORT),
+            0);
+  }
+
   /// {@return whether no old quorum can live} If that is not known yet, a moment has passed.
-  private boolean isGone(Set<String> stopped, long waitedNanos) throws IOException {
+  private boolean isGone(OldQuorum counted, Set<String> stopped, long waitedNanos)
+      throws IOException {
     List<String> lost =
         Stream.concat(plan.having(Step.LOST).stream(), node.orders().decisions().lost().stream())
             .toList();
-    switch (quorum.look(stopped, lost, pulse.findFresh(node.now()))) {
+    switch (counted.look(stopped, lost, pulse.findFresh(node.now()))) {
       case OldQuorum.Finding.Gone _ -> {
         return true;
       }
@@ -227,13 +247,14 @@ final class Gathering {
   private void fix() throws IOException {
     Optional<List<Peer>> later = plan.findLaterVoters(0);
     if (later.isPresent()) {
+      List<Peer> unknown = plan.opening().unknown(later.get());
       throw new RefusedException(
           "plan "
               + plan.id()
               + " expected the voters that the backups saw, found that a disk also knows "
-              + Peer.names(later.get()).stream()
-                  .filter(voter -> !Peer.names(plan.opening().oldVoters()).contains(voter))
-                  .toList(),
+              + Peer.names(unknown)
+              + " at "
+              + unknown.stream().flatMap(voter -> voter.peerUrls().stream()).toList(),
           "the next plan counts them: fireweed recover cancel REPO; then this command on each machine, theirs too");
     }
     if (plan.starters().isEmpty()) {
@@ -248,8 +269,34 @@ final class Gathering {
             plan.starters(),
             plan.has(Step.DROP, "") ? UncommittedTail.DROP : UncommittedTail.KEEP);
     node.backups().refresh();
+    requireNotUndone(verdict.offer());
     plan.fix(
         verdict,
         node.backups().objects(verdict.offer()).stream().limit(MAX_NAMED_OBJECTS).toList());
+  }
+
+  /// Until a cluster that went back in time has backups, their newest point is what it has undone.
+  private void requireNotUndone(Offer offer) throws IOException {
+    Optional<Plan> back =
+        node.findUnsaved()
+            .filter(
+                earlier -> earlier.opening().at().isPresent() && !earlier.has(Step.CANCELLED, ""));
+    Optional<Verdict> then = back.isPresent() ? back.get().findVerdict() : Optional.empty();
+    if (plan.opening().at().isEmpty()
+        && then.isPresent()
+        && offer.revision() > then.get().offer().revision()
+        && offer.revision() < then.get().startRevision()) {
+      String id = back.orElseThrow().id();
+      throw new RefusedException(
+          "expected a disk or backup of the cluster with which plan "
+              + id
+              + " went back in time, found only what it has undone, up to revision "
+              + offer.revision(),
+          "to go back again: fireweed recover cancel REPO; fireweed recover REPO --at rev:"
+              + then.get().offer().revision()
+              + ". To have those writes after all: fireweed recover cancel REPO --id "
+              + id
+              + ". Then this command on each machine");
+    }
   }
 }

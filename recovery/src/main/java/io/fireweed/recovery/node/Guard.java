@@ -60,7 +60,7 @@ public final class Guard {
     if (RecoveryMark.find(directories.disk(), machine.place())
         .filter(mark -> isOver(mark, plans, now))
         .isPresent()) {
-      directories.disk().delete(RecoveryMark.path(machine.place()));
+      RecoveryMark.delete(directories.disk(), machine.place());
     }
   }
 

@@ -6,7 +6,9 @@ import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /// What the parts of one command on one machine share.
 record Node(
@@ -36,6 +38,18 @@ record Node(
     if (plan.state(now()) != Plan.State.FINISHED) {
       plans.requireOpen(plan, now());
     }
+  }
+
+  /// {@return the plan that made the last cluster, if the backups hold nothing of that yet}
+  Optional<Plan> findUnsaved() throws IOException {
+    return plans.replaced().values().stream()
+        .max(Comparator.comparingLong(plan -> plan.opening().number()))
+        .filter(
+            plan ->
+                backups.catalog().folders().stream()
+                    .filter(folder -> folder.findNewest().isPresent())
+                    .flatMap(folder -> folder.findClusterId().stream())
+                    .allMatch(plan.opening().oldClusters()::contains));
   }
 
   void requireRoom(long dbBytes) throws IOException {

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.Waiting;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.format.disk.Disk;
@@ -19,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -190,14 +190,32 @@ public final class NodeRecovery {
     orders.decisions().requireFit(opening, expected);
   }
 
+  private void requireHistory(Opening opening) throws IOException {
+    if (orders.history().isPresent()
+        && opening.at().isEmpty()
+        && new Lines(node.backups().catalog())
+            .choose(new Moment.Latest(), orders.history()).folders().stream()
+                .noneMatch(folder -> folder.id().equals(opening.history()))) {
+      throw new RefusedException(
+          "--history expected "
+              + opening.history()
+              + ", as plan "
+              + opening.id()
+              + " has it, found "
+              + orders.history().orElseThrow(),
+          "run the command without it; if the plan is wrong: fireweed recover cancel REPO, then this command on each machine");
+    }
+  }
+
   private Outcome follow(Plan plan) throws IOException {
     requireRole(plan.opening().founder());
     requirePlace(plan.opening(), plan.expected());
+    requireHistory(plan.opening());
     Keys keys = node.backups().repository().keys();
     if (keys.hasLinkKey() && !keys.hasRecipient()) {
       throw new RefusedException(
           "the repository is encrypted; expected recipients for what this disk adds, found none",
-          "copy the part 'encryption:' from the recovery kit into the configuration");
+          "add them from the recovery kit: sed -n 's/^#> //p' KIT >>CONFIGURATION");
     }
     node.patience()
         .say(
@@ -219,12 +237,7 @@ public final class NodeRecovery {
 
   /// {@return nothing if no cluster has a quorum}
   private Optional<Outcome> joinWithoutPlan() throws IOException {
-    Map<Long, Plan> replaced = new HashMap<>();
-    for (Plan plan : plans.all()) {
-      if (plan.hasReplaced()) {
-        plan.opening().oldClusters().forEach(id -> replaced.put(id, plan));
-      }
-    }
+    Map<Long, Plan> replaced = plans.replaced();
     Optional<RollCall.Voice> serving;
     List<Member> listed;
     try (RollCall call = node.rollCall(RollCall.Haste.THOROUGH)) {
@@ -242,6 +255,9 @@ public final class NodeRecovery {
             "stop its members, and start the new ones; or, " + passedOver.get().howToAbandon());
       }
       listed = serving.map(RollCall.Voice::members).orElse(List.of());
+      if (serving.isPresent()) {
+        OldDirectory.requireNotAhead(node, serving.get());
+      }
     }
     plans.refresh();
     if (listed.isEmpty() || plans.findOpen(node.now()).isPresent()) {

@@ -5,6 +5,7 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.WalMetadata;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Sees to it that no write in this machine's old directory is passed over in silence.
 record OldDirectory(Node node, Plan plan, String seat) {
@@ -50,7 +52,8 @@ record OldDirectory(Node node, Plan plan, String seat) {
   private boolean isInVain(Plan earlier, MemberDir built) throws IOException {
     return !earlier.hasReplaced()
         || (earlier.has(Step.CANCELLED, "")
-            && findRevision(built).equals(earlier.findVerdict().map(Verdict::startRevision)));
+            && findRevision(node, built, UncommittedTail.KEEP)
+                .equals(earlier.findVerdict().map(Verdict::startRevision)));
   }
 
   /// Refuses a directory that has more than this machine has reported.
@@ -71,15 +74,88 @@ record OldDirectory(Node node, Plan plan, String seat) {
     }
   }
 
-  /// {@return what a directory that came too late has beyond the point}
-  List<String> missing(Optional<MemberDir> place) throws IOException {
-    Optional<Verdict> verdict = plan.findVerdict();
-    if (verdict.isEmpty() || !counts(place)) {
+  /// Refuses to pass over a cluster that has gone further than the repository knows.
+  void requireNoFurtherStranger(long savedRevision) throws IOException {
+    Optional<MemberDir> place = find();
+    Optional<Long> stranger =
+        findCluster(place).filter(id -> !plan.opening().oldClusters().contains(id));
+    if (stranger.isEmpty()
+        || plan.opening().at().isPresent()
+        || node.orders().directory() != Orders.Directory.ASK) {
+      return;
+    }
+    long revision = findRevision(node, place.orElseThrow(), UncommittedTail.KEEP).orElse(0L);
+    if (revision > savedRevision) {
+      throw new RefusedException(
+          place.orElseThrow().dataDir()
+              + ": expected a cluster of these backups, which reach revision "
+              + savedRevision
+              + ", found "
+              + new ClusterId(stranger.get())
+              + " at revision "
+              + revision,
+          "correct repository: if it names an old copy. If that cluster was restored from this data, run the command again with --directory use, else with --directory ignore");
+    }
+  }
+
+  /// Members that started empty have the old ids, and raft would take their log for this one's.
+  static void requireNotAhead(Node node, RollCall.Voice serving) throws IOException {
+    Directories directories = node.directories();
+    if (node.orders().directory() == Orders.Directory.IGNORE
+        || directories.isInUse()
+        || directories
+            .findWholeIdentity()
+            .filter(found -> found.clusterId() == serving.clusterId())
+            .isEmpty()
+        || directories.logEnd() <= serving.status().getRaftIndex()) {
+      return;
+    }
+    long here = findRevision(node, node.machine().place(), UncommittedTail.DROP).orElse(0L);
+    long there = serving.findRevision().orElse(serving.status().getHeader().getRevision());
+    if (here > there) {
+      throw new RefusedException(
+          "expected a cluster that has revision "
+              + here
+              + " as this disk does, found it at "
+              + there
+              + ": it has started empty, or from old copies",
+          "to get this disk's writes, stop etcd on every machine, then on each: fireweed node recover. To join without them: --directory ignore");
+    }
+  }
+
+  /// {@return the first plan that has replaced a directory's cluster; else this one}
+  private Plan successor(Optional<MemberDir> place) throws IOException {
+    Optional<Long> cluster = findCluster(place);
+    for (Plan earlier : node.plans().all()) {
+      if (earlier.hasReplaced()
+          && cluster.filter(earlier.opening().oldClusters()::contains).isPresent()) {
+        return earlier;
+      }
+    }
+    return plan;
+  }
+
+  /// {@return what a directory has beyond the point at which its cluster was replaced}
+  ///
+  /// @param isLate whether this plan's point was fixed without it
+  List<String> missing(Optional<MemberDir> place, boolean isLate) throws IOException {
+    Plan first = successor(place);
+    Optional<Verdict> verdict = first.findVerdict();
+    if (verdict.isEmpty()
+        || !counts(place)
+        || first.opening().at().isPresent()
+        || (!isLate && first.id().equals(plan.id()))) {
       return List.of();
     }
     MemberDir old = place.orElseThrow();
-    long reached = Math.max(verdict.get().offer().revision(), verdict.get().droppedRevision());
-    return findRevision(old)
+    // A point beyond the bump is of a later cluster, and says nothing of this one's revisions.
+    long reached =
+        Stream.concat(verdict.stream(), plan.findVerdict().stream())
+            .mapToLong(one -> Math.max(one.offer().revision(), one.droppedRevision()))
+            .filter(revision -> revision < verdict.get().startRevision())
+            .max()
+            .orElseThrow();
+    return findRevision(node, old, UncommittedTail.KEEP)
         .filter(revision -> revision > reached)
         .map(
             revision ->
@@ -108,15 +184,15 @@ record OldDirectory(Node node, Plan plan, String seat) {
             .map(WalMetadata::clusterId);
   }
 
-  private Optional<Long> findRevision(MemberDir place) throws IOException {
+  private static Optional<Long> findRevision(Node node, MemberDir place, UncommittedTail tail)
+      throws IOException {
     Scratch scratch = node.backups().scratch();
     Path file = scratch.fresh("old.db");
     try {
       Salvage salvage = Remains.salvage(node.backups());
       Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
       SalvageReport _ =
-          salvage.carryOut(
-              inquest, SalvagePlan.decide(inquest.evidence(), UncommittedTail.KEEP), file);
+          salvage.carryOut(inquest, SalvagePlan.decide(inquest.evidence(), tail), file);
       try (SnapshotImage image = SnapshotImage.open(scratch.disk(), file);
           ReadTx tx = image.db().read()) {
         return Optional.of(HashKv.currentRevision(tx));

@@ -73,7 +73,7 @@ final class Rebuilding {
           Optional.of(verdict),
           Optional.empty(),
           kept,
-          isLate ? old.missing(directories.findRemains()) : List.of());
+          old.missing(directories.findRemains(), isLate));
     }
     NewCluster cluster = plan.opening().clusterOf(verdict.voters());
     List<String> urls = member.get().peerUrls();
@@ -128,7 +128,7 @@ final class Rebuilding {
                 .with("revision", agreement.revision())
                 .with("hash", agreement.hash()));
     if (agreement.names().containsAll(plan.expected())) {
-      disk.delete(RecoveryMark.path(machine.place()));
+      RecoveryMark.delete(disk, machine.place());
     }
     if (node.orders().access() == Orders.Access.COPY) {
       node.patience()
@@ -136,7 +136,7 @@ final class Rebuilding {
               "to end the plan, bring this file of the copy into the repository: "
                   + plan.path(Step.IN, seat));
     }
-    List<String> missing = isLate ? old.missing(directories.findKept(plan.id())) : List.of();
+    List<String> missing = old.missing(directories.findKept(plan.id()), isLate);
     directories.finish();
     return new Outcome(
         Optional.of(plan.id()), Optional.of(verdict), Optional.of(agreement), kept, missing);
@@ -181,7 +181,7 @@ final class Rebuilding {
     List<String> missing =
         missed.isPresent() && isAtWork
             ? new OldDirectory(node, missed.get(), machine.name())
-                .missing(directories.findKept(missed.get().id()))
+                .missing(directories.findKept(missed.get().id()), true)
             : List.of();
     directories.finish();
     return new Outcome(Optional.empty(), Optional.empty(), Optional.of(agreement), kept, missing);

@@ -49,6 +49,10 @@ final class Remains {
   private final BuiltPoint point;
   private final Orders.Directory trust;
   private final Patience patience;
+
+  /// The cluster that has gone back in time since the last backup, and so has other rows by right.
+  private final Optional<Long> rewound;
+
   private final Disk disk;
   private final Salvage salvage;
   private final List<String> doubts = new ArrayList<>();
@@ -56,17 +60,20 @@ final class Remains {
   private Offer committed;
   private Offer whole;
   private Optional<String> witness = Optional.empty();
+  private long cluster;
   private long highestRevision;
   private List<Peer> voters = List.of();
   private final Map<Long, String> digests = new HashMap<>();
 
   /// @param point what the repository alone has
-  Remains(Backups backups, Plan plan, BuiltPoint point, Orders.Directory trust, Patience patience) {
-    this.backups = backups;
+  Remains(Node node, Plan plan, BuiltPoint point) throws IOException {
+    this.backups = node.backups();
     this.plan = plan;
     this.point = point;
-    this.trust = trust;
-    this.patience = patience;
+    this.trust = node.orders().directory();
+    this.patience = node.patience();
+    Optional<Plan> back = node.findUnsaved().filter(earlier -> earlier.opening().at().isPresent());
+    this.rewound = back.isPresent() ? back.get().findClusterId() : Optional.empty();
     this.disk = backups.scratch().disk();
     this.salvage = salvage(backups);
     this.committed = Offer.of(point);
@@ -90,6 +97,7 @@ final class Remains {
 
     Optional<WalMetadata> identity =
         place.isPresent() ? Directories.findIdentity(disk, place.get()) : Optional.empty();
+    cluster = identity.map(WalMetadata::clusterId).orElse(0L);
     if (place.isPresent()
         && (trust == Orders.Directory.IGNORE || plan.opening().at().isPresent())) {
       told = "its directory is not used, as asked";
@@ -118,7 +126,7 @@ final class Remains {
         doubts,
         release,
         AutoBump.of(backups.catalog(), highestRevision, now).revision(),
-        new Trace(identity.map(WalMetadata::clusterId).orElse(0L), voters, digests));
+        new Trace(cluster, voters, digests));
   }
 
   private void unused(String why) {
@@ -217,9 +225,13 @@ final class Remains {
         long first = Math.min(listedAfter, tail.revision());
         digests.putAll(tail.digests(backups.repository().keys(), first, first + MAX_LISTED));
         if (isNewer) {
+          // A restore by 3.4 leaves the rows of the members before it; a whole log knows better.
+          List<Long> voting =
+              inquest.survivors().getFirst().isWitness() ? how.electorate().voters() : List.of();
           voters =
               tail.members().stream()
                   .filter(row -> row.role() == MemberRow.Role.VOTER && !row.name().isEmpty())
+                  .filter(row -> voting.isEmpty() || voting.contains(row.id().value()))
                   .map(Peer::of)
                   .toList();
         }
@@ -234,6 +246,9 @@ final class Remains {
   }
 
   private Tail.Relation trusted(Tail tail) {
+    if (rewound.equals(Optional.of(cluster)) && tail.revision() > point.revision()) {
+      return Tail.Relation.CONTINUES;
+    }
     Tail.Relation relation = tail.relation();
     if (relation == Tail.Relation.UNCOMPARED && trust != Orders.Directory.USE) {
       throw new RefusedException(

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /// Who a machine is in a plan.
 ///
@@ -31,7 +30,7 @@ record Seat(String name, Optional<Peer> voter) {
         opening.oldVoters().stream().filter(voter -> voter.id() == id).findFirst();
     if (named.isPresent()
         && held.isPresent()
-        && !held.equals(named)
+        && !held.get().name().equals(name)
         && node.orders().directory() == Orders.Directory.ASK) {
       throw new RefusedException(
           node.machine().place().dataDir()
@@ -45,26 +44,21 @@ record Seat(String name, Optional<Peer> voter) {
         opening.moved().contains(name)
             ? ofMoved(node, named.orElseThrow(), opening.findMember(name).orElseThrow(), held)
             : new Seat(name, named);
+    seat.requireOwnAddress(node, opening);
     seat.requireOnlyOne(node, plan);
     return seat;
   }
 
   /// A name with a new address may be on two machines. The new one cannot speak for the old.
   private static Seat ofMoved(Node node, Peer old, Peer fresh, Optional<Peer> held) {
-    List<String> told = node.orders().peerUrls();
-    Predicate<Peer> isHere =
-        peer ->
-            told.isEmpty()
-                ? RollCall.isLocal(peer)
-                : peer.peerUrls().equals(told.stream().sorted().toList());
     boolean wasHere =
         held.equals(Optional.of(old))
             || node.backups().catalog().folders().stream()
                 .anyMatch(folder -> folder.machine().equals(node.machine().id()));
-    if (isHere.test(fresh) || (!wasHere && !isHere.test(old))) {
+    if (isHere(node, fresh) || (!wasHere && !isHere(node, old))) {
       return new Seat(fresh.name(), Optional.of(old).filter(_ -> wasHere));
     }
-    if (isHere.test(old)) {
+    if (isHere(node, old)) {
       return new Seat(Opening.formerSeat(old.name()), Optional.of(old));
     }
     throw new RefusedException(
@@ -75,6 +69,32 @@ record Seat(String name, Optional<Peer> voter) {
             + fresh.peerUrls()
             + ", found neither address here",
         "say which is this machine's: run the command again with --peer-urls URL");
+  }
+
+  private static boolean isHere(Node node, Peer peer) {
+    List<String> told = node.orders().peerUrls();
+    return told.isEmpty()
+        ? RollCall.isLocal(peer)
+        : peer.peerUrls().equals(told.stream().sorted().toList());
+  }
+
+  /// On an empty disk only the address tells that names were mixed up.
+  private void requireOwnAddress(Node node, Opening opening) {
+    Optional<Peer> away = opening.findMember(name).filter(own -> !isHere(node, own));
+    Optional<Peer> other =
+        away.flatMap(
+            _ -> opening.members().stream().filter(member -> isHere(node, member)).findFirst());
+    if (other.isPresent()) {
+      throw new RefusedException(
+          "expected the address of "
+              + name
+              + " on this machine, found that of "
+              + other.get().name()
+              + ", "
+              + other.get().peerUrls(),
+          "correct member.name; if that is right, run the command again with --peer-urls "
+              + String.join(",", away.orElseThrow().peerUrls()));
+    }
   }
 
   /// One machine that has spoken for two members would make a quorum seem gone.

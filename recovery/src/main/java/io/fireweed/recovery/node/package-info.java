@@ -6,6 +6,10 @@
 /// [MemberProcess] stops and starts it. [Joining] enters a cluster that runs. [Agreement] finds out
 /// whether all are in and equal, [Guard] keeps an old member from starting. [Patience] is how all
 /// of them wait.
+///
+/// [Gathering] is the half before the point is fixed, [Rebuilding] the half after. [Seat] says who
+/// this machine is in a plan, [Pulse] whether backups still see a quorum, and [OldDirectory] that
+/// no write on its disk is passed over. [Door] waits until clients may come in.
 @NullMarked
 package io.fireweed.recovery.node;
 

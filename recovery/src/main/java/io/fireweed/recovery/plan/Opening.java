@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /// @param at the revision to go back to; nothing for the newest that anybody has
 /// @param oldClusters the ids of those that must not run again
 /// @param oldVoters of which no quorum may live
+/// @param oldLearners their names; they have no vote, but a disk
 /// @param founder who starts alone; nothing if all start together
 public record Opening(
     String id,
@@ -29,6 +30,7 @@ public record Opening(
     Optional<Long> at,
     List<Long> oldClusters,
     List<Peer> oldVoters,
+    List<String> oldLearners,
     List<Peer> members,
     Optional<String> founder) {
   private static final String FORMER = "@old";
@@ -36,6 +38,7 @@ public record Opening(
   public Opening {
     oldClusters = List.copyOf(oldClusters);
     oldVoters = List.copyOf(oldVoters);
+    oldLearners = List.copyOf(oldLearners);
     members = List.copyOf(members);
   }
 
@@ -54,6 +57,7 @@ public record Opening(
         label.find("at").map(_ -> label.number("at")),
         label.all("old-cluster").stream().map(id -> Long.parseUnsignedLong(id, 16)).toList(),
         label.all("old").stream().map(Peer::parse).toList(),
+        label.all("learner"),
         label.all("member").stream().map(Peer::parse).toList(),
         label.find("founder"));
   }
@@ -68,12 +72,30 @@ public record Opening(
         .withAll("at", at.stream().map(String::valueOf).toList())
         .withAll("old-cluster", oldClusters.stream().map(Long::toHexString).toList())
         .withAll("old", oldVoters.stream().map(Peer::text).toList())
+        .withAll("learner", oldLearners)
         .withAll("member", members.stream().map(Peer::text).toList())
         .withAll("founder", founder.stream().toList());
   }
 
   public Optional<Peer> findMember(String name) {
     return members.stream().filter(member -> member.name().equals(name)).findFirst();
+  }
+
+  /// {@return those of a disk's voters whose name it lacks, or has only at other peer URLs}
+  public List<Peer> unknown(List<Peer> voters) {
+    List<String> placed =
+        Stream.concat(oldVoters.stream(), members.stream())
+            .filter(
+                known ->
+                    voters.stream()
+                        .anyMatch(
+                            voter ->
+                                voter.name().equals(known.name())
+                                    && voter.peerUrls().equals(known.peerUrls())))
+            .map(Peer::name)
+            .filter(Peer.names(oldVoters)::contains)
+            .toList();
+    return voters.stream().filter(voter -> !placed.contains(voter.name())).toList();
   }
 
   /// {@return the names that get other peer URLs}
@@ -98,11 +120,11 @@ public record Opening(
     return seat.endsWith(FORMER) ? seat.substring(0, seat.length() - FORMER.length()) : seat;
   }
 
-  /// {@return what the machines are called: those of the old voters and of the new members}
+  /// {@return what the machines are called: those of the old members and of the new}
   public List<String> names() {
     return Stream.concat(
             Stream.concat(members.stream(), oldVoters.stream()).map(Peer::name),
-            moved().stream().map(Opening::formerSeat))
+            Stream.concat(oldLearners.stream(), moved().stream().map(Opening::formerSeat)))
         .distinct()
         .sorted()
         .toList();

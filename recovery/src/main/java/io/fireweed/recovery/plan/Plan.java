@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -155,12 +154,12 @@ public final class Plan {
   /// {@return the voters of the furthest disk, if the plan lacks one of them and it has that
   /// revision}
   public Optional<List<Peer>> findLaterVoters(long revision) throws IOException {
-    Set<Long> replaced = new HashSet<>();
-    for (Plan other : files.all()) {
-      if (other.hasReplaced()) {
-        replaced.addAll(other.opening().oldClusters());
-      }
-    }
+    return findDiskVoters(revision).filter(voters -> !opening.unknown(voters).isEmpty());
+  }
+
+  /// {@return the voters of the furthest disk, if it has that revision}
+  public Optional<List<Peer>> findDiskVoters(long revision) throws IOException {
+    Set<Long> replaced = files.replaced().keySet();
     return reports().values().stream()
         .filter(report -> !replaced.contains(report.trace().cluster()))
         .filter(
@@ -170,8 +169,7 @@ public final class Plan {
             Comparator.comparing(
                 Report::committed,
                 Comparator.comparingLong(Offer::revision).thenComparing(Offer::end)))
-        .map(report -> report.trace().voters())
-        .filter(voters -> !Peer.names(opening.oldVoters()).containsAll(Peer.names(voters)));
+        .map(report -> report.trace().voters());
   }
 
   /// @param about a member's name; empty for a step of the whole plan

@@ -79,6 +79,17 @@ public final class Plans {
     return List.copyOf(plans);
   }
 
+  /// {@return the clusters that must not run again, each with the last plan that says so}
+  public Map<Long, Plan> replaced() throws IOException {
+    Map<Long, Plan> replaced = new HashMap<>();
+    for (Plan plan : plans) {
+      if (plan.hasReplaced()) {
+        plan.opening().oldClusters().forEach(id -> replaced.put(id, plan));
+      }
+    }
+    return replaced;
+  }
+
   private List<Plan> open(Instant now) {
     // A later plan ends the earlier ones, so a clock that is set back opens none again.
     return plans.stream()
