@@ -7,6 +7,7 @@ import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,7 +46,7 @@ final class OldQuorum {
   }
 
   OldQuorum(List<Peer> voters, ClientOptions client) {
-    this.voters = List.copyOf(voters);
+    this.voters = voters.stream().sorted(Comparator.comparing(Peer::name)).toList();
     this.client = client;
   }
 
