@@ -127,7 +127,7 @@ final class LogExam {
 
   private void receivedDbs(Survivor survivor) {
     for (DbEvidence received : survivor.dbs().subList(1, survivor.dbs().size())) {
-      if (received instanceof DbEvidence.Damaged(Path path, _, List<String> damage)) {
+      if (received instanceof DbEvidence.Damaged(Path path, _, _, List<String> damage)) {
         String line = damage.getFirst();
         chart.warn(
             Cause.RECEIVED_DB_DAMAGED,

@@ -20,7 +20,7 @@ final class CommitComparison {
     }
     for (LogFragment mine : one.soundFragments()) {
       for (LogFragment theirs : other.soundFragments()) {
-        long last = Math.min(one.certainIndex(), other.certainIndex());
+        long last = Math.min(certain(one, mine), certain(other, theirs));
         Optional<Long> parting = parting(mine.runs(), theirs.runs(), last);
         if (parting.isPresent()) {
           return Optional.of(
@@ -33,6 +33,14 @@ final class CommitComparison {
       }
     }
     return Optional.empty();
+  }
+
+  /// A received snapshot replaces a log, but leaves its uncommitted tail in the segment.
+  private static long certain(Survivor survivor, LogFragment fragment) {
+    boolean isReplaced =
+        survivor.log() instanceof LogEvidence.Present log
+            && log.sound().getLast().firstIndex() > fragment.first();
+    return isReplaced ? fragment.committed() : survivor.certainIndex();
   }
 
   /// {@return the first index up to `last` at which both hold an entry, and not of the same term}

@@ -20,8 +20,10 @@ public sealed interface DbEvidence {
   ///
   /// @param claimedIndex the highest raft index that a state of it names, 0 if none can be read: no
   ///     state to start from, but evidence of how far the log went
+  /// @param claimedRevision of its last put that can be read, 0 if pages are damaged
   /// @param damage the first findings, one line each
-  record Damaged(Path path, long claimedIndex, List<String> damage) implements DbEvidence {
+  record Damaged(Path path, long claimedIndex, long claimedRevision, List<String> damage)
+      implements DbEvidence {
     public Damaged {
       damage = List.copyOf(damage);
     }

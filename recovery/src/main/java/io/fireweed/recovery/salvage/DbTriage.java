@@ -14,10 +14,12 @@ import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.schema.check.SchemaCheck;
 import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.check.SchemaReport;
@@ -45,6 +47,7 @@ final class DbTriage {
   private final Path path;
   private final List<String> damage = new ArrayList<>();
   private long claimedIndex;
+  private long claimedRevision;
 
   private DbTriage(Path path) {
     this.path = path;
@@ -73,7 +76,7 @@ final class DbTriage {
     } catch (IOException unreadable) {
       damage.add(path + ": cannot be read: " + unreadable.getMessage());
     }
-    return new DbEvidence.Damaged(path, claimedIndex, damage);
+    return new DbEvidence.Damaged(path, claimedIndex, claimedRevision, damage);
   }
 
   private Optional<DbEvidence> look(DbFile file, Meta state) throws IOException {
@@ -103,6 +106,10 @@ final class DbTriage {
       }
       tell("rows", report.errorCount(), errors(report).map(SchemaFinding::message).toList());
       noteClaim(tx);
+      claimedRevision =
+          Math.max(
+              claimedRevision,
+              tx.findBucket(EtcdBucket.KEY.bytes()).map(DbTriage::lastPut).orElse(0L));
       return Optional.empty();
     } catch (Fault damaged) {
       damage.add(String.valueOf(damaged.getMessage()));
@@ -130,6 +137,20 @@ final class DbTriage {
     } catch (Fault unreadable) {
       damage.add(path + ": how far it went cannot be read: " + unreadable.getMessage());
     }
+  }
+
+  /// A put has its revision twice, so that a damaged one is not believed.
+  private static long lastPut(Bucket keys) {
+    KeyValueView row = new KeyValueView();
+    Cursor rows = keys.cursor();
+    for (boolean more = rows.last(); more; more = rows.previous()) {
+      if (rows.key().byteSize() == RevisionKey.PUT_LENGTH
+          && row.parse(rows.value(), 0, rows.value().byteSize())
+          && row.modRevision() == RevisionKey.mainAt(rows.key(), 0)) {
+        return row.modRevision();
+      }
+    }
+    return 0;
   }
 
   private static boolean isBlank(ReadTx tx) {

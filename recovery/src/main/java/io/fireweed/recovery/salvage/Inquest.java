@@ -160,6 +160,22 @@ public record Inquest(
     return judged;
   }
 
+  /// {@return the same for a replay that ended at `revision`, which damaged dbs are held to, too}
+  SalvagePlan replayedTo(SalvagePlan plan, long revision) {
+    SalvagePlan judged = reaching(plan, revision);
+    if (!judged.losses().isEmpty() || hasSoundMajority(plan.electorate())) {
+      return judged;
+    }
+    for (Survivor survivor : survivors) {
+      for (DbEvidence db : survivor.dbs()) {
+        if (db instanceof DbEvidence.Damaged damaged && damaged.claimedRevision() > revision) {
+          judged = judged.with(new Loss.Unlogged(db.path(), damaged.claimedRevision(), revision));
+        }
+      }
+    }
+    return judged;
+  }
+
   /// Whether most voters have a whole log beside its own db, and no db that was left aside: they
   /// prove the result by themselves.
   private boolean hasSoundMajority(Electorate electorate) {

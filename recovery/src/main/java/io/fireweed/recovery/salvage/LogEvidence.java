@@ -134,9 +134,9 @@ public sealed interface LogEvidence {
 
     /// Up to where the entries of a piece are known to be committed. A log with a hole may have
     /// overwritten, inside the hole, what stands before it; then only a snapshot point that agrees
-    /// with the piece proves anything.
+    /// with the piece proves anything. The same holds before a snapshot that the member received.
     private long committed(LogPiece piece) {
-      if (survey.islands().isEmpty()) {
+      if (survey.islands().isEmpty() && piece.equals(sound().getLast())) {
         return Math.min(survey.committedIndex(), piece.lastIndex());
       }
       return survey.validSnapshots().stream()

@@ -139,6 +139,17 @@ public sealed interface Loss {
     }
   }
 
+  /// A db with wrong rows has got further than whole logs lead: it has writes from elsewhere.
+  record Unlogged(Path db, long revision, long reached) implements Loss {
+    @Override
+    public String message() {
+      return ("%s looks damaged, but is at revision %d, and the logs lead only to %d: it has writes"
+              + " that are in no log, as after Go's etcdctl migrate; to use it all the same: fireweed"
+              + " restore %s --accept-damage --members M")
+          .formatted(db, revision, reached, db);
+    }
+  }
+
   /// Entries left out because the operator said so.
   record Dropped(long first, long last) implements Loss {
     @Override

@@ -37,7 +37,7 @@ final class OlderSnapshot {
       case DbEvidence.Blank _ ->
           throw damaged(path, List.of("bucket meta: consistent_index expected a row, found none"));
       case DbEvidence.Foreign(_, _, _, String reason) -> throw damaged(path, List.of(reason));
-      case DbEvidence.Damaged(_, _, List<String> damage) -> throw damaged(path, damage);
+      case DbEvidence.Damaged(_, _, _, List<String> damage) -> throw damaged(path, damage);
     };
   }
 

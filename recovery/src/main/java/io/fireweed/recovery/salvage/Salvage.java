@@ -189,7 +189,7 @@ public final class Salvage {
 
   private static SalvagePlan judged(
       Inquest inquest, SalvagePlan plan, Rebuilt rebuilt, StatusHash status) {
-    SalvagePlan judged = inquest.reaching(plan, status.revision());
+    SalvagePlan judged = inquest.replayedTo(plan, status.revision());
     return rebuilt.inDispute() > 0 ? judged.with(new Loss.InDispute(rebuilt.inDispute())) : judged;
   }
 

@@ -153,4 +153,24 @@ class CrashedClusterTest {
     assertThat(report.plan().losses())
         .containsExactly(new Loss.DoubtfulBase(snapshot, BaseCandidate.Lineage.RESTORED));
   }
+
+  @Test
+  void aTailThatAReceivedSnapshotReplacedIsNoOtherHistory() throws IOException {
+    Path cluster = CrashedCluster.unpack("deposed-leader", scratch);
+
+    SalvageReport report = run(cluster, Optional.empty(), UncommittedTail.ASK, "m0", "m1", "m2");
+
+    assertThat(pairs(report)).hasSize(2);
+    assertThat(report.isProven()).isTrue();
+  }
+
+  @Test
+  void aDamagedDbWithRevisionsThatNoLogMakesIsALoss() throws IOException {
+    Path cluster = CrashedCluster.unpack("v2-early", scratch);
+
+    SalvageReport report = run(cluster, Optional.empty(), UncommittedTail.ASK, "copied");
+
+    assertThat(report.plan().losses()).singleElement().isInstanceOf(Loss.Unlogged.class);
+    assertThat(report.isProven()).isFalse();
+  }
 }
