@@ -20,6 +20,8 @@
 oldest_jdk=25
 # A launcher may set another limit for the heap than its mode has.
 heap=
+# A build is over before the second compiler has earned what it takes.
+maven_tuning='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -Xms512m'
 built_modules='format raft api storage server client archive recovery cli'
 
 say() {
@@ -200,7 +202,7 @@ hint: install Maven 3.8 or newer (Debian: apt install maven)"
 # Maven's own libraries use what newer JVMs warn about; two options keep it quiet.
 run_maven() {
   JAVA_HOME=$jdk \
-    MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${MAVEN_OPTS:-}" \
+    MAVEN_OPTS="$maven_tuning --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${MAVEN_OPTS:-}" \
     mvn -q -Dquick -pl cli -am package
 }
 

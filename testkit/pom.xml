@@ -11,7 +11,7 @@
   <name>fireweed-testkit</name>
   <description>Test material that needs the formats or recovery: generated databases, drills</description>
   <properties>
-    <!-- How soon a member starts is measured here. -->
+    <!-- A member that restarts needs its port again, which a test beside it could be given. -->
     <test.forks>1</test.forks>
   </properties>
   <dependencies>

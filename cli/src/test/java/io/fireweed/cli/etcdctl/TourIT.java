@@ -247,6 +247,8 @@ class TourIT {
       command.addAll(
           List.of(
               "-Xmx512m",
+              "-XX:+UseSerialGC",
+              "-XX:TieredStopAtLevel=1",
               "-cp",
               OwnJvm.classPath(),
               "io.fireweed.cli.etcd.Etcd",

@@ -354,7 +354,8 @@ final class Rebuilding {
             new Bump.To(verdict.startRevision()),
             verdict.release(),
             Optional.of(verdict.release()));
-    if (!(new Restore(disk, node.backups().progress()).execute(restore)
+    if (!(new Restore(disk, node.backups().progress())
+            .execute(restore, Optional.of(point.examination()))
         instanceof RestoreOutcome.Restored)) {
       throw new CorruptException(
           point.file() + ": expected as it was built, found changed",

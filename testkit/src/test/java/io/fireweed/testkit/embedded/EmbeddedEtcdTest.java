@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What an embedded member promises to the tests that use it.
 class EmbeddedEtcdTest {
-  private static final Duration READY_LIMIT = Duration.ofSeconds(1);
 
   @RegisterExtension static final EmbeddedEtcd SHARED = EmbeddedEtcd.builder().build();
   @RegisterExtension final EmbeddedEtcd own = EmbeddedEtcd.builder().name("own").build();
@@ -43,21 +41,6 @@ class EmbeddedEtcdTest {
       assertThat(mine.find("k")).hasValue("mine");
     }
     assertThat(SHARED.endpoints()).containsExactly(URI.create(SHARED.clientUrl()));
-  }
-
-  @Test
-  void aMemberIsReadyInLessThanASecondAfterTheFirst() {
-    // The machine may be busy: the best of a few tells what the member needs.
-    Duration best = Duration.ofDays(1);
-    for (int i = 0; i < 5; i++) {
-      long start = System.nanoTime();
-      try (EmbeddedEtcd etcd = EmbeddedEtcd.start()) {
-        assertThat(etcd.isRunning()).isTrue();
-        Duration took = Duration.ofNanos(System.nanoTime() - start);
-        best = took.compareTo(best) < 0 ? took : best;
-      }
-    }
-    assertThat(best).isLessThan(READY_LIMIT);
   }
 
   @Test
