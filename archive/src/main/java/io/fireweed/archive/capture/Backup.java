@@ -4,6 +4,7 @@ import io.fireweed.archive.Progress;
 import io.fireweed.archive.Waiting;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.retention.Expiry;
@@ -16,13 +17,19 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.fault.UnsupportedException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /// One run of a backup: saves what happened since the last, and ends by writing the head.
 public final class Backup {
@@ -33,6 +40,7 @@ public final class Backup {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration INSPECTION_LIMIT = Duration.ofSeconds(15);
   private static final int MAX_FAILURE_LENGTH = 300;
 
   private final Run run;
@@ -97,6 +105,7 @@ public final class Backup {
         tries.merge(member.id(), 1, Integer::sum);
         hasUntried = cluster.voters().stream().anyMatch(one -> !tries.containsKey(one.id()));
         new Attempt(run, cluster, member).carryOut();
+        inspect(cluster, member);
         return;
       } catch (MemberFailure failure) {
         boolean isHopeless =
@@ -110,6 +119,34 @@ public final class Backup {
         }
       }
     }
+  }
+
+  /// Whatever becomes of it, the head is written: a member's disk may hang.
+  private void inspect(LiveCluster cluster, LiveMember member) throws IOException {
+    Head before = run.writer().head();
+    FutureTask<Head> look =
+        new FutureTask<>(() -> run.job().inspection().inspect(before, cluster.sighting(member)));
+    Thread.ofPlatform().daemon().start(look);
+    try {
+      Head after = look.get(INSPECTION_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      run.writer().change(_ -> after);
+    } catch (TimeoutException slow) {
+      unchecked("no end within " + INSPECTION_LIMIT.toSeconds() + " s");
+    } catch (ExecutionException failure) {
+      // A member that has just gone says nothing of this machine.
+      if (!(failure.getCause() instanceof MemberFailure)) {
+        unchecked(String.valueOf(failure.getCause()));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while checking this machine's settings");
+    }
+  }
+
+  private void unchecked(String found) {
+    String text = "the settings of this machine expected to be checked, found " + found;
+    run.note(text);
+    run.writer().change(head -> head.withAlarms(Alarm.Kind.SETTING, List.of(text)));
   }
 
   /// Writes the failure into the head, where the store allows. {@return it, and how far all came}

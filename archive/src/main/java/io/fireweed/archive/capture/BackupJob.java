@@ -19,7 +19,8 @@ public record BackupJob(
     Path workDir,
     Settings.Schedule schedule,
     Optional<Keep> keep,
-    Scope scope) {
+    Scope scope,
+    Inspection inspection) {
   /// What a run stores.
   public enum Scope {
     WHAT_IS_DUE,

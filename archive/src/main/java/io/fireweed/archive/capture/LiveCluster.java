@@ -38,6 +38,7 @@ final class LiveCluster implements AutoCloseable {
   private final List<EtcdClient> clients = new ArrayList<>();
   private final SequencedMap<Long, LiveMember> members = new LinkedHashMap<>();
   private final List<Fault> failures = new ArrayList<>();
+  private final List<LiveMember> greeted = new ArrayList<>();
 
   private LiveCluster(ClientOptions options) {
     this.options = options;
@@ -149,6 +150,7 @@ final class LiveCluster implements AutoCloseable {
       }
     }
     answered.sort(Comparator.comparingInt(member -> client.endpoints().indexOf(member.endpoint())));
+    greeted.addAll(answered);
     return answered;
   }
 
@@ -160,6 +162,17 @@ final class LiveCluster implements AutoCloseable {
             .filter(member -> member.first().getHeader().getRevision() > revision)
             .count()
         > voters().size() / 2;
+  }
+
+  /// {@return who has answered, and the members as one of them lists them}
+  Sighting sighting(LiveMember member) {
+    return new Sighting(
+        member.clusterId(),
+        listedBy(member),
+        greeted.stream()
+            .filter(one -> one.clusterId() == member.clusterId())
+            .map(one -> new Sighting.Answer(one.endpoint(), one.id(), one.first().getVersion()))
+            .toList());
   }
 
   ClientOptions options() {

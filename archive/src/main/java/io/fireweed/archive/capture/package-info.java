@@ -5,7 +5,8 @@
 /// still the saved history ([Lineage] if not), and hands revisions from [WatchRows], or from a
 /// [LiveSnapshot] that it took in its [Turn], to the [HistoryWriter]. A [Hearing] compares with
 /// other members. [Meanwhile] goes on while a base is on its way. [Workspace] is what stays on this
-/// machine between runs; losing it loses no backup.
+/// machine between runs; losing it loses no backup. An [Inspection] holds this machine's settings
+/// against a [Sighting] of the cluster.
 @NullMarked
 package io.fireweed.archive.capture;
 

@@ -247,6 +247,31 @@ public final class Head {
     return label.find("base-wanted");
   }
 
+  public List<Alarm> alarms() {
+    return label.all("alarm").stream().map(Alarm::parse).toList();
+  }
+
+  /// {@return this head with these alarms in place of all of their kind}
+  public Head withAlarms(Alarm.Kind kind, List<String> texts) {
+    return new Head(
+        label.withAll(
+            "alarm",
+            Stream.concat(
+                    alarms().stream().filter(alarm -> alarm.kind() != kind),
+                    texts.stream().map(text -> new Alarm(kind, text)))
+                .map(Alarm::line)
+                .toList()));
+  }
+
+  /// {@return what a run has noted of its machine, for a recovery}
+  public List<String> notes(String about) {
+    return label.all("own-" + about);
+  }
+
+  public Head withNotes(String about, List<String> values) {
+    return new Head(label.withAll("own-" + about, values));
+  }
+
   public Optional<String> findFailure() {
     return label.find("failure");
   }

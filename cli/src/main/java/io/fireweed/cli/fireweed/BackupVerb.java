@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed;
 import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.capture.Inspection;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
@@ -128,7 +129,8 @@ final class BackupVerb {
                   ThisMachine.workDir(settings),
                   settings.schedule(),
                   keep,
-                  scope),
+                  scope,
+                  Inspection.NONE),
               InstantSource.system(),
               progress);
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fireweed.archive.Progress;
 import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.archive.capture.Inspection;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
@@ -92,7 +93,8 @@ final class BackedUp {
                   NEVER,
                   due == Due.WITNESS ? Duration.ofSeconds(1) : NEVER),
               keep,
-              due == Due.BASE ? BackupJob.Scope.WITH_BASE : BackupJob.Scope.WHAT_IS_DUE);
+              due == Due.BASE ? BackupJob.Scope.WITH_BASE : BackupJob.Scope.WHAT_IS_DUE,
+              Inspection.NONE);
       return Backup.run(job, InstantSource.fixed(now), Progress.NONE).history();
     }
   }

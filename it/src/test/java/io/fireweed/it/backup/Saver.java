@@ -6,6 +6,7 @@ import io.fireweed.archive.Progress;
 import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.capture.Inspection;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
@@ -71,7 +72,8 @@ final class Saver {
               workDir,
               schedule,
               Optional.empty(),
-              BackupJob.Scope.WHAT_IS_DUE),
+              BackupJob.Scope.WHAT_IS_DUE,
+              Inspection.NONE),
           () -> clock.instant().plus(ahead),
           Progress.NONE);
     }

@@ -1,0 +1,13 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.object.Head;
+import java.io.IOException;
+
+/// A look at the machine that backs up, once a run has saved all. It changes nothing but the head.
+@FunctionalInterface
+public interface Inspection {
+  Inspection NONE = (head, _) -> head;
+
+  /// {@return the head with the alarms and notes that follow from what the run has seen}
+  Head inspect(Head head, Sighting cluster) throws IOException;
+}

@@ -1,0 +1,40 @@
+package io.fireweed.archive.object;
+
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/// Something that a run has found wrong, and that monitoring must tell. A head keeps it until a run
+/// finds it mended.
+///
+/// @param text for an operator, without keys or values: a head is not encrypted
+public record Alarm(Kind kind, String text) {
+  /// What it is about. Each kind is raised and cleared by one check.
+  public enum Kind {
+    /// A setting of the machine that a recovery would stumble over.
+    SETTING,
+    /// The repository is on a disk of this machine. It counts while no other machine has a head.
+    UNSHARED,
+    /// Members that should be one cluster are not.
+    SPLIT,
+    /// The newest base lacks a change that no watch gives.
+    STALE,
+    /// Of a later release.
+    OTHER;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  static Alarm parse(String line) {
+    return Stream.of(Kind.values())
+        .filter(kind -> line.startsWith(kind.word() + " "))
+        .findFirst()
+        .map(kind -> new Alarm(kind, line.substring(kind.word().length() + 1)))
+        .orElse(new Alarm(Kind.OTHER, line));
+  }
+
+  String line() {
+    return kind.word() + " " + text;
+  }
+}
