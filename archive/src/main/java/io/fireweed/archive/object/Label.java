@@ -99,7 +99,7 @@ public final class Label {
     if (last.group(2) == null) {
       throw new RefusedException(
           where + ": expected the seal of an encrypted repository, found none",
-          "if this repository is not encrypted, give no keys; to encrypt, make a new one: fireweed init REPO --encrypt");
+          "if this repository is not encrypted, give no keys; to encrypt, make a new one: fireweed init NEW_REPO --encrypt");
     }
     if (MessageDigest.isEqual(
         keys.digest("label", digest).toArray(), HexFormat.of().parseHex(last.group(3)))) {

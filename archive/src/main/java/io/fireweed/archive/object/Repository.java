@@ -45,7 +45,7 @@ public record Repository(ObjectStore store, Keys keys) {
       throw new RefusedException(
           "encryption expected recipients and a link key, found only "
               + (keys.hasRecipient() ? "recipients" : "a link key"),
-          "both are printed by: fireweed init REPO --encrypt");
+          "copy both from the recovery kit; for a repository that is not made yet: fireweed init REPO --encrypt");
     }
     try {
       Optional<Label> mark = findLabel(MARK, MARK);

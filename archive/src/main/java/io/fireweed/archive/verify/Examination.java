@@ -13,6 +13,7 @@ import io.fireweed.format.schema.check.SchemaReport;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.schema.hash.StatusVisitor;
+import io.fireweed.format.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -111,9 +112,9 @@ public record Examination(
       throw new CorruptException(
           told(),
           "see all of it with: fireweed verify "
-              + file
+              + ShellWord.of(file)
               + "; to look inside all the same: fireweed ls "
-              + file
+              + ShellWord.of(file)
               + " --skip-hash-check");
     }
     return contents.orElseThrow();

@@ -2,6 +2,7 @@ package io.fireweed.cli.command;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// One command, or a group of them.
 ///
@@ -32,6 +33,18 @@ public record Command(
   /// {@return a group without flags of its own}
   public static Command group(String name, String summary, List<Command> children) {
     return new Command(name, "[command]", summary, "", List.of(), new Body.Group(children));
+  }
+
+  /// {@return this command, with another action in place of each at or below it}
+  public Command withActions(UnaryOperator<Action> change) {
+    Body changed =
+        switch (body) {
+          case Body.Group(List<Command> children) ->
+              new Body.Group(children.stream().map(child -> child.withActions(change)).toList());
+          case Body.Leaf(ArgumentCount count, Action action) ->
+              new Body.Leaf(count, change.apply(action));
+        };
+    return new Command(name, synopsis, summary, details, flags, changed);
   }
 
   List<Command> children() {

@@ -4,6 +4,7 @@
 /// [FlagParser] reads the words, [Invocation] is what a command gets, [Failures] turns a throwable
 /// into one message and one [ExitCode], [Help] and [Completion] print what is known about a tree of
 /// commands. [Dialect] holds the two rules in which etcd's own programs and ours differ.
+/// [PrintedCommand] finds a call in a hint, and [RewordingStream] lets a program complete it.
 ///
 /// Words follow GNU habits as etcd's programs read them: flags and arguments in any order,
 /// `--name value`, `--name=value`, `-wjson`, `--` before arguments that begin with a dash, and a

@@ -3,7 +3,7 @@ package io.fireweed.cli.etcdctl;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.MemberAddRequest;
 import io.fireweed.api.rpc.MemberAddResponse;
-import io.fireweed.cli.print.ShellWord;
+import io.fireweed.format.text.ShellWord;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed;
 import io.fireweed.cli.print.Humanize;
 import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Table;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.drill.Difference;
 import io.fireweed.recovery.drill.DrillReport;
 import io.fireweed.recovery.drill.DrillStep;
@@ -94,7 +95,8 @@ final class DrillPrinter {
       case DIFFERENT -> "NOT PROVEN: something did not come back as it was; see above" + time;
       case UNHEALTHY -> "NOT PROVEN: the members did not become a healthy cluster" + time;
       case DAMAGED ->
-          "DAMAGED: do not rely on this file; look at it with: fireweed verify " + report.origin();
+          "DAMAGED: do not rely on this file; look at it with: fireweed verify "
+              + ShellWord.of(report.origin());
     };
   }
 

@@ -40,33 +40,34 @@ public final class Fireweed {
   /// {@return everything `fireweed` can do}
   public static Command program() {
     return new Command(
-        "fireweed",
-        "[command]",
-        "Brings etcd clusters back.",
-        DETAILS,
-        List.of(WriteOut.flag()),
-        new Command.Body.Group(
-            List.of(
-                InitVerb.command(),
-                KitVerb.command(),
-                DrillVerb.command(),
-                SaveVerb.command(),
-                BackupVerb.command(),
-                PointsVerb.command(),
-                ExpireVerb.command(),
-                LsVerb.command(),
-                GetVerb.command(),
-                LogVerb.command(),
-                DiffVerb.command(),
-                DoctorVerb.command(),
-                InspectVerb.command(),
-                RestoreVerb.command(),
-                RecoverVerb.command(),
-                NodeVerbs.command(),
-                SalvageVerb.command(),
-                V2Verbs.command(),
-                VerifyVerb.command(),
-                VersionVerb.command(),
-                Completion.command())));
+            "fireweed",
+            "[command]",
+            "Brings etcd clusters back.",
+            DETAILS,
+            List.of(WriteOut.flag()),
+            new Command.Body.Group(
+                List.of(
+                    InitVerb.command(),
+                    KitVerb.command(),
+                    DrillVerb.command(),
+                    SaveVerb.command(),
+                    BackupVerb.command(),
+                    PointsVerb.command(),
+                    ExpireVerb.command(),
+                    LsVerb.command(),
+                    GetVerb.command(),
+                    LogVerb.command(),
+                    DiffVerb.command(),
+                    DoctorVerb.command(),
+                    InspectVerb.command(),
+                    RestoreVerb.command(),
+                    RecoverVerb.command(),
+                    NodeVerbs.command(),
+                    SalvageVerb.command(),
+                    V2Verbs.command(),
+                    VerifyVerb.command(),
+                    VersionVerb.command(),
+                    Completion.command())))
+        .withActions(Hints::new);
   }
 }

@@ -12,9 +12,11 @@ import io.fireweed.cli.print.Printable;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.HexFormat;
 
 /// `fireweed get POINT KEY [--rev N]`.
 final class GetVerb implements Action {
@@ -86,7 +88,19 @@ final class GetVerb implements Action {
   private static NotFoundException absent(Invocation call, Bytes key, long revision) {
     return new NotFoundException(
         "key " + Printable.text(key) + ": expected at revision " + revision + ", found none",
-        "see when it lived: fireweed log " + call.arguments().getFirst() + " KEY");
+        "see when it lived: fireweed log "
+            + ShellWord.of(call.arguments().getFirst())
+            + " "
+            + typed(key)
+            + (call.isOn("skip-hash-check") ? " --skip-hash-check" : ""));
+  }
+
+  /// {@return the words that name a key} One that cannot be shown, or reads as a flag, goes in hex.
+  private static String typed(Bytes key) {
+    String shown = Printable.text(key);
+    return shown.contains("\\") || shown.startsWith("-")
+        ? HexFormat.of().formatHex(key.toArray()) + " --hex"
+        : ShellWord.of(shown);
   }
 
   private static void print(KeyValue row, PrintStream out) {

@@ -1,8 +1,8 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.print.ShellWord;
 import io.fireweed.cli.print.Table;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.salvage.Extent;
 import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.Salvage;

@@ -155,7 +155,7 @@ final class RecoverVerb {
     if (plans.all().isEmpty()) {
       throw new NotFoundException(
           "expected a plan for the cluster " + plans.cluster() + ", found none",
-          "the first fireweed node recover writes one");
+          "to begin a recovery, on each machine: fireweed node recover");
     }
     return id.isEmpty()
         ? plans.all().stream()
@@ -211,7 +211,7 @@ final class RecoverVerb {
       if (plan.isEmpty() && onlyTells) {
         throw new NotFoundException(
             "expected an open plan to tell that to, found none",
-            "see the last one with: fireweed recover status REPO; fireweed node recover takes the same flags, and opens one");
+            "see the last one with: fireweed recover status REPO; to open one, with the same flags on each machine: fireweed node recover");
       }
       if (plan.isPresent() && !onlyTells) {
         throw alreadyOpen(plan.get());

@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 /// @param cluster the one that was named, by flag or by the configuration
 record RepositoryAccess(Repository repository, Optional<String> cluster) implements AutoCloseable {
   static final String CLUSTER = "cluster";
-  private static final String IDENTITY = "identity";
-  private static final String IDENTITY_VARIABLE = "FIREWEED_IDENTITY";
+  static final String IDENTITY = "identity";
+  static final String IDENTITY_VARIABLE = "FIREWEED_IDENTITY";
   private static final int MAX_IDENTITY_BYTES = 1 << 20;
 
   /// {@return a verb's own flags, and those of a repository}

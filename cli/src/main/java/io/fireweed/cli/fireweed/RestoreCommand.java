@@ -1,12 +1,12 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.cli.print.ShellWord;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.directory.RevisionCeiling;
 import io.fireweed.recovery.salvage.LogEvidence;
 import io.fireweed.recovery.salvage.SalvageReport;

@@ -9,6 +9,7 @@ import io.fireweed.format.datadir.MemberFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.directory.DirectoryState;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -50,7 +51,9 @@ record RestoreSource(Path given, Path file, List<MemberDir> members, List<Path> 
             "warning: "
                 + given
                 + " is one member of several, and may have been behind; to get what"
-                + " the others acknowledged: fireweed salvage DIR... --output FILE");
+                + " the others acknowledged: fireweed salvage "
+                + ShellWord.of(given)
+                + " DIR... --output FILE");
       }
       if (state.isReceived()) {
         err.println("note: " + state.receivedTold());

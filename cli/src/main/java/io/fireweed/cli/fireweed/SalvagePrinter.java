@@ -5,6 +5,7 @@ import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Table;
 import io.fireweed.format.bbolt.Checker;
 import io.fireweed.format.raftlog.EntryRange;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalFinding;
 import io.fireweed.recovery.salvage.BaseCandidate.Source;
 import io.fireweed.recovery.salvage.DbEvidence;
@@ -22,6 +23,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// Prints what salvage found, decided and wrote.
 ///
@@ -121,7 +123,11 @@ final class SalvagePrinter {
                 + ", hash "
                 + Integer.toHexString(report.status().hash()));
         if (report.status().userKeyCount() == 0) {
-          out.println("note      keys of the old v2 API are in no snapshot: fireweed v2 ls DIR...");
+          out.println(
+              "note      keys of the old v2 API are in no snapshot: fireweed v2 ls "
+                  + report.survivors().stream()
+                      .map(survivor -> ShellWord.of(survivor.place().dataDir()))
+                      .collect(Collectors.joining(" ")));
         }
         losses(report.plan());
         out.println("next      " + next);

@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /// What this machine is called in a repository, and where it keeps what lasts from run to run.
 final class ThisMachine {
-  private static final String ID = "machine-id";
+  static final String ID = "machine-id";
 
   private ThisMachine() {}
 

@@ -10,9 +10,9 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.Humanize;
 import io.fireweed.cli.print.Json;
-import io.fireweed.cli.print.ShellWord;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.v2.StoreMembers;
 import io.fireweed.format.v2.StoreNode;
 import io.fireweed.format.wire.Bytes;
@@ -92,7 +92,8 @@ record V2MigrateVerb(Disk disk) implements Action {
     StoreNode keys = source.tree().store().keys();
     if (keys.children().isEmpty()) {
       throw source.absent(
-          "expected v2 keys, found none", "for v3 keys: fireweed salvage DIR... --output FILE");
+          "expected v2 keys, found none",
+          "for v3 keys: fireweed salvage " + source.words() + " --output " + ShellWord.of(output));
     }
     Bytes prefix = Bytes.of(RawWords.bytes(call.text("prefix")));
     KeyMapping mapping = new KeyMapping(keys, prefix, directories, binary, source.time());
@@ -138,7 +139,15 @@ record V2MigrateVerb(Disk disk) implements Action {
         .time()
         .ifPresent(
             time -> out.println("leases    what remained at " + time.at() + ", " + witness(time)));
-    source.tell(out, report.notes(), report.losses());
+    source.tell(
+        out,
+        report.notes().stream()
+            .map(
+                note ->
+                    note.replace(
+                        "fireweed v2 export DIR...", "fireweed v2 export " + source.words()))
+            .toList(),
+        report.losses());
     if (report.losses().isEmpty()) {
       out.println(
           "proven    no acknowledged write is missing, unless these are copies made earlier");

@@ -5,13 +5,13 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.print.Json;
-import io.fireweed.cli.print.ShellWord;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalFinding;
 import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.LogEvidence;
@@ -35,7 +35,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// What the verbs below `fireweed v2` read, and how they tell what it is worth.
-record V2Source(RecoveredTree tree, Optional<TreeTime> time) {
+///
+/// @param words name the same source in a command that is printed
+record V2Source(RecoveredTree tree, Optional<TreeTime> time, String words) {
   private static final int MAX_FINDINGS = 20;
 
   static List<Flag> flags(Flag... own) {
@@ -60,7 +62,19 @@ record V2Source(RecoveredTree tree, Optional<TreeTime> time) {
         isFile
             ? TreeRecovery.ofFile(disk, call.pathArgument(0))
             : ofDirectories(disk, call, SalvageVerb.places(call, count), tail);
-    return new V2Source(tree, given.isPresent() ? given : TreeTime.find(tree));
+    return new V2Source(tree, given.isPresent() ? given : TreeTime.find(tree), words(call, count));
+  }
+
+  /// {@return the first `count` arguments and their logs, to be typed again}
+  static String words(Invocation call, int count) {
+    return call.arguments().stream()
+            .limit(count)
+            .map(ShellWord::of)
+            .collect(Collectors.joining(" "))
+        + Stream.of("wal-dir", "uncommitted")
+            .filter(call::isGiven)
+            .map(flag -> " --" + flag + " " + ShellWord.of(call.text(flag)))
+            .collect(Collectors.joining());
   }
 
   private static RecoveredTree ofDirectories(

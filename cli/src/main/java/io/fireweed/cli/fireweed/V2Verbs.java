@@ -8,9 +8,9 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Printable;
-import io.fireweed.cli.print.ShellWord;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.v2.StoreNode;
 import io.fireweed.format.v2.StorePath;
 import io.fireweed.format.wire.Bytes;
@@ -93,7 +93,9 @@ final class V2Verbs {
     if (top.children().isEmpty()) {
       call.terminal()
           .err()
-          .println("note      no v2 keys; those of v3 are listed by: fireweed ls DIR");
+          .println(
+              "note      no v2 keys; those of v3 are listed by: fireweed ls "
+                  + ShellWord.of(call.arguments().getFirst()));
     }
     return tree.losses().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
   }
@@ -105,8 +107,7 @@ final class V2Verbs {
             () ->
                 source.absent(
                     "key " + Printable.text(key) + ": expected in the v2 store, found none",
-                    "see what is there: fireweed v2 ls "
-                        + ShellWord.of(call.arguments().getFirst())));
+                    "see what is there: fireweed v2 ls " + source.words()));
   }
 
   private void list(WriteOut format) {
@@ -179,7 +180,7 @@ final class V2Verbs {
       if (node.isDirectory()) {
         throw source.absent(
             key + ": expected a key with a value, found a directory",
-            "list it: fireweed v2 ls DIR --path " + ShellWord.of(key));
+            "list it: fireweed v2 ls " + source.words() + " --path " + ShellWord.of(key));
       }
       out.writeBytes(node.value().toArray());
     } else if (WriteOut.of(call) == WriteOut.JSON) {

@@ -1,7 +1,7 @@
 package io.fireweed.cli.kit;
 
 import io.fireweed.archive.settings.WritingKeys;
-import io.fireweed.cli.print.ShellWord;
+import io.fireweed.format.text.ShellWord;
 import java.util.Optional;
 import java.util.stream.Collectors;
 

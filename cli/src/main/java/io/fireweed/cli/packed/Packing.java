@@ -1,6 +1,6 @@
 package io.fireweed.cli.packed;
 
-import io.fireweed.cli.print.ShellWord;
+import io.fireweed.format.text.ShellWord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

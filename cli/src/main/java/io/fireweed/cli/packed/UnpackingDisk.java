@@ -208,8 +208,9 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
                 new UnsupportedException(
                     "%s: expected a snapshot packed with %s, found something else packed with it"
                         .formatted(path, packing.word()),
-                    "unpack it and look at it with: fireweed inspect FILE; unpacking: "
-                        + packing.unpacking(path)));
+                    "unpack it: "
+                        + packing.unpacking(path)
+                        + "\nhint: then look at it with: fireweed inspect FILE"));
   }
 
   private static void copy(InputStream in, byte[] head, Target target, Progress progress)

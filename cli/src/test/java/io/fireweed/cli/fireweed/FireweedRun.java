@@ -1,17 +1,41 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Dialect;
+import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Terminal;
+import io.fireweed.fixtures.HintCheck;
+import io.fireweed.fixtures.ProgramRun;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// One call of `fireweed` inside this process: its exit code and what it printed.
 record FireweedRun(int exitCode, String out, String err) {
+  private static final Command PROGRAM = Fireweed.program();
+  private static final Command FRAME = PROGRAM.withActions(_ -> _ -> ExitCode.DONE);
+  private static final HintCheck HINTS = newHintCheck();
+
+  /// Runs it, and tries the commands that it prints.
   static FireweedRun of(Object... words) {
+    List<String> texts = Stream.of(words).map(Object::toString).toList();
+    ProgramRun run = run(PROGRAM, texts, Map.of());
+    HINTS.check(String.join(" ", texts), run.out() + "\n" + run.err(), Map.of());
+    return new FireweedRun(run.exitCode(), run.out(), run.err());
+  }
+
+  static HintCheck newHintCheck() {
+    return new HintCheck(
+        (words, environment) -> run(FRAME, words, environment),
+        (words, environment) -> run(PROGRAM, words, environment));
+  }
+
+  private static ProgramRun run(
+      Command program, List<String> words, Map<String, String> environment) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Terminal terminal =
@@ -19,11 +43,14 @@ record FireweedRun(int exitCode, String out, String err) {
             new PrintStream(out, false, StandardCharsets.UTF_8),
             new PrintStream(err, true, StandardCharsets.UTF_8),
             false,
-            Map.of());
-    String[] texts = List.of(words).stream().map(Object::toString).toArray(String[]::new);
-    int exitCode = new CommandLine(Fireweed.program(), Dialect.FIREWEED, terminal).run(texts);
-    return new FireweedRun(
-        exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+            environment);
+    int exitCode =
+        new CommandLine(program, Dialect.FIREWEED, terminal).run(words.toArray(String[]::new));
+    return new ProgramRun(
+        words,
+        exitCode,
+        out.toString(StandardCharsets.UTF_8),
+        err.toString(StandardCharsets.UTF_8));
   }
 
   List<String> lines() {

@@ -305,7 +305,8 @@ class RepositoryPointsIT extends BackupScene {
         .doesNotContain(".fireweed-point");
     repo.restore("latest", plan, work, "--plan").requireExit(0);
     repo.restore("rev:10", plan, work).requireExit(5);
-    assertThat(repo.restore("proven", plan, work).requireExit(3).err()).contains("REPO@latest");
+    assertThat(repo.restore("proven", plan, work).requireExit(3).err())
+        .contains(repo.root + "@latest");
     assertThat(repo.restore("latest", plan, folder.resolve("etcd")).requireExit(4).err())
         .doesNotContain("point: ");
     assertThat(repo.files("")).isEqualTo(stored);

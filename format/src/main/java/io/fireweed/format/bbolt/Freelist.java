@@ -2,6 +2,7 @@ package io.fireweed.format.bbolt;
 
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.text.ShellWord;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -134,7 +135,7 @@ final class Freelist {
       if (free.get(at) || pending.get(at)) {
         throw new CorruptException(
             "%s: page %d: expected one use, found it freed twice".formatted(name, at),
-            "check the file with `fireweed verify`");
+            "check the file with: fireweed verify " + ShellWord.of(name));
       }
     }
     pending.set(first, end);

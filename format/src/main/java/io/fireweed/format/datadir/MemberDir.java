@@ -7,6 +7,7 @@ import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.snap.SnapName;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.SegmentName;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -188,7 +189,7 @@ public record MemberDir(Path dataDir, Path walDir) {
     for (Path path : disk.list(dataDir)) {
       String name = String.valueOf(path.getFileName());
       if ((name.equals(DB) || name.endsWith(".db")) && disk.kind(path) == FileKind.REGULAR) {
-        return "to look at a file in it, name the file: fireweed verify " + path;
+        return "to look at a file in it, name the file: fireweed verify " + ShellWord.of(path);
       }
     }
     List<MemberDir> below = below(disk);

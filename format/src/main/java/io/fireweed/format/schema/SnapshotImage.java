@@ -7,6 +7,7 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -196,7 +197,7 @@ public final class SnapshotImage implements AutoCloseable {
                       invalid.computed().toHex()),
               "the file changed after it was saved; use another snapshot, or look at it with:"
                   + " fireweed verify "
-                  + db.path());
+                  + ShellWord.of(db.path()));
     }
   }
 

@@ -24,7 +24,8 @@ import java.util.Optional;
 ///
 /// Source: etcd wal/wal.go and wal/repair.go, 3.4.23 to 3.7.1.
 public final class StrictWal {
-  private static final String SALVAGE = "fireweed salvage reads what can be proven";
+  private static final String SALVAGE =
+      "to bring back what can be proven: fireweed salvage DIR... --output FILE";
 
   private StrictWal() {}
 

@@ -101,7 +101,7 @@ public final class WalContinuation {
     if (survey.segments().isEmpty()) {
       throw new NotFoundException(
           survey.directory() + ": a segment expected, found none",
-          "the log is lost: fireweed salvage makes a new member of what is left");
+          "the log is lost; to bring back what is left: fireweed salvage DIR... --output FILE");
     }
   }
 
@@ -109,7 +109,7 @@ public final class WalContinuation {
     if (!place.file().equals(survey.segments().getLast().file())) {
       throw new RefusedException(
           place + ": a state that commits this snapshot expected behind it, found none",
-          "fireweed salvage reads what can be proven");
+          "to bring back what can be proven: fireweed salvage DIR... --output FILE");
     }
   }
 

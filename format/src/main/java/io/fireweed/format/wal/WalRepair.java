@@ -62,7 +62,8 @@ public final class WalRepair {
         }
         case UNDONE, DAMAGE ->
             throw new RefusedException(
-                finding.message(), "fireweed salvage reads what can be proven");
+                finding.message(),
+                "to bring back what can be proven: fireweed salvage DIR... --output FILE");
       }
     }
     return tail;

@@ -26,6 +26,7 @@ import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.it.hint.TriedHints;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -118,6 +119,8 @@ final class Saver {
         new Terminal(
             new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8), false, variables);
     int exit = new CommandLine(Fireweed.program(), Dialect.FIREWEED, terminal).run(words);
+    TriedHints.check(
+        String.join(" ", words), out.toString(UTF_8) + "\n" + err.toString(UTF_8), variables);
     return new ProgramRun(List.of(words), exit, out.toString(UTF_8), err.toString(UTF_8));
   }
 

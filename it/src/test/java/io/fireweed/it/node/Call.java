@@ -8,6 +8,7 @@ import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.it.hint.TriedHints;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -33,7 +34,13 @@ final class Call {
   /// @param context is shown when the command does not do what was expected
   Call(String name, Supplier<String> context, Work work) {
     this.context = context;
-    this.exit = new FutureTask<>(() -> work.run(new PrintStream(said, true, UTF_8)));
+    this.exit =
+        new FutureTask<>(
+            () -> {
+              int code = work.run(new PrintStream(said, true, UTF_8));
+              TriedHints.check(name, said.toString(UTF_8), Map.of());
+              return code;
+            });
     this.thread = Thread.ofPlatform().daemon().name(name).start(exit);
   }
 

@@ -11,6 +11,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.MetaRows;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.LenientWal;
 import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wal.WalFinding;
@@ -73,7 +74,7 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
     if (dbs.isEmpty()) {
       throw new NotFoundException(
           place.db() + ": expected the db of a member, found none",
-          "fireweed doctor " + place.dataDir());
+          "fireweed doctor " + ShellWord.of(place.dataDir()));
     }
     Path newest = dbs.contains(place.db()) ? place.db() : dbs.getLast();
     for (Path db : dbs) {
@@ -128,7 +129,7 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
                   + ": "
                   + beyond.told()
                   + "; if etcd ran with --wal-dir: fireweed salvage "
-                  + place.dataDir()
+                  + ShellWord.of(place.dataDir())
                   + " --wal-dir WAL --output FILE");
       case Beyond.Writes _, Beyond.Gap _, Beyond.OtherDb _, Beyond.DamagedDb _, Beyond.Damaged _ ->
           Optional.of(place.dataDir() + ": " + beyond.told() + "; to see all of it: " + salvage());
@@ -150,7 +151,11 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
     String found = place.dataDir() + ": expected a db that holds every write of its log, found: ";
     String flag = beyond instanceof Beyond.DamagedDb ? "--accept-damage" : "--skip-hash-check";
     String alone =
-        "; the db by itself: fireweed restore " + db + " " + flag + " --members M --output-dir NEW";
+        "; the db by itself: fireweed restore "
+            + ShellWord.of(db)
+            + " "
+            + flag
+            + " --members MEMBERS --output-dir NEW";
     switch (beyond) {
       case Beyond.Nothing _ -> {}
       case Beyond.NoLog _ ->
@@ -162,13 +167,19 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
       case Beyond.Writes _, Beyond.Gap _, Beyond.OtherDb _, Beyond.DamagedDb _, Beyond.Damaged _ ->
           throw new RefusedException(
               found + beyond.told(),
-              "the log may hold acknowledged writes: " + salvage() + ", then restore FILE" + alone);
+              "the log may hold acknowledged writes: "
+                  + salvage()
+                  + "; then restore that file"
+                  + alone);
     }
   }
 
   private String salvage() {
-    String wal = place.equals(MemberDir.of(place.dataDir())) ? "" : " --wal-dir " + place.walDir();
-    return "fireweed salvage " + place.dataDir() + wal + " --output FILE";
+    String wal =
+        place.equals(MemberDir.of(place.dataDir()))
+            ? ""
+            : " --wal-dir " + ShellWord.of(place.walDir());
+    return "fireweed salvage " + ShellWord.of(place.dataDir()) + wal + " --output FILE";
   }
 
   private static Optional<Beyond> trouble(DbEvidence db) {

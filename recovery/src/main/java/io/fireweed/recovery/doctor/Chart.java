@@ -2,6 +2,7 @@ package io.fireweed.recovery.doctor;
 
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.schema.EtcdVersion;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.doctor.Complaint.Severity;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,9 +29,11 @@ final class Chart {
   /// {@return the command that gets everything out of this directory}
   String salvage() {
     String walDir =
-        place.equals(MemberDir.of(place.dataDir())) ? "" : " --wal-dir " + place.walDir();
+        place.equals(MemberDir.of(place.dataDir()))
+            ? ""
+            : " --wal-dir " + ShellWord.of(place.walDir());
     return "fireweed salvage "
-        + place.dataDir()
+        + ShellWord.of(place.dataDir())
         + walDir
         + " --output salvaged.db   (add the directories of the other members)";
   }

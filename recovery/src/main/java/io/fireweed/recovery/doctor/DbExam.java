@@ -14,6 +14,7 @@ import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.check.SchemaCheck;
 import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.format.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,7 +70,7 @@ final class DbExam {
         chart.damage(
             Cause.DB_MISPLACED,
             other + ": a file named db where etcd does not look; expected at " + path,
-            "see what it is: fireweed verify " + other);
+            "see what it is: fireweed verify " + ShellWord.of(other));
       }
     }
   }
@@ -82,7 +83,7 @@ final class DbExam {
           path
               + ": ends in a SHA-256: a snapshot was copied here instead of being restored; its"
               + " members and log positions are those of the old cluster",
-          "fireweed restore " + path + " --members members.yaml --output-dir NEW");
+          "fireweed restore " + ShellWord.of(path) + " --members MEMBERS --output-dir NEW");
     }
   }
 
@@ -121,7 +122,12 @@ final class DbExam {
         .forEach(finding -> damaged(path + ": " + finding.message()));
     if (report.findingCount() > SHOWN_FINDINGS) {
       long more = report.findingCount() - SHOWN_FINDINGS;
-      damaged(path + ": " + more + " more findings; all of them: fireweed verify " + path);
+      damaged(
+          path
+              + ": "
+              + more
+              + " more findings; all of them: fireweed verify "
+              + ShellWord.of(path));
     }
     Optional<Meta> older = file.older();
     if (older.isPresent()) {
@@ -139,7 +145,10 @@ final class DbExam {
     String message = path + ": " + finding.message();
     switch (finding.severity()) {
       case ERROR ->
-          chart.damage(Cause.DB_ROWS_DAMAGED, message, "see all of them: fireweed verify " + path);
+          chart.damage(
+              Cause.DB_ROWS_DAMAGED,
+              message,
+              "see all of them: fireweed verify " + ShellWord.of(path));
       case WARNING -> {
         if (!isToldElsewhere(finding)) {
           chart.warn(Cause.DB_ROWS, message);

@@ -4,6 +4,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.MemberFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,13 +79,13 @@ final class DirectoryExam {
       chart.warn(
           Cause.OTHER_OWNER,
           "owner expected %s, as of %s, found %s".formatted(owner.getName(), member, some(foreign)),
-          "chown -R %s %s".formatted(owner.getName(), member));
+          "chown -R %s %s".formatted(ShellWord.of(owner.getName()), ShellWord.of(member)));
     }
     if (!closed.isEmpty()) {
       chart.warn(
           Cause.CLOSED_MODE,
           "mode expected to let the owner read and write, found " + some(closed),
-          "chmod -R u+rwX " + member);
+          "chmod -R u+rwX " + ShellWord.of(member));
     }
   }
 

@@ -248,7 +248,8 @@ final class LogExam {
               + log.lastIndex()
               + "; a member that starts on this swallows the next "
               + writes(facts.index() - log.lastIndex()),
-          chart.salvage() + ", then fireweed restore salvaged.db --members M --output-dir NEW");
+          chart.salvage()
+              + "; then: fireweed restore salvaged.db --members MEMBERS --output-dir NEW");
     } else if (DirectoryState.of(disk, survivor).beyond() instanceof Beyond.Writes) {
       chart.note(
           Cause.WAL_AHEAD_OF_DB,
@@ -323,7 +324,9 @@ final class LogExam {
           who
               + ", as a restore by 3.4 leaves it; 3.4 and 3.5 start, 3.6 panics,"
               + " 3.7 gets no leader",
-          "before an upgrade: fireweed salvage, then fireweed restore");
+          "before an upgrade: "
+              + chart.salvage()
+              + "; then: fireweed restore salvaged.db --members MEMBERS --output-dir NEW");
     } else if (!chart.has(Cause.ZOMBIE_MEMBER)) {
       chart.warn(Cause.ZOMBIE_MEMBER, who + "; harmless up to 3.5, real members from 3.6 on");
     }

@@ -12,6 +12,7 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.check.SchemaFit;
 import io.fireweed.format.schema.check.SchemaFit.Misfit;
 import io.fireweed.format.schema.check.SchemaFit.Weight;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.util.Optional;
@@ -72,8 +73,8 @@ final class RowExam {
           chart.warn(
               Cause.ALARM,
               what + "; members disagreed about their data",
-              "compare the members' dbs: fireweed verify DIR prints the HashKV of each; replace"
-                  + " the one that differs");
+              "replace the member whose HashKV differs; to see that of this one: fireweed verify "
+                  + ShellWord.of(chart.place().dataDir()));
     }
   }
 

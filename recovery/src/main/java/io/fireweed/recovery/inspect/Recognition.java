@@ -7,6 +7,7 @@ import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.snap.SnapName;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.SegmentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -69,7 +70,10 @@ public final class Recognition {
     if (disk.kind(place.memberDir()) == FileKind.DIRECTORY) {
       throw new UnsupportedException(
           path + ": expected one file or a WAL directory, found a data directory",
-          "fireweed doctor " + path + ", or fireweed inspect " + place.db());
+          "fireweed doctor "
+              + ShellWord.of(path)
+              + "; or: fireweed inspect "
+              + ShellWord.of(place.db()));
     }
     throw unknown(path, "a directory without a WAL segment");
   }

@@ -7,6 +7,7 @@ import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.EntryType;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.EtcdVersion;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.EntryCursor;
 import io.fireweed.format.wal.LenientWal;
 import io.fireweed.format.wal.LogPiece;
@@ -45,7 +46,7 @@ record WalVersion(EtcdVersion needed, EtcdVersion cluster) {
     if (!survey.isWhole()) {
       throw new CorruptException(
           member.walDir() + ": log expected whole, found damage: " + survey.findings().getFirst(),
-          "see what is wrong with: fireweed doctor " + member.dataDir());
+          "see what is wrong with: fireweed doctor " + ShellWord.of(member.dataDir()));
     }
     LogPiece log = survey.log();
     long from =

@@ -10,6 +10,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.Draft;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -194,7 +195,9 @@ public final class Restore {
     } else if (!content.isSound()) {
       throw new CorruptException(
           content.told(),
-          content.pages().isClean() ? hint(plan) : "use another snapshot, or: fireweed salvage");
+          content.pages().isClean()
+              ? hint(plan)
+              : "use another snapshot, or what is left of the members: fireweed salvage DIR... --output FILE");
     }
     Examination.Contents contents = content.contents().orElseThrow();
     try (ReadTx tx = image.db().read()) {
@@ -208,8 +211,8 @@ public final class Restore {
   private static String hint(RestorePlan plan) {
     return "use another snapshot, or what is left of the members: fireweed salvage DIR... --output"
         + " FILE; to restore this one without what it lacks: fireweed restore "
-        + plan.source()
-        + " --accept-damage --members M --output-dir NEW";
+        + ShellWord.of(plan.source())
+        + " --accept-damage --members MEMBERS --output-dir NEW";
   }
 
   private static RestoreOutcome.DigestMismatch mismatch(

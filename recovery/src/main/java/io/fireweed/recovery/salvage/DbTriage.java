@@ -24,6 +24,7 @@ import io.fireweed.format.schema.check.SchemaCheck;
 import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.check.SchemaReport;
 import io.fireweed.format.schema.hash.KeyHistory;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.storage.membership.StoredMembership;
 import java.io.IOException;
@@ -175,7 +176,7 @@ final class DbTriage {
     if (count > SHOWN_FINDINGS) {
       damage.add(
           "%s: %d more errors in its %s; all of them: fireweed verify %s"
-              .formatted(path, count - SHOWN_FINDINGS, what, path));
+              .formatted(path, count - SHOWN_FINDINGS, what, ShellWord.of(path)));
     }
   }
 

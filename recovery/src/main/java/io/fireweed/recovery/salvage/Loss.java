@@ -1,6 +1,7 @@
 package io.fireweed.recovery.salvage;
 
 import io.fireweed.format.raftlog.EntryRange;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.salvage.BaseCandidate.Lineage;
 import java.nio.file.Path;
 import java.util.List;
@@ -145,8 +146,8 @@ public sealed interface Loss {
     public String message() {
       return ("%s looks damaged, but is at revision %d, and the logs lead only to %d: it has writes"
               + " that are in no log, as after Go's etcdctl migrate; to use it all the same: fireweed"
-              + " restore %s --accept-damage --members M")
-          .formatted(db, revision, reached, db);
+              + " restore %s --accept-damage --members MEMBERS --output-dir NEW")
+          .formatted(db, revision, reached, ShellWord.of(db));
     }
   }
 

@@ -4,6 +4,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.format.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,6 +45,6 @@ final class OlderSnapshot {
   private static CorruptException damaged(Path path, List<String> damage) {
     return new CorruptException(
         path + ": expected every page and row sound, found " + String.join("; ", damage),
-        "use another snapshot, or see all of it with: fireweed verify " + path);
+        "use another snapshot, or see all of it with: fireweed verify " + ShellWord.of(path));
   }
 }

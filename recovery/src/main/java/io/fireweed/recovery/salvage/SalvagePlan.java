@@ -221,7 +221,7 @@ public record SalvagePlan(
     if (evidence.fragments().isEmpty()) {
       return new CorruptException(
           "expected an intact db or log to start from, found neither",
-          "give the directories of other members, or restore a snapshot: fireweed restore FILE");
+          "give the directories of other members, or restore a snapshot: fireweed restore FILE --members MEMBERS --output-dir NEW");
     }
     long first = evidence.fragments().stream().mapToLong(LogFragment::first).min().orElseThrow();
     return first == 1

@@ -162,7 +162,7 @@ public final class KeyMigration {
     TreeAccounts accounts = TreeAccounts.of(tree.store());
     if (!accounts.users().isEmpty() || !accounts.roles().isEmpty()) {
       notes.add(
-          "v2 users (%d) and roles (%d) are not migrated%s; see them: fireweed v2 export --system"
+          "v2 users (%d) and roles (%d) are not migrated%s; see them: fireweed v2 export DIR... --system"
               .formatted(
                   accounts.users().size(),
                   accounts.roles().size(),

@@ -16,6 +16,7 @@ import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.snap.SnapFile;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.v2.StoreMembers;
 import io.fireweed.format.v2.StoreWriter;
 import io.fireweed.format.wal.PaddingDisk;
@@ -139,14 +140,16 @@ public record LegacyBackup(Disk disk, V3State v3) {
         .filter(Loss.Unreachable.class::isInstance)
         .forEach(loss -> damage.add(source.dataDir() + ": " + loss.message()));
     tree.logs().orElseThrow().mixture().ifPresent(damage::add);
-    requireNone(damage);
+    requireNone(
+        damage,
+        "take another member, or get out what survives: fireweed v2 export "
+            + ShellWord.of(source.dataDir()));
     return tree;
   }
 
-  private static void requireNone(List<String> damage) {
+  private static void requireNone(List<String> damage, String hint) {
     if (!damage.isEmpty()) {
-      throw new CorruptException(
-          damage.getFirst(), "take another member, or get out what survives: fireweed v2 --help");
+      throw new CorruptException(damage.getFirst(), hint);
     }
   }
 
@@ -155,7 +158,9 @@ public record LegacyBackup(Disk disk, V3State v3) {
     WalMetadata ids = new WalMetadata(random.nextLong() | 1, random.nextLong() | 1);
     MemberRow only = MemberRow.voter(new MemberId(ids.nodeId()), List.of(PEER_URL), "");
     disk.createDirectories(snap);
-    requireNone(v3.write(disk, tree, List.of(only), snap.resolve("db")));
+    requireNone(
+        v3.write(disk, tree, List.of(only), snap.resolve("db")),
+        "take another member, or get out its v2 keys: fireweed v2 export DIR");
     StoreMembers members = new StoreMembers(tree.store());
     // The version keeps an older release away from a newer db; a v2 store fits them all.
     Optional<EtcdVersion> version = members.version().filter(_ -> v3 == V3State.KEEP);

@@ -15,6 +15,7 @@ import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.EntryType;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.snap.SnapName;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.SegmentName;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.server.cluster.PeerQuestions;
@@ -86,7 +87,7 @@ final class Founding {
               .formatted(left.getFirst(), places.walDir()),
           "its last acknowledged writes were in the log; to bring back what is left:"
               + " fireweed salvage "
-              + places.dataDir()
+              + ShellWord.of(places.dataDir())
               + " --output FILE");
     }
   }

@@ -4,6 +4,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.server.cluster.PeerQuestions;
 import java.time.Duration;
@@ -80,7 +81,8 @@ final class OldMembers {
 
   /// {@return the command that salvages this directory together with those of `others`}
   static String salvage(MemberDir places, List<MemberId> others) {
-    StringBuilder command = new StringBuilder("fireweed salvage ").append(places.dataDir());
+    StringBuilder command =
+        new StringBuilder("fireweed salvage ").append(ShellWord.of(places.dataDir()));
     others.forEach(id -> command.append(" DIR_OF_").append(id));
     if (!places.equals(MemberDir.of(places.dataDir()))) {
       command.append(" --wal-dir ").append(places.walDir());

@@ -7,6 +7,7 @@ import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.EntryType;
 import io.fireweed.format.raftlog.RaftSnapshot;
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.EntryCursor;
 import io.fireweed.raft.log.LogPosition;
 import io.fireweed.raft.log.Storage;
@@ -124,7 +125,7 @@ record Resumption(
     return new RefusedException(
         places.db() + ": " + what,
         "to bring back what can be proven: fireweed salvage "
-            + places.dataDir()
+            + ShellWord.of(places.dataDir())
             + " --output FILE");
   }
 

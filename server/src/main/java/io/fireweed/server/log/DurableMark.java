@@ -5,6 +5,7 @@ import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.LogMark;
 import io.fireweed.format.wal.WalPosition;
 import io.fireweed.format.wal.WalSurvey;
@@ -170,7 +171,7 @@ final class DurableMark implements AutoCloseable {
 
   private static String salvage(MemberDir member) {
     return "to bring back what can be proven: fireweed salvage "
-        + member.dataDir()
+        + ShellWord.of(member.dataDir())
         + " --output FILE";
   }
 
