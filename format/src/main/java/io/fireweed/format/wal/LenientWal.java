@@ -4,6 +4,7 @@ import io.fireweed.format.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Reads whatever can be proven of a WAL and classifies the rest; damage never throws.
@@ -30,6 +31,19 @@ public final class LenientWal {
     Findings findings = new Findings(MAX_FINDINGS);
     WalFiles files = WalFiles.list(disk, walDir, findings);
     return new WalScan(disk, walDir, findings, visitor).run(files.segments());
+  }
+
+  /// {@return whose segment that is, by its beginning alone} So a living member's costs little.
+  public static Optional<WalMetadata> findMetadata(Disk disk, Path file) throws IOException {
+    try (SegmentBytes bytes = new SegmentBytes(disk.openRead(file), (_, _) -> {})) {
+      return Frame.look(bytes, 0) instanceof Frame.Whole(Frame first)
+              && Frame.look(bytes, first.end()) instanceof Frame.Whole(Frame second)
+              && bytes.crc(first.crc(), second.dataOffset(), second.dataLength()) == second.crc()
+              && new RecordDecoder(file, bytes).find(second).orElse(null)
+                  instanceof WalRecord.MetadataRecord found
+          ? Optional.of(found.metadata())
+          : Optional.empty();
+    }
   }
 
   /// {@return what was found in one segment, wherever it lies and whatever it is called}

@@ -1,0 +1,52 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.client.Endpoint;
+import io.fireweed.client.EtcdClient;
+import io.fireweed.format.fault.Fault;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/// Holds a living member against a head as a backup would, and saves nothing.
+public final class HeadCheck {
+  /// A member reads all that a watch is behind.
+  private static final long MAX_WATCHED_REVISIONS = 100_000;
+
+  private HeadCheck() {}
+
+  /// {@return why its cluster is not the one that was saved}
+  ///
+  /// @param head read before this call
+  /// @throws Fault if the member does not answer
+  public static Optional<String> findContradiction(
+      EtcdClient client, Endpoint endpoint, StatusResponse status, Head head, Keys keys)
+      throws IOException {
+    try {
+      Reading now = Reading.take(new LiveMember(client, endpoint, status), InstantSource.system());
+      Continuity continuity = new Continuity(keys, now);
+      Optional<String> plain = continuity.findContradiction(head);
+      return plain.isPresent()
+              || !(continuity.hashesDifferently(head) || readsDifferently(continuity, head))
+          ? plain
+          : Optional.of("revision " + head.revision() + " reads differently");
+    } catch (MemberFailure failure) {
+      throw failure.fault();
+    }
+  }
+
+  private static boolean readsDifferently(Continuity continuity, Head head) throws IOException {
+    Reading now = continuity.now();
+    if (now.compactRevision() > head.revision()
+        || now.revision() - head.revision() > MAX_WATCHED_REVISIONS) {
+      return false;
+    }
+    try (WatchRows rows = new WatchRows(now, head.position())) {
+      return !continuity.hasRowsOf(head, rows).orElse(true);
+    } catch (Overtaken unknown) {
+      return false;
+    }
+  }
+}
