@@ -69,6 +69,8 @@ class RecoveryUnitsIT {
                   .filter(tie -> !tie.startsWith("Reference")))
           .containsOnly("Wants", "After");
       assertThat(dump).contains("fireweed-guard.refused");
+      // A member that joins is ready only when it has all the data.
+      assertThat(dump).contains("TimeoutStartSec: infinity");
     }
   }
 
