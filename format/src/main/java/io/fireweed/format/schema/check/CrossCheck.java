@@ -218,7 +218,8 @@ final class CrossCheck {
     }
     for (UserRow user : small.users.values()) {
       for (Bytes role : user.roles()) {
-        if (!small.roles.contains(role)) {
+        // The role root needs no row: etcd grants it, and all rights by it, without one.
+        if (!role.equals(ROOT) && !small.roles.contains(role)) {
           findings.add(
               Severity.WARNING,
               "bucket authUsers: role of user " + user.name(),
