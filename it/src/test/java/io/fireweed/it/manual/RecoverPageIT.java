@@ -112,6 +112,54 @@ class RecoverPageIT {
     assertThat(greeting(3)).isEqualTo("later");
   }
 
+  @Test
+  void aHealthyClusterGoesBackInTime() throws Exception {
+    backUp();
+    operator.type("export REV=2");
+    assertThat(operator.follow(runbook, "Go back in time")).contains("greeting", "revision 2");
+    operator.follow(runbook, "Stop the healthy cluster");
+    finish(begin("Start it at the earlier point", 1, 2, 3));
+    assertThat(greeting(3)).isEqualTo("hello");
+    assertThat(operator.type("fireweed get $REPO@rev:3 greeting")).contains("later");
+  }
+
+  @Test
+  void oneOfTwoHistoriesIsChosen() throws Exception {
+    backUp();
+    String good = histories().getFirst();
+    crash();
+    operator.type("rm -r m?.data");
+    operator.found(3);
+    etcdctl(1, "put stranger yes");
+    operator.attempt("fireweed backup -c fireweed.yaml");
+    operator.type("export GOOD=" + good);
+    operator.type(
+        "export OTHER="
+            + histories().stream().filter(id -> !id.equals(good)).findFirst().orElseThrow());
+    assertThat(runbook.steps())
+        .filteredOn(step -> step.heading().equals("Two histories"))
+        .singleElement()
+        .satisfies(
+            step -> assertThat(operator.attempt(step.command()).out()).contains("conflict  "));
+    assertThat(operator.follow(runbook, "Look into both"))
+        .containsSubsequence("greeting", "stranger");
+    operator.follow(runbook, "Stop the wrong cluster");
+    finish(begin("Recover the good history", 1, 2, 3));
+    assertThat(greeting(3)).isEqualTo("hello");
+    assertThat(operator.type("fireweed get $REPO@latest stranger --history $OTHER"))
+        .contains("yes");
+    operator.type("fireweed backup -c fireweed.yaml");
+    assertThat(operator.follow(runbook, "Remove the other history")).doesNotContain("conflict");
+  }
+
+  private List<String> histories() {
+    return Pattern.compile("\"history\":\"([^\"]+)")
+        .matcher(operator.attempt("fireweed points $REPO -w json").out())
+        .results()
+        .map(found -> found.group(1))
+        .toList();
+  }
+
   private Page here(Page written) {
     return new Page(
         written.name(),
@@ -119,7 +167,7 @@ class RecoverPageIT {
             .text()
             .replace("/mnt/", folder + "/")
             .replace("dport 2379", "dport " + operator.addresses().port("2379"))
-            .replaceAll("(?m)^fireweed (node \\w+|recover)", "$0 -c fireweed.yaml"));
+            .replaceAll("(?m)^fireweed (node \\w+|recover|backup)", "$0 -c fireweed.yaml"));
   }
 
   /// The backup has the greeting "hello", the disks have "later".
@@ -147,6 +195,7 @@ class RecoverPageIT {
         "sed -n 's/^#> //p' recovery-kit.txt >>fireweed.yaml; fireweed backup -c fireweed.yaml");
     etcdctl(1, "put greeting later");
     operator.type("export FIREWEED_IDENTITY=recovery-kit.txt");
+    operator.type("export REPO=file:" + folder.resolve("backup/etcd"));
     terminals.submit(this::serve);
   }
 
