@@ -82,7 +82,7 @@ final class BackupVerb {
       } catch (Fault | IOException failure) {
         // The other clusters are saved all the same.
         call.terminal().err().println(cluster.name() + ": the backup failed");
-        code = Failures.tell(failure, Dialect.FIREWEED, call.terminal());
+        code = Failures.tell(failure, Dialect.FIREWEED, Hints.about(cluster.name(), call));
       }
       worst = worst == ExitCode.DONE ? code : worst;
     }

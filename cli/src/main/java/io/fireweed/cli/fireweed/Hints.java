@@ -11,6 +11,8 @@ import io.fireweed.cli.command.Terminal;
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 
 /// Runs a verb so that the commands which it advises can be typed as they are printed.
@@ -23,22 +25,38 @@ record Hints(Action verb) implements Action {
 
   @Override
   public ExitCode run(Invocation call) {
-    Terminal plain = call.terminal();
-    boolean showsData = !WITHOUT_DATA.contains(call.path().get(1).name());
-    Advice advice =
-        new Advice(new CallFacts(call), showsData ? Advice.Lines.REMARKS : Advice.Lines.ALL);
-    Terminal terminal =
-        new Terminal(
-            plain.in(),
-            showsData ? plain.out() : new RewordingStream(plain.out(), advice),
-            new RewordingStream(plain.err(), advice),
-            plain.interactive(),
-            plain.environment());
+    Terminal terminal = advising(call);
     try {
       return verb.run(
           new Invocation(call.path(), call.arguments(), call.afterDash(), call.flags(), terminal));
     } catch (Fault | CommandFailure | IOException | UncheckedIOException failure) {
       return Failures.tell(failure, Dialect.FIREWEED, terminal);
     }
+  }
+
+  /// {@return where a call that goes through several clusters tells what concerns one of them}
+  static Terminal about(String cluster, Invocation call) {
+    Map<String, String> given = new HashMap<>(call.flags().given());
+    given.put(RepositoryAccess.CLUSTER, cluster);
+    return advising(
+        new Invocation(
+            call.path(),
+            call.arguments(),
+            call.afterDash(),
+            new Invocation.FlagValues(call.flags().known(), given),
+            call.terminal()));
+  }
+
+  private static Terminal advising(Invocation call) {
+    Terminal plain = call.terminal();
+    boolean showsData = !WITHOUT_DATA.contains(call.path().get(1).name());
+    Advice advice =
+        new Advice(new CallFacts(call), showsData ? Advice.Lines.REMARKS : Advice.Lines.ALL);
+    return new Terminal(
+        plain.in(),
+        showsData ? plain.out() : new RewordingStream(plain.out(), advice),
+        new RewordingStream(plain.err(), advice),
+        plain.interactive(),
+        plain.environment());
   }
 }

@@ -8,6 +8,7 @@ import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.fixtures.HintCheck;
 import io.fireweed.format.fault.RefusedException;
@@ -109,6 +110,18 @@ class HintsTest {
   void otherMachinesAreNotGivenTheIdOfThisOne() {
     assertThat(hint("node join -c f --machine-id m --from d", "on each: fireweed node recover"))
         .isEqualTo("hint: on each: fireweed node recover -c f");
+  }
+
+  @Test
+  void aBackupOfSeveralClustersNamesTheOneThatFailed() {
+    Action failing =
+        call ->
+            Failures.tell(
+                new RefusedException("no", "try: fireweed save r -c FILE; or wait"),
+                Dialect.FIREWEED,
+                Hints.about("events", call));
+    assertThat(run("backup -c f", Map.of(), failing))
+        .endsWith("hint: try: fireweed save r -c f --cluster events\n      or wait");
   }
 
   @Test

@@ -36,7 +36,10 @@ final class ProjectFiles {
 
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-              files.add(file);
+              // In a second work tree, .git is a file.
+              if (!NOT_OURS.contains(file.getFileName().toString())) {
+                files.add(file);
+              }
               return FileVisitResult.CONTINUE;
             }
           });
