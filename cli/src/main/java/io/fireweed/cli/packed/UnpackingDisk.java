@@ -182,7 +182,7 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
       looked.add(folder + " has " + Humanize.bytes(free));
     }
     throw new IOException(
-        ("%s: unpacked it takes %s, and %s\nhint: name a folder with room: TMPDIR=DIR fireweed ...; or unpack it there: %s")
+        "%s: unpacked it takes %s, and %s\nhint: name a folder with room: TMPDIR=DIR fireweed ...; or unpack it there: %s"
             .formatted(
                 path,
                 Humanize.bytes(expected),
@@ -229,7 +229,7 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
       if (done % SPARE_BYTES < count
           && Files.getFileStore(target.folder()).getUsableSpace() < SPARE_BYTES) {
         throw new IOException(
-            ("%s: %s is full after %s of it were unpacked there\nhint: name another: TMPDIR=DIR fireweed ...")
+            "%s: %s is full after %s of it were unpacked there\nhint: name another: TMPDIR=DIR fireweed ..."
                 .formatted(target.path(), target.folder(), Humanize.bytes(done)));
       }
       target.file().write(ByteBuffer.wrap(piece, 0, count), done);
