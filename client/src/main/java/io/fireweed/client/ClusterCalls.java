@@ -198,6 +198,10 @@ final class ClusterCalls {
     return ClientInterceptors.intercept(authenticated(endpoint), new LeaderWanted());
   }
 
+  boolean holdsToken() {
+    return !token.isEmpty();
+  }
+
   /// Lets the next call ask for a new token.
   void forgetToken() {
     loggedIn = false;

@@ -81,6 +81,11 @@ public final class EtcdClient implements AutoCloseable {
     return endpoints.stream().anyMatch(one -> one.transport() == Endpoint.Transport.PLAIN);
   }
 
+  /// {@return whether its calls bear a token: a login gets none while authentication is off}
+  public boolean holdsToken() {
+    return calls.holdsToken();
+  }
+
   /// {@return the endpoints, in the order given}
   public List<Endpoint> endpoints() {
     return options.endpoints();

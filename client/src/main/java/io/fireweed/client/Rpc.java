@@ -35,6 +35,8 @@ import io.fireweed.api.rpc.AuthUserListRequest;
 import io.fireweed.api.rpc.AuthUserListResponse;
 import io.fireweed.api.rpc.AuthUserRevokeRoleRequest;
 import io.fireweed.api.rpc.AuthUserRevokeRoleResponse;
+import io.fireweed.api.rpc.AuthenticateRequest;
+import io.fireweed.api.rpc.AuthenticateResponse;
 import io.fireweed.api.rpc.ClusterGrpc;
 import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.api.rpc.CompactionResponse;
@@ -144,6 +146,8 @@ public final class Rpc<Q, A> {
       new Rpc<>("disabling of authentication", Kind.WRITE, AuthGrpc::getAuthDisableMethod);
   public static final Rpc<AuthStatusRequest, AuthStatusResponse> AUTH_STATUS =
       new Rpc<>("status of authentication", Kind.READ, AuthGrpc::getAuthStatusMethod);
+  public static final Rpc<AuthenticateRequest, AuthenticateResponse> AUTHENTICATE =
+      new Rpc<>("login", Kind.READ, AuthGrpc::getAuthenticateMethod);
   public static final Rpc<AuthUserAddRequest, AuthUserAddResponse> USER_ADD =
       new Rpc<>("addition of a user", Kind.WRITE, AuthGrpc::getUserAddMethod);
   public static final Rpc<AuthUserGetRequest, AuthUserGetResponse> USER_GET =

@@ -1,20 +1,22 @@
 package io.fireweed.archive.capture;
 
+import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.AuthRoleGetRequest;
 import io.fireweed.api.rpc.AuthRoleListRequest;
 import io.fireweed.api.rpc.AuthStatusRequest;
 import io.fireweed.api.rpc.AuthStatusResponse;
 import io.fireweed.api.rpc.AuthUserGetRequest;
 import io.fireweed.api.rpc.AuthUserListRequest;
+import io.fireweed.api.rpc.AuthenticateRequest;
+import io.fireweed.api.rpc.AuthenticateResponse;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
-import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
-import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoWriter;
-import java.util.List;
 import java.util.Optional;
 
 /// A short text that changes when users or roles do.
@@ -34,8 +36,7 @@ final class Accounts {
           member.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance());
       return BY_REVISION + status.getAuthRevision() + (status.getEnabled() ? ":on" : ":off");
     }
-    ProtoWriter all =
-        new ProtoWriter().varint(1, refusesStrangers(cluster.options(), member) ? 1 : 0);
+    ProtoWriter all = new ProtoWriter().varint(1, isOn(cluster.options(), member) ? 1 : 0);
     for (String user :
         member.ask(Rpc.USER_LIST, AuthUserListRequest.getDefaultInstance()).getUsersList()) {
       all.utf8(2, user);
@@ -69,20 +70,41 @@ final class Accounts {
             : "members changed, so that users and roles cannot be compared");
   }
 
+  /// {@return whether a change that was taken back leaves no trace in it}
+  static boolean isOfLists(String accounts) {
+    return !accounts.startsWith(BY_REVISION);
+  }
+
   private static boolean hasAuthStatus(String version) {
     return !version.isEmpty() && !version.matches("3\\.[0-4]\\..*");
   }
 
-  private static boolean refusesStrangers(ClientOptions options, LiveMember member) {
-    if (options.login().isEmpty()) {
+  /// Only a login tells whether authentication is on: a certificate gets in either way.
+  private static boolean isOn(ClientOptions options, LiveMember member) {
+    if (member.client().holdsToken()) {
+      return true;
+    }
+    if (options.login().isPresent() || options.tls().identity().isEmpty()) {
       return false;
     }
-    try (EtcdClient stranger =
-        EtcdClient.open(ClientOptions.of(List.of(member.endpoint())).withTls(options.tls()))) {
-      long _ = new LiveMember(stranger, member.endpoint(), member.first()).revision();
-      return false;
-    } catch (RefusedException refused) {
+    try {
+      AuthenticateResponse _ =
+          member
+              .client()
+              .askOnce(
+                  member.endpoint(),
+                  Rpc.AUTHENTICATE,
+                  AuthenticateRequest.getDefaultInstance(),
+                  LiveMember.CALL_LIMIT);
       return true;
+    } catch (Fault refusal) {
+      if (CallWords.isAbout(refusal, EtcdError.AUTH_FAILED)) {
+        return true;
+      }
+      if (CallWords.isAbout(refusal, EtcdError.AUTH_NOT_ENABLED)) {
+        return false;
+      }
+      throw new MemberFailure(refusal);
     }
   }
 }

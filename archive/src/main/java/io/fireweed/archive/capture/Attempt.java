@@ -8,6 +8,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.fault.CorruptException;
@@ -21,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// One try to save all that a cluster has now, from one of its members.
 final class Attempt {
@@ -39,7 +41,10 @@ final class Attempt {
   private final Reading now;
   private final Continuity continuity;
 
-  private final String accounts;
+  private final Backlog backlog;
+  private final LastRow lastRow;
+  private final Leases leases;
+  private final Staleness staleness;
   private final Meanwhile meanwhile;
 
   /// As they were surveyed, or as a later base has them.
@@ -48,6 +53,9 @@ final class Attempt {
   /// Why a new history begins, if one does.
   private Optional<String> beginning;
 
+  /// Whether a snapshot may be taken only to spare the member.
+  private boolean hasChoice;
+
   Attempt(Run run, LiveCluster cluster, LiveMember member) throws IOException {
     this.run = run;
     this.writer = run.writer();
@@ -55,6 +63,8 @@ final class Attempt {
     this.meanwhile = new Meanwhile(run);
     this.now = Reading.take(member, run.clock());
     this.continuity = new Continuity(run.keys(), now);
+    this.backlog = new Backlog(run.workspace(), now);
+    this.lastRow = new LastRow(run.workspace());
     this.beginning =
         writer
             .findHead()
@@ -65,14 +75,23 @@ final class Attempt {
     } else if (beginning.isPresent() && writer.findHead().isPresent()) {
       run.doubt(cluster, member, beginning.get() + " at " + member);
     }
-    Optional<Bytes> known =
-        beginning.isEmpty() ? run.workspace().find(SURROUNDINGS) : Optional.empty();
-    this.surroundings =
-        Survey.take(cluster, now, known.map(bytes -> Surroundings.decode(bytes, SURROUNDINGS)));
-    this.accounts = Accounts.of(cluster, member, surroundings, run.keys());
+    Optional<Surroundings> known =
+        beginning.isEmpty()
+            ? run.workspace()
+                .find(SURROUNDINGS)
+                .map(bytes -> Surroundings.decode(bytes, SURROUNDINGS))
+            : Optional.empty();
+    this.leases = new Leases(cluster, now, known.map(Surroundings::leases).orElse(new TreeMap<>()));
+    this.surroundings = Survey.take(cluster, now, known);
+    this.staleness = Staleness.of(accountsNow(), run.keys(), surroundings);
+  }
+
+  private String accountsNow() {
+    return Accounts.of(cluster, now.member(), surroundings, run.keys());
   }
 
   void carryOut() throws IOException {
+    hasChoice = hasRoomForSnapshot() && new FailedBases(run.workspace()).areFew();
     if (beginning.isEmpty() && continuity.hashesDifferently(writer.head())) {
       readsDifferently();
     }
@@ -128,24 +147,79 @@ final class Attempt {
       if (now.revision() - saved > MAX_WATCHED_REVISIONS && hasRoomForSnapshot()) {
         throw new Overtaken("the backup was " + (now.revision() - saved) + " revisions behind");
       }
-      try (WatchRows rows = new WatchRows(now, writer.head().position())) {
-        if (!continuity.hasRowsOf(writer.head(), rows).orElse(true)) {
-          readsDifferently();
-          return Optional.empty();
-        }
-        see();
-        if (now.revision() > saved || !writer.head().hasSurroundings(surroundings.digest())) {
-          writer.saveSegments(
-              rows,
-              new HistoryWriter.Goal(
-                  now, now.revision(), now.answered(), surroundings, now::compactRevisionNow));
-        }
+      if (hasChoice) {
+        giveWayTo(backlog.findExcess(writer.head(), leases));
+      }
+      leases.survey(run.workspace());
+      surroundings = surroundings.withLeases(leases.granted());
+      try (WatchRows watch = new WatchRows(now, writer.head().position(), this::beforeFragments)) {
+        saveFrom(lastRow.noting(watch));
         return Optional.empty();
       }
     } catch (Overtaken overtaken) {
       see();
       return Optional.of(overtaken.told());
     }
+  }
+
+  private void beforeFragments(long revision) {
+    if (hasChoice) {
+      giveWayTo(backlog.findFlood(revision));
+    }
+  }
+
+  private static void giveWayTo(Optional<String> reasonForSnapshot) {
+    if (reasonForSnapshot.isPresent()) {
+      throw new Overtaken(reasonForSnapshot.get());
+    }
+  }
+
+  private void saveFrom(RowSource watch) throws IOException {
+    Optional<Boolean> isSame =
+        lastRow.isAt(now.member(), writer.head())
+            ? Optional.of(true)
+            : continuity.hasRowsOf(writer.head(), watch);
+    if (!isSame.orElse(true)) {
+      readsDifferently();
+      return;
+    }
+    see();
+    if (isSame.isEmpty() && now.revision() > writer.head().revision() && !isAdvertised()) {
+      // No known row has shown that keys arrive whole at this address: a witness has to.
+      writer.change(head -> head.witnessedAt(Instant.EPOCH));
+    }
+    if (hasNews()) {
+      writer.saveSegments(
+          watch,
+          new HistoryWriter.Goal(
+              now,
+              now.revision(),
+              now.answered(),
+              this::surroundingsWith,
+              now::compactRevisionNow));
+    }
+    writer.change(head -> head.withFill(backlog.fill()));
+    lastRow.keep(writer.head());
+  }
+
+  private boolean isAdvertised() {
+    return cluster.listOf(now.member()).stream()
+        .anyMatch(
+            member -> member.getClientURLsList().contains(now.member().endpoint().toString()));
+  }
+
+  /// A change of users gets a segment too, which tells readers of it until a base has it.
+  private boolean hasNews() {
+    Head head = writer.head();
+    return now.revision() > head.revision()
+        || !head.hasSurroundings(surroundings.digest())
+        || !head.accountsSaved().equals(staleness.accounts());
+  }
+
+  private Surroundings surroundingsWith(Set<Long> usedLeases) throws IOException {
+    leases.ask(usedLeases);
+    surroundings = surroundings.withLeases(leases.granted());
+    return surroundings;
   }
 
   /// One damaged member is no new history: the others are asked first.
@@ -160,7 +234,9 @@ final class Attempt {
   }
 
   private Head seeing(Head head) {
-    return head.seeing(now.revision(), now.status().getRaftAppliedIndex(), accounts);
+    return staleness
+        .noted(head)
+        .seeing(now.revision(), now.status().getRaftAppliedIndex(), staleness.accounts());
   }
 
   private void reached() {
@@ -179,7 +255,7 @@ final class Attempt {
             && (run.hasTriedBase()
                 || hasPassed(Collections.min(List.of(full, BASE_RETRY)), head.baseTried()));
     return head.findBaseWanted()
-        .or(() -> Accounts.findChange(head.accounts(), accounts))
+        .or(() -> staleness.findReason(head))
         .or(() -> Optional.of("it was asked for").filter(_ -> run.wantsBase()))
         .or(() -> Optional.of("the last one is old").filter(_ -> isOld));
   }
@@ -231,11 +307,10 @@ final class Attempt {
           .forEach(
               member ->
                   run.problem(
-                      "the HashKV of "
-                          + member
-                          + " at revision "
-                          + of.to()
-                          + " differs from what is saved"));
+                      Problem.ofMember(
+                          "the HashKV of %s at revision %d differs from what is saved"
+                              .formatted(member, of.to()),
+                          cluster)));
     } else {
       writer.change(head -> head.witnessedAt(Instant.EPOCH));
     }
@@ -274,7 +349,7 @@ final class Attempt {
       live = GuardedSnapshot.take(now.member(), run.workspace().disk(), file, run.progress());
     } catch (MemberFailure failure) {
       if (failure.fault() instanceof CorruptException) {
-        run.problem("the snapshot of " + now.member() + " was damaged");
+        run.problem(Problem.ofMember("the snapshot of " + now.member() + " was damaged", cluster));
       }
       throw failure;
     }
@@ -302,6 +377,10 @@ final class Attempt {
                 + taken.revision()
                 + " differs from that of the others");
       }
+      if (gap.isPresent()) {
+        leases.learn(taken.surroundings().leases());
+        surroundings = surroundings.withLeases(leases.granted());
+      }
       Optional<String> hole = beginning.isEmpty() ? bridge(taken) : Optional.empty();
       reason = beginning.or(() -> hole).isPresent() ? beginning.or(() -> hole) : reason;
       if (reason.isPresent()) {
@@ -313,6 +392,11 @@ final class Attempt {
       } else {
         run.note("revisions were read from a snapshot, because " + gap.orElseThrow());
       }
+      lastRow.noting(taken.rows()).read(taken.revision(), _ -> {});
+      lastRow.keep(writer.head());
+    }
+    if (!meanwhile.hasSaved()) {
+      writer.change(head -> head.withFill(backlog.fill()));
     }
     if (!writer.head().reached().equals(now.asked().truncatedTo(ChronoUnit.MILLIS))
         && !(meanwhile.hasSaved() && writer.head().reached().isAfter(now.asked()))) {
@@ -334,11 +418,11 @@ final class Attempt {
       if (taken.compactRevision() > saved) {
         throw Overtaken.by(taken.compactRevision(), saved);
       }
-      if (saved < now.revision()) {
+      if (hasNews()) {
         writer.saveSegments(
             taken.rows(),
             new HistoryWriter.Goal(
-                now, now.revision(), now.answered(), surroundings, taken::compactRevision));
+                now, now.revision(), now.answered(), _ -> surroundings, taken::compactRevision));
       }
       if (writer.head().revision() < taken.revision()) {
         writer.saveSegments(
@@ -347,7 +431,7 @@ final class Attempt {
                 now,
                 taken.revision(),
                 Instant.EPOCH,
-                taken.surroundings(),
+                _ -> taken.surroundings(),
                 taken::compactRevision));
       }
       return Optional.empty();
@@ -374,6 +458,8 @@ final class Attempt {
   /// @param isLinked whether segments lead up to it
   private void base(TakenSnapshot taken, Optional<Hearing> hearing, boolean isLinked)
       throws IOException {
+    boolean haveAccountsMoved =
+        Accounts.isOfLists(staleness.accounts()) && !accountsNow().equals(staleness.accounts());
     Optional<HistoryRecord> begun = Optional.empty();
     if (beginning.isPresent()) {
       Catalog others = Catalog.read(run.job().repository(), run.job().cluster().name() + "/");
@@ -386,6 +472,7 @@ final class Attempt {
                   .record(writer.findHead(), beginning.get(), now.answered()));
       run.began(begun.get());
     }
+    List<String> rivals = begun.map(Rivals::of).orElseGet(() -> writer.head().rivals());
     Position position = isLinked ? writer.head().position() : taken.start(run.keys());
 
     Surroundings stored = taken.surroundings();
@@ -400,16 +487,19 @@ final class Attempt {
     failed.tried(run.clock().instant());
     writer.saveBase(
         new HistoryWriter.Base(
-            taken
-                .label(position)
+            staleness
+                .into(taken.label(position))
                 .with("member", now.member().id())
-                .with("version", now.status().getVersion())
-                .with("accounts", accounts),
+                .with("version", now.status().getVersion()),
             taken.file(),
             begun,
-            head -> seeing(head).withSurroundings(surroundings.digest())),
+            head -> seeing(head).withSurroundings(surroundings.digest()).withRivals(rivals)),
         meanwhile);
     failed.stored();
+    if (haveAccountsMoved) {
+      writer.change(
+          head -> head.wantingBase("users or roles changed while the last one was taken"));
+    }
     run.workspace().keepLedger(taken.ledger(), position.link());
     keep(hearing, writer.head().base(), position.link());
   }

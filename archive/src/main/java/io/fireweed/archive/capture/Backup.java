@@ -26,10 +26,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 
 /// One run of a backup: saves what happened since the last, and ends by writing the head.
 public final class Backup {
@@ -69,7 +71,10 @@ public final class Backup {
     } catch (IOException failure) {
       throw new IOException(recorded(failure), failure);
     }
-    run.writer().publish(String.join("; ", run.report().problems()));
+    Rivals.check(run);
+    run.writer()
+        .publish(
+            run.report().problems().stream().map(Problem::text).collect(Collectors.joining("; ")));
     if (run.report().base().isPresent() && run.job().keep().isPresent()) {
       expire(run.job().keep().get());
     }
@@ -95,10 +100,11 @@ public final class Backup {
 
   private void attempts() throws IOException {
     long began = System.nanoTime();
+    Optional<Head> earlier = run.writer().findHead();
     Map<Long, Integer> tries = new HashMap<>();
     for (int attempt = 1; ; attempt++) {
       boolean hasUntried = false;
-      try (LiveCluster cluster = LiveCluster.reach(run.job().cluster().client())) {
+      try (LiveCluster cluster = run.reach()) {
         LiveMember member =
             Collections.min(
                 cluster.voters(), Comparator.comparing(one -> tries.getOrDefault(one.id(), 0)));
@@ -106,6 +112,7 @@ public final class Backup {
         hasUntried = cluster.voters().stream().anyMatch(one -> !tries.containsKey(one.id()));
         new Attempt(run, cluster, member).carryOut();
         inspect(cluster, member);
+        Split.check(run, cluster, member, earlier);
         return;
       } catch (MemberFailure failure) {
         boolean isHopeless =

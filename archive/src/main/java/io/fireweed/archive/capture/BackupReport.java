@@ -18,7 +18,7 @@ public record BackupReport(
     List<StoredObject> stored,
     Optional<StatusHash> base,
     List<String> notes,
-    List<String> problems) {
+    List<Problem> problems) {
   public BackupReport {
     stored = List.copyOf(stored);
     notes = List.copyOf(notes);

@@ -4,6 +4,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.RowSource;
 import io.fireweed.format.schema.ClusterId;
 import java.io.IOException;
 import java.util.Optional;
@@ -68,7 +69,7 @@ record Continuity(Keys keys, Reading now) {
   }
 
   /// {@return whether the head's last revision reads as it did; nothing if it cannot be read}
-  Optional<Boolean> hasRowsOf(Head head, WatchRows rows) throws IOException {
+  Optional<Boolean> hasRowsOf(Head head, RowSource rows) throws IOException {
     return Chain.tip(keys, rows, head.revision(), now::compactRevisionNow)
         .hasRowsOf(head.position());
   }

@@ -13,6 +13,11 @@ record FailedBases(Workspace workspace) {
   private static final int TRIES_WITHOUT_PAUSE = 3;
   private static final Duration PAUSE = Duration.ofMinutes(5);
 
+  /// {@return whether the store has been taking them}
+  boolean areFew() throws IOException {
+    return read().longAt(0) < TRIES_WITHOUT_PAUSE;
+  }
+
   /// @throws UnavailableException if it is too early for another snapshot
   void requireRested(Instant now) throws IOException {
     Bytes noted = read();

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -33,13 +34,20 @@ public final class GuardedSnapshot {
 
   private GuardedSnapshot() {}
 
+  /// @param problems if members disagree with the one that gave it
+  public record Saved(LiveSnapshot snapshot, List<Problem> problems) {
+    public Saved {
+      problems = List.copyOf(problems);
+    }
+  }
+
   /// Saves a sound snapshot of a follower that has every acknowledged write, else of the leader.
   ///
   /// @param target must not exist; appears whole or not at all
-  public static LiveSnapshot save(ClientOptions options, Disk disk, Path target, Progress progress)
+  public static Saved save(ClientOptions options, Disk disk, Path target, Progress progress)
       throws IOException {
     Path part = target.resolveSibling(target.getFileName() + AtomicFile.PART);
-    try (LiveCluster cluster = LiveCluster.reach(options)) {
+    try (LiveCluster cluster = LiveCluster.reach(options, Optional.empty())) {
       for (Iterator<LiveMember> members = cluster.voters().iterator(); ; ) {
         LiveMember member = members.next();
         disk.delete(part);
@@ -52,7 +60,7 @@ public final class GuardedSnapshot {
           }
           LiveSnapshot snapshot = take(member, disk, part, progress);
           AtomicFile.publish(disk, part, target);
-          return snapshot;
+          return new Saved(snapshot, Split.find(cluster, member));
         } catch (MemberFailure failure) {
           if (!members.hasNext()) {
             throw failure;

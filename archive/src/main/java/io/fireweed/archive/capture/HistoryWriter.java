@@ -4,6 +4,7 @@ import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.Room;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Reach;
+import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -66,8 +68,15 @@ final class HistoryWriter {
       Reading now,
       long revision,
       Instant time,
-      Surroundings surroundings,
+      Beside surroundings,
       LongSupplier compactRevision) {}
+
+  /// Gives the surroundings of a segment, once its rows are known.
+  @FunctionalInterface
+  interface Beside {
+    /// @param leases those that keys of the segment hang on
+    Surroundings of(Set<Long> leases) throws IOException;
+  }
 
   HistoryWriter(
       Repository repository, String machinePath, Workspace workspace, InstantSource clock) {
@@ -151,6 +160,7 @@ final class HistoryWriter {
   /// Stores the head, if there is one.
   void publish(String failure) throws IOException {
     if (head.isPresent() && held.isEmpty()) {
+      change(last -> last.withAlarms(Alarm.Kind.STALE, Staleness.alarms(last)));
       Bytes bytes = head().label(clock.instant(), failure).encode(repository.keys());
       try {
         workspace.keep(Head.NAME, bytes);
@@ -197,12 +207,16 @@ final class HistoryWriter {
         throw Overtaken.by(compacted, before.revision());
       }
       Position after = piece.rowCount() == 0 ? before : chain.position();
-      Label label = segmentLabel(before, after, goal).with("bytes", spool.size());
+      Surroundings surroundings = goal.surroundings().of(piece.leases(after.revision()));
+      Label label =
+          segmentLabel(before, after, goal)
+              .with("content", surroundings.digest())
+              .with("bytes", spool.size());
       if (piece.rowCount() > 0) {
         workspace.extendLedger(before.link(), piece, after.link());
       }
       try (InputStream body =
-          SegmentReader.body(goal.surroundings(), Files.newInputStream(spool.path()))) {
+          SegmentReader.body(surroundings, Files.newInputStream(spool.path()))) {
         ObjectName name = put(label, body);
         change(last -> last.after(name, label).withSurroundings(label.bytes("content")));
       }
@@ -230,8 +244,12 @@ final class HistoryWriter {
         .with("term", last.getRaftTerm())
         .with("index", last.getRaftAppliedIndex())
         .with("accounts", head().accounts())
-        .withAll("keys", keys.stream().map(String::valueOf).toList())
-        .with("content", goal.surroundings().digest());
+        .with(
+            "accounts-seen",
+            after.revision() < goal.now().revision()
+                ? head().accountsSaved()
+                : head().accountsSeen())
+        .withAll("keys", keys.stream().map(String::valueOf).toList());
   }
 
   /// Records why the revisions between the head's and `next` cannot be saved.

@@ -1,9 +1,11 @@
 package io.fireweed.archive.capture;
 
+import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.archive.Waiting;
+import io.fireweed.archive.object.Head;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
@@ -19,10 +21,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +36,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The members that answer: those at the given endpoints, and the others at what they advertise.
+/// [Proxies] are left out.
 final class LiveCluster implements AutoCloseable {
   /// When one member has answered, a frozen one is waited for no longer than this.
   private static final Duration STRAGGLER_LIMIT = Duration.ofSeconds(3);
@@ -39,16 +46,25 @@ final class LiveCluster implements AutoCloseable {
   private final SequencedMap<Long, LiveMember> members = new LinkedHashMap<>();
   private final List<Fault> failures = new ArrayList<>();
   private final List<LiveMember> greeted = new ArrayList<>();
+  private final List<LiveMember> proxies = new ArrayList<>();
+  private final Set<Endpoint> asked = new HashSet<>();
+  private final Set<Endpoint> wantingUser = ConcurrentHashMap.newKeySet();
+
+  /// The members, as the voter or proxy at each address first listed them.
+  private final SequencedMap<Endpoint, List<Member>> lists = new LinkedHashMap<>();
+
+  private long clusterId;
 
   private LiveCluster(ClientOptions options) {
     this.options = options;
   }
 
+  /// @param saved the head whose cluster is meant, should the endpoints lead to several
   /// @throws MemberFailure if no voter answers
-  static LiveCluster reach(ClientOptions options) throws IOException {
+  static LiveCluster reach(ClientOptions options, Optional<Head> saved) throws IOException {
     LiveCluster cluster = new LiveCluster(options);
     try {
-      cluster.find();
+      cluster.find(saved);
       return cluster;
     } catch (IOException | RuntimeException failure) {
       cluster.close();
@@ -56,49 +72,137 @@ final class LiveCluster implements AutoCloseable {
     }
   }
 
-  private void find() throws IOException {
+  private void find(Optional<Head> saved) throws IOException {
     List<LiveMember> given = greet(EtcdClient.open(options));
-    given.forEach(member -> members.putIfAbsent(member.id(), member));
-    if (voters().isEmpty()) {
-      throw LiveMember.translated(
-          failures.stream()
-              .filter(fault -> !CallWords.isOutOfReach(fault))
-              .findFirst()
-              .orElseGet(
-                  () ->
-                      new UnavailableException(
-                          "expected a voting member to answer, found none"
-                              + failures.stream()
-                                  .map(fault -> "; " + fault.getMessage())
-                                  .collect(Collectors.joining()),
-                          "check endpoints and certificates with: etcdctl endpoint status")));
+    clusterId = choose(given, saved);
+    given.forEach(this::admit);
+    List<Endpoint> others =
+        unasked(
+            listed()
+                .filter(member -> member.getID() != 0 && !members.containsKey(member.getID()))
+                .flatMap(member -> member.getClientURLsList().stream())
+                .toList());
+    if (!others.isEmpty()) {
+      greet(clients.getFirst().to(others)).forEach(this::admit);
     }
-    LiveMember first = voters().getFirst();
-    for (LiveMember member : given) {
-      if (member.clusterId() != first.clusterId()) {
-        throw new RefusedException(
-            "endpoints expected of one cluster, found %s at %s and %s at %s"
-                .formatted(
-                    new ClusterId(first.clusterId()),
-                    first.endpoint(),
-                    new ClusterId(member.clusterId()),
-                    member.endpoint()),
-            "correct the endpoints, or stop the member that does not belong");
+    if (voters().isEmpty()) {
+      throw proxies.isEmpty() ? noVoter() : Proxies.refusal(proxies.getFirst());
+    }
+  }
+
+  private long choose(List<LiveMember> given, Optional<Head> saved) {
+    LiveMember first =
+        given.stream()
+            .filter(member -> !member.first().getIsLearner())
+            .findFirst()
+            .orElseThrow(this::noVoter);
+    Optional<LiveMember> other =
+        given.stream().filter(member -> member.clusterId() != first.clusterId()).findFirst();
+    if (other.isEmpty()) {
+      return first.clusterId();
+    }
+    return saved
+        .map(Head::clusterId)
+        .filter(id -> given.stream().anyMatch(one -> one.clusterId() == id && one.follows()))
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    "endpoints expected of one cluster, found %s at %s and %s at %s"
+                        .formatted(
+                            new ClusterId(first.clusterId()),
+                            first.endpoint(),
+                            new ClusterId(other.get().clusterId()),
+                            other.get().endpoint()),
+                    "correct the endpoints, or stop the member that does not belong"));
+  }
+
+  private RuntimeException noVoter() {
+    return LiveMember.translated(
+        failures.stream()
+            .filter(fault -> !CallWords.isOutOfReach(fault))
+            .findFirst()
+            .orElseGet(
+                () ->
+                    new UnavailableException(
+                        "expected a voting member to answer, found none"
+                            + failures.stream()
+                                .map(fault -> "; " + fault.getMessage())
+                                .collect(Collectors.joining()),
+                        "check endpoints and certificates with: etcdctl endpoint status")));
+  }
+
+  private void admit(LiveMember answering) {
+    boolean isOurs = answering.clusterId() == clusterId;
+    if (!isOurs || answering.first().getIsLearner() || isMember(answering)) {
+      greeted.add(answering);
+      if (isOurs) {
+        members.putIfAbsent(answering.id(), answering);
       }
     }
-    List<Endpoint> others =
-        listedBy(first).stream()
-            .filter(member -> !members.containsKey(member.getID()))
-            .flatMap(member -> member.getClientURLsList().stream())
-            .flatMap(LiveCluster::endpoint)
-            .filter(one -> !options.endpoints().contains(one))
-            .distinct()
-            .toList();
-    if (!others.isEmpty()) {
-      greet(first.client().to(others)).stream()
-          .filter(member -> member.clusterId() == first.clusterId())
-          .forEach(member -> members.putIfAbsent(member.id(), member));
+  }
+
+  private boolean isMember(LiveMember answering) {
+    try {
+      List<Member> listed =
+          answering
+              .client()
+              .askOnce(
+                  answering.endpoint(),
+                  Rpc.MEMBER_LIST,
+                  MemberListRequest.getDefaultInstance(),
+                  LiveMember.CALL_LIMIT)
+              .getMembersList();
+      lists.put(answering.endpoint(), listed);
+      if (!Proxies.isOne(answering, listed)) {
+        return true;
+      }
+      proxies.add(answering);
+    } catch (Fault silent) {
+      failures.add(silent);
     }
+    return false;
+  }
+
+  /// Adds to those [#answering] who answers for this cluster where no member is listed any more.
+  ///
+  /// Anybody may have such an address by now. So the password goes there only when the cluster's id
+  /// has come back, or an etcd has asked for a user.
+  void greetFormer(Collection<String> urls) throws IOException {
+    Set<Endpoint> advertised =
+        listed()
+            .flatMap(member -> endpoints(member.getClientURLsList()))
+            .collect(Collectors.toSet());
+    List<Endpoint> former =
+        unasked(urls).stream().filter(one -> !advertised.contains(one)).toList();
+    if (former.isEmpty()) {
+      return;
+    }
+    List<LiveMember> all =
+        new ArrayList<>(greet(EtcdClient.open(ClientOptions.of(former).withTls(options.tls()))));
+    List<Endpoint> guarded = former.stream().filter(wantingUser::contains).toList();
+    if (!guarded.isEmpty()) {
+      all.addAll(greet(clients.getFirst().to(guarded)));
+    }
+    for (LiveMember answered : all) {
+      if (answered.clusterId() == clusterId && answered.follows()) {
+        LiveMember member = answered.through(narrowed(clients.getFirst(), answered.endpoint()));
+        if (isMember(member)) {
+          greeted.add(member);
+        }
+      }
+    }
+  }
+
+  private Stream<Member> listed() {
+    return lists.values().stream().flatMap(List::stream);
+  }
+
+  private List<Endpoint> unasked(Collection<String> urls) {
+    return endpoints(urls).filter(one -> !asked.contains(one)).distinct().toList();
+  }
+
+  private static Stream<Endpoint> endpoints(Collection<String> urls) {
+    return urls.stream().flatMap(LiveCluster::endpoint);
   }
 
   static List<Member> listedBy(LiveMember member) {
@@ -116,20 +220,16 @@ final class LiveCluster implements AutoCloseable {
   /// Asks all at once. A call that is not waited for ends with its client.
   private List<LiveMember> greet(EtcdClient client) throws IOException {
     clients.add(client);
+    asked.addAll(client.endpoints());
     CompletionService<LiveMember> calls =
         new ExecutorCompletionService<>(task -> Thread.ofPlatform().daemon().start(task));
     for (Endpoint endpoint : client.endpoints()) {
-      Future<LiveMember> _ =
-          calls.submit(
-              () ->
-                  new LiveMember(
-                      client,
-                      endpoint,
-                      client.askOnce(
-                          endpoint,
-                          Rpc.STATUS,
-                          StatusRequest.getDefaultInstance(),
-                          LiveMember.CALL_LIMIT)));
+      // One side of a split does not know the token of the other, and may wait for it for ever.
+      EtcdClient own =
+          options.login().isPresent() && client.endpoints().size() > 1
+              ? narrowed(client, endpoint)
+              : client;
+      Future<LiveMember> _ = calls.submit(() -> greet(own, endpoint));
     }
     List<LiveMember> answered = new ArrayList<>();
     for (int i = 0; i < client.endpoints().size(); i++) {
@@ -150,8 +250,57 @@ final class LiveCluster implements AutoCloseable {
       }
     }
     answered.sort(Comparator.comparingInt(member -> client.endpoints().indexOf(member.endpoint())));
-    greeted.addAll(answered);
     return answered;
+  }
+
+  private LiveMember greet(EtcdClient client, Endpoint endpoint) {
+    try {
+      return new LiveMember(
+          client,
+          endpoint,
+          client.askOnce(
+              endpoint, Rpc.STATUS, StatusRequest.getDefaultInstance(), LiveMember.CALL_LIMIT));
+    } catch (Fault failure) {
+      if (CallWords.isAbout(failure, EtcdError.USER_EMPTY)) {
+        wantingUser.add(endpoint);
+      }
+      throw failure;
+    }
+  }
+
+  private EtcdClient narrowed(EtcdClient client, Endpoint endpoint) {
+    clients.add(client.to(List.of(endpoint)));
+    return clients.getLast();
+  }
+
+  /// {@return who of this cluster has answered, at each address}
+  List<LiveMember> answering() {
+    return greeted.stream().filter(member -> member.clusterId() == clusterId).toList();
+  }
+
+  /// {@return who has answered for another cluster where clients expect this one}
+  List<LiveMember> strangers() {
+    return greeted.stream()
+        .filter(member -> member.clusterId() != clusterId)
+        .filter(
+            member ->
+                options.endpoints().contains(member.endpoint())
+                    || (member.follows() && advertiserCount(member.endpoint()) == 1))
+        .toList();
+  }
+
+  /// An address that several members advertise, such as `localhost`, is none of theirs here.
+  private long advertiserCount(Endpoint endpoint) {
+    return listed()
+        .filter(member -> endpoints(member.getClientURLsList()).anyMatch(endpoint::equals))
+        .map(Member::getID)
+        .distinct()
+        .count();
+  }
+
+  /// {@return the members, as one of the [#voters] first listed them}
+  List<Member> listOf(LiveMember voter) {
+    return lists.getOrDefault(voter.endpoint(), List.of());
   }
 
   /// {@return whether most voters had a higher revision when they first answered}
@@ -169,8 +318,7 @@ final class LiveCluster implements AutoCloseable {
     return new Sighting(
         member.clusterId(),
         listedBy(member),
-        greeted.stream()
-            .filter(one -> one.clusterId() == member.clusterId())
+        answering().stream()
             .map(one -> new Sighting.Answer(one.endpoint(), one.id(), one.first().getVersion()))
             .toList());
   }

@@ -10,6 +10,7 @@ import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.WatchResponse;
+import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Endpoint;
@@ -20,9 +21,12 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.wire.Bytes;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// One member that answered. Its calls fail with [MemberFailure], or are refused for want of
 /// rights.
@@ -44,6 +48,21 @@ record LiveMember(EtcdClient client, Endpoint endpoint, StatusResponse first) {
 
   long clusterId() {
     return first.getHeader().getClusterId();
+  }
+
+  /// {@return whether it is a voter that knew a leader when it first answered}
+  boolean follows() {
+    return !first.getIsLearner() && first.getLeader() != 0;
+  }
+
+  /// {@return the same, asked through another client}
+  LiveMember through(EtcdClient other) {
+    return new LiveMember(other, endpoint, first);
+  }
+
+  /// {@return their endpoints, as etcdctl takes them}
+  static String endpoints(List<LiveMember> members) {
+    return members.stream().map(one -> one.endpoint.toString()).collect(Collectors.joining(","));
   }
 
   boolean isSmall() {
@@ -69,6 +88,9 @@ record LiveMember(EtcdClient client, Endpoint endpoint, StatusResponse first) {
           words
               + "; a backup needs a user with the role root, as etcd demands for Snapshot and HashKV",
           "name the user in the configuration, and: etcdctl user grant-role NAME root");
+    }
+    if (words.contains("grpcproxy: ")) {
+      return new RefusedException(words, Proxies.HINT);
     }
     return CallWords.isAbout(fault, EtcdError.AUTH_FAILED)
         ? new RefusedException(words, "check user and password in the configuration")
@@ -97,10 +119,14 @@ record LiveMember(EtcdClient client, Endpoint endpoint, StatusResponse first) {
 
   /// {@return the cluster's revision by a linearizable read, which this member has then reached}
   long revision() {
+    return revision(CALL_LIMIT);
+  }
+
+  long revision(Duration limit) {
+    RangeRequest request = RangeRequest.newBuilder().setKey(LOWEST_KEY).setCountOnly(true).build();
     try {
       ResponseHeader header =
-          ask(Rpc.RANGE, RangeRequest.newBuilder().setKey(LOWEST_KEY).setCountOnly(true).build())
-              .getHeader();
+          guarded(() -> client.askOnce(endpoint, Rpc.RANGE, request, limit)).getHeader();
       requireSame(header);
       return header.getRevision();
     } catch (MemberFailure failure) {
@@ -117,6 +143,13 @@ record LiveMember(EtcdClient client, Endpoint endpoint, StatusResponse first) {
   Optional<Long> findKeyCount(long revision) {
     return unlessCompacted(
         () -> ask(Rpc.RANGE, counting(revision).setRangeEnd(LOWEST_KEY).build()).getCount());
+  }
+
+  /// {@return one key as it was at a revision, or none; nothing if that is compacted}
+  Optional<List<KeyValue>> findKey(Bytes key, long revision) {
+    RangeRequest.Builder request =
+        counting(revision).setKey(ByteString.copyFrom(key.toArray())).setCountOnly(false);
+    return unlessCompacted(() -> ask(Rpc.RANGE, request.build()).getKvsList());
   }
 
   /// {@return its compact revision, 0 for none}

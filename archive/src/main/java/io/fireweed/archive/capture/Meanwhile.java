@@ -49,7 +49,7 @@ final class Meanwhile {
   }
 
   private void save() {
-    try (LiveCluster cluster = LiveCluster.reach(run.job().cluster().client())) {
+    try (LiveCluster cluster = run.reach()) {
       Attempt attempt = new Attempt(run, cluster, cluster.voters().getFirst());
       hasSaved = true;
       attempt.keepUp();

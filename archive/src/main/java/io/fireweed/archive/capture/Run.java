@@ -25,10 +25,10 @@ final class Run {
   private final InstantSource clock;
   private final Progress progress;
   private final List<String> notes = new ArrayList<>();
-  private final SequencedSet<String> problems = new LinkedHashSet<>();
+  private final SequencedSet<Problem> problems = new LinkedHashSet<>();
 
   /// By member: why what it has is not believed.
-  private final SequencedMap<Long, String> doubts = new LinkedHashMap<>();
+  private final SequencedMap<Long, Problem> doubts = new LinkedHashMap<>();
 
   private Optional<StatusHash> base = Optional.empty();
   private boolean hasTriedBase;
@@ -65,6 +65,10 @@ final class Run {
     return progress;
   }
 
+  LiveCluster reach() throws IOException {
+    return LiveCluster.reach(job.cluster().client(), writer.findHead());
+  }
+
   Turn turn(long dbBytes) throws IOException {
     return new Turn(
         job.repository().store(), job.cluster().name(), workspace.owner(), dbBytes, clock);
@@ -86,7 +90,7 @@ final class Run {
 
   /// Ends the attempt at a member whose data differs, unless most members have been found so.
   void doubt(LiveCluster cluster, LiveMember member, String why) {
-    doubts.put(member.id(), why);
+    doubts.put(member.id(), Problem.ofMember(why, cluster));
     if (doubts.size() <= cluster.voters().size() / 2) {
       throw new MemberFailure(new CorruptException(why));
     }
@@ -99,10 +103,6 @@ final class Run {
         .ifPresent(
             history ->
                 note("this cluster continues history " + history + ", from which it was restored"));
-    if (!record.replaces().keySet().containsAll(record.contradicts().keySet())) {
-      note(
-          "this cluster contradicts what was saved before; all of that is kept, and a restore needs --history: fireweed points REPO");
-    }
   }
 
   void tookBase(StatusHash contents, String why) {
@@ -114,8 +114,8 @@ final class Run {
     notes.add(text);
   }
 
-  void problem(String text) {
-    problems.add(text);
+  void problem(Problem problem) {
+    problems.add(problem);
   }
 
   BackupReport report() {

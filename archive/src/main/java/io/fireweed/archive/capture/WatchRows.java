@@ -36,16 +36,31 @@ final class WatchRows implements RowSource, AutoCloseable {
   /// A compaction may leave no event of `from`, and no later one would show that.
   private final boolean mayStaySilent;
 
-  private MemberWatch watch;
+  private final BeforeFragments beforeFragments;
+
+  /// It begins at the first revision that is read.
+  private Optional<MemberWatch> watch = Optional.empty();
+
   private final Deque<Event> events = new ArrayDeque<>();
   private boolean isFragment;
 
-  /// @param saved whose revision is told again, as far as a compaction has left it
+  /// Has the last word before fragments are asked for.
+  @FunctionalInterface
+  interface BeforeFragments {
+    /// @throws Overtaken if they are too dear from that revision on
+    void at(long revision) throws IOException;
+  }
+
+  /// @param saved whose revision can be told again, as far as a compaction has left it
   WatchRows(Reading now, Position saved) {
+    this(now, saved, _ -> {});
+  }
+
+  WatchRows(Reading now, Position saved, BeforeFragments beforeFragments) {
     this.from = saved.revision();
     this.mayStaySilent = from == now.revision() && saved.tipPuts().isEmpty();
     this.now = now;
-    this.watch = open(now.member(), from, false);
+    this.beforeFragments = beforeFragments;
   }
 
   private static MemberWatch open(LiveMember member, long start, boolean inFragments) {
@@ -93,7 +108,7 @@ final class WatchRows implements RowSource, AutoCloseable {
   }
 
   /// {@return false if none is to come}
-  private boolean awaitEvent(long awaited) {
+  private boolean awaitEvent(long awaited) throws IOException {
     long compacted = now.compactRevision();
     for (int silent = 0; events.isEmpty(); silent++) {
       if (mayStaySilent && !isFragment && Math.max(1, compacted) == from) {
@@ -115,15 +130,19 @@ final class WatchRows implements RowSource, AutoCloseable {
     return true;
   }
 
-  private Optional<WatchResponse> next(long awaited) {
+  private Optional<WatchResponse> next(long awaited) throws IOException {
+    if (watch.isEmpty()) {
+      watch = Optional.of(open(now.member(), awaited, false));
+    }
     try {
-      return watch.next(LOOK_AGAIN);
+      return watch.orElseThrow().next(LOOK_AGAIN);
     } catch (Fault failure) {
       if (!MemberWatch.needsFragments(failure)) {
         throw LiveMember.translated(failure);
       }
-      watch.close();
-      watch = open(now.member(), awaited, true);
+      close();
+      beforeFragments.at(awaited);
+      watch = Optional.of(open(now.member(), awaited, true));
       return Optional.empty();
     }
   }
@@ -145,6 +164,6 @@ final class WatchRows implements RowSource, AutoCloseable {
 
   @Override
   public void close() {
-    watch.close();
+    watch.ifPresent(MemberWatch::close);
   }
 }

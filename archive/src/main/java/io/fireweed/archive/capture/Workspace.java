@@ -25,6 +25,8 @@ import java.util.Optional;
 /// |---|---|
 /// | `head` | its own last head, which a clone with the same id cannot replace |
 /// | `surroundings` | the leases that are known |
+/// | `lease-turn` | the last of the [Leases] that was asked for again |
+/// | `last-row` | a [LastRow] |
 /// | `ledger/` | a [RowLedger]: `start`, then a piece a segment, named by the link before it |
 /// | `scratch/` | the snapshot and the objects of this run |
 ///

@@ -7,6 +7,9 @@
 /// other members. [Meanwhile] goes on while a base is on its way. [Workspace] is what stays on this
 /// machine between runs; losing it loses no backup. An [Inspection] holds this machine's settings
 /// against a [Sighting] of the cluster.
+///
+/// [Staleness] and [Leases] see what changes without an event. [Backlog] and [LastRow] spare the
+/// member. [Proxies] are kept out. A [Split] and [Rivals] are each a [Problem] of the report.
 @NullMarked
 package io.fireweed.archive.capture;
 

@@ -4,8 +4,10 @@ import io.fireweed.format.wire.Bytes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -62,6 +64,7 @@ public final class Head {
             .into(label)
             .with("newest", name.text())
             .with("seen", Math.max(seenRevision(), name.to()))
+            .withAll("accounts-saved", stored.all("accounts-seen"))
             .withAll("fingerprint", List.of());
     return name.kind() == ObjectKind.SEGMENT
         ? new Head(
@@ -80,6 +83,8 @@ public final class Head {
             .with("base", name.text())
             .with("base-member", stored.number("member"))
             .with("accounts", stored.text("accounts"))
+            .withAll("recipients", stored.all("recipients"))
+            .withAll("release", stored.all("release"))
             .with("base-tried", 0)
             .withAll("witness", List.of())
             .withAll("base-wanted", List.of()));
@@ -184,8 +189,12 @@ public final class Head {
 
   /// {@return the members that gave the segments since the base}
   public Set<Long> sources() {
-    return label.all("source").stream()
-        .map(id -> label.with("source", id).number("source"))
+    return numbers("source");
+  }
+
+  private Set<Long> numbers(String field) {
+    return label.all(field).stream()
+        .map(text -> label.with(field, text).number(field))
         .collect(Collectors.toSet());
   }
 
@@ -197,6 +206,77 @@ public final class Head {
   /// {@return the same for those that the cluster had at the last run}
   public String accountsSeen() {
     return label.text("accounts-seen");
+  }
+
+  /// {@return the same for those that the newest object knows of}
+  public String accountsSaved() {
+    return label.find("accounts-saved").orElseGet(this::accounts);
+  }
+
+  /// {@return what stands for the recipients of the base and all after it}
+  public Optional<String> findRecipients() {
+    return label.find("recipients");
+  }
+
+  public Head withRecipients(String digest) {
+    return new Head(label.with("recipients", digest));
+  }
+
+  /// {@return the release of etcd that the cluster had at the base}
+  public Optional<String> findRelease() {
+    return label.find("release");
+  }
+
+  /// How full the member's db was at the head's revision.
+  public record Fill(long usedBytes, long compactRevision) {}
+
+  public Optional<Fill> findFill() {
+    return label
+        .find("fill")
+        .map(_ -> new Fill(label.number("fill"), label.number("fill-compact")));
+  }
+
+  public Head withFill(Fill fill) {
+    return new Head(
+        label.with("fill", fill.usedBytes()).with("fill-compact", fill.compactRevision()));
+  }
+
+  /// {@return the histories that the cluster contradicts, and that no restore has left behind}
+  public List<String> rivals() {
+    return label.all("rival");
+  }
+
+  public Head withRivals(List<String> histories) {
+    return new Head(label.withAll("rival", histories));
+  }
+
+  /// {@return the members that were found to disagree with the saved one}
+  public Set<Long> apart() {
+    return numbers("apart");
+  }
+
+  public Head withApart(Set<Long> members) {
+    return new Head(label.withAll("apart", members.stream().map(Long::toUnsignedString).toList()));
+  }
+
+  /// {@return the client URLs that members have had, each with the time when it was last listed}
+  public Map<String, Instant> addresses() {
+    Map<String, Instant> addresses = new TreeMap<>();
+    for (String line : label.all("address")) {
+      String[] parts = line.split(" ", 2);
+      addresses.put(parts[parts.length - 1], label.with("address", parts[0]).time("address"));
+    }
+    return addresses;
+  }
+
+  public Head withAddresses(Map<String, Instant> addresses) {
+    return new Head(
+        label.withAll(
+            "address",
+            new TreeMap<>(addresses)
+                .entrySet().stream()
+                    .map(one -> Math.max(0, one.getValue().toEpochMilli()) + " " + one.getKey())
+                    .toList()));
   }
 
   public long seenRevision() {

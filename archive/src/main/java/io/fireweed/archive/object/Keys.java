@@ -13,6 +13,10 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -21,14 +25,14 @@ import javax.crypto.spec.SecretKeySpec;
 /// What a repository is encrypted, sealed and opened with.
 public final class Keys {
   /// For a repository without encryption.
-  public static final Keys NONE = new Keys(List.of(), List.of(), Bytes.EMPTY, false);
+  public static final Keys NONE = new Keys(Map.of(), List.of(), Bytes.EMPTY, false);
 
   private static final int LINK_KEY_BYTES = 32;
   private static final String LINK_KEY_PREFIX = "FIREWEED-LINK-KEY-";
   private static final Pattern LINK_KEY = Pattern.compile("(?i)" + LINK_KEY_PREFIX + "(\\w*)");
   private static final Pattern IDENTITY = Pattern.compile("(?i)AGE-SECRET-KEY-1\\w*");
 
-  private final List<RecipientStanzaWriter> recipients;
+  private final SortedMap<String, RecipientStanzaWriter> recipients;
   private final List<RecipientStanzaReader> identities;
   private final Bytes linkKey;
   private final boolean isConfirmed;
@@ -42,11 +46,11 @@ public final class Keys {
   }
 
   private Keys(
-      List<RecipientStanzaWriter> recipients,
+      Map<String, RecipientStanzaWriter> recipients,
       List<RecipientStanzaReader> identities,
       Bytes linkKey,
       boolean isConfirmed) {
-    this.recipients = List.copyOf(recipients);
+    this.recipients = new TreeMap<>(recipients);
     this.identities = List.copyOf(identities);
     this.linkKey = linkKey;
     this.isConfirmed = isConfirmed;
@@ -72,11 +76,10 @@ public final class Keys {
   ///
   /// @param where names it in a message, which never shows it: it may be a secret by mistake
   public Keys withRecipient(String recipient, String where) {
-    List<RecipientStanzaWriter> more = new ArrayList<>(recipients);
+    Map<String, RecipientStanzaWriter> more = new TreeMap<>(recipients);
+    String usual = recipient.toLowerCase(Locale.ROOT);
     try {
-      more.add(
-          X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(
-              recipient.toLowerCase(Locale.ROOT)));
+      more.put(usual, X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(usual));
     } catch (GeneralSecurityException | RuntimeException e) {
       throw new RefusedException(
           where
@@ -119,6 +122,14 @@ public final class Keys {
 
   public boolean hasRecipient() {
     return !recipients.isEmpty();
+  }
+
+  /// {@return what tells these recipients from others, in whatever order; nothing if there are
+  /// none}
+  public Optional<String> findRecipientsDigest() {
+    return Optional.of(String.join(" ", recipients.keySet()))
+        .filter(_ -> hasRecipient())
+        .map(all -> digest("recipients", Bytes.ofUtf8(all)).slice(0, 16).toHex());
   }
 
   public boolean hasIdentity() {
@@ -170,7 +181,7 @@ public final class Keys {
   }
 
   List<RecipientStanzaWriter> recipients() {
-    return recipients;
+    return List.copyOf(recipients.values());
   }
 
   List<RecipientStanzaReader> identities() {

@@ -47,6 +47,9 @@ final class Replay implements AutoCloseable {
   private Bytes link;
   private String accounts;
 
+  /// Those that the cluster had at the end of the last segment that lies before the point.
+  private String accountsSeen;
+
   /// @throws Unusable if the base is
   Replay(Repository repository, Route route, Scratch scratch, Progress progress)
       throws IOException {
@@ -73,6 +76,7 @@ final class Replay implements AutoCloseable {
           .requireOwn(base.label(), repository.where(route.folder().path() + route.base()));
       this.link = base.label().bytes("link");
       this.accounts = base.label().text("accounts");
+      this.accountsSeen = accounts;
       this.testimony = new Testimony(base.label().number("member"));
       this.image = SnapshotImage.open(scratch.disk(), base.file());
       this.tx = image.db().read();
@@ -122,7 +126,10 @@ final class Replay implements AutoCloseable {
       if (recent.size() > SURROUNDINGS_KEPT) {
         recent.remove();
       }
-      surroundings = name.to() <= route.revision() ? recent.getLast() : surroundings;
+      if (name.to() <= route.revision()) {
+        surroundings = recent.getLast();
+        accountsSeen = object.label().find("accounts-seen").orElse(accounts);
+      }
     }
   }
 
@@ -204,9 +211,10 @@ final class Replay implements AutoCloseable {
     return base.label().text("version");
   }
 
-  /// {@return whether the last segment was written after a base with other users or roles}
+  /// {@return whether a run had seen other users or roles than the base has, by the route's
+  /// revision}
   boolean lacksAccounts() {
-    return !accounts.equals(baseAccounts());
+    return !accounts.equals(baseAccounts()) || !accountsSeen.equals(baseAccounts());
   }
 
   @Override

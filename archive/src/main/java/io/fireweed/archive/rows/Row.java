@@ -87,7 +87,7 @@ public final class Row {
     return sub;
   }
 
-  boolean isTombstone() {
+  public boolean isTombstone() {
     return frame[0] == RevisionKey.TOMBSTONE_LENGTH;
   }
 
@@ -100,7 +100,7 @@ public final class Row {
   }
 
   /// {@return the key that a client would name}
-  Bytes userKey() {
+  public Bytes userKey() {
     return KeyValue.decode(value(), new Origin("revision " + main, 0)).key();
   }
 

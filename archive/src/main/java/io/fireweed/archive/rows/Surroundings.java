@@ -104,6 +104,10 @@ public record Surroundings(
     }
   }
 
+  public Surroundings withLeases(SortedMap<Long, Long> others) {
+    return new Surroundings(others, alarms, members, versions, compactRevision);
+  }
+
   public Bytes encode() {
     ProtoWriter out = new ProtoWriter();
     leases.forEach((id, seconds) -> out.bytes(1, new LeaseRow(id, seconds, 0).value()));

@@ -4,6 +4,7 @@ import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.Inspection;
+import io.fireweed.archive.capture.Problem;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
@@ -36,13 +37,15 @@ final class BackupVerb {
   private static final String DETAILS =
       """
       Saves every revision since the last run, for a timer on each machine. A full snapshot (a base)
-      is taken the first time, as often as backup.full says, when users or roles changed, and when a
-      compaction overtook the last run. As often as backup.witness says, what is saved is compared
-      with the HashKV of another member. After a base, keep is applied to this machine's folder.
+      is taken the first time, as often as backup.full says, when users, roles, recipients or etcd's
+      release changed, and when a compaction overtook the last run. As often as backup.witness says,
+      what is saved is compared with the HashKV of another member. After a base, keep is applied to
+      this machine's folder.
 
       Exit codes: 0 saved up to the cluster's present revision; 2 a mistake in the configuration;
-      3 saved, but members differ from each other, or something is damaged; 4 rights or room are
-      lacking; 5 the repository is gone; 6 cluster or store did not answer.
+      3 saved, but members disagree, the cluster is not the one saved before, or something is damaged;
+      4 rights or room are lacking, or the endpoint is a gRPC proxy; 5 the repository is gone;
+      6 cluster or store did not answer.
 
       Example: fireweed backup -c /etc/fireweed/fireweed.yaml
       """;
@@ -78,7 +81,7 @@ final class BackupVerb {
             (System.nanoTime() - began) / 1e9,
             format,
             call.terminal().out());
-        code = exitCode(report);
+        code = exitCode(report.problems());
       } catch (Fault | IOException failure) {
         // The other clusters are saved all the same.
         call.terminal().err().println(cluster.name() + ": the backup failed");
@@ -136,16 +139,22 @@ final class BackupVerb {
     }
     PrintStream err = call.terminal().err();
     report.notes().forEach(text -> err.println("note: " + text));
-    report.problems().forEach(text -> err.println("Error: " + text));
-    if (!report.problems().isEmpty()) {
-      err.println(
-          "hint: a member may be corrupt; compare them with: etcdctl endpoint hashkv --cluster");
-    }
+    tell(report.problems(), err);
     return report;
   }
 
-  static ExitCode exitCode(BackupReport report) {
-    return report.problems().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
+  /// Prints each hint once, after the problems that it is for.
+  static void tell(List<Problem> problems, PrintStream err) {
+    for (String hint : problems.stream().map(Problem::hint).distinct().toList()) {
+      problems.stream()
+          .filter(problem -> problem.hint().equals(hint))
+          .forEach(problem -> err.println("Error: " + problem.text()));
+      err.println("hint: " + hint);
+    }
+  }
+
+  static ExitCode exitCode(List<Problem> problems) {
+    return problems.isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
   }
 
   private static void print(
@@ -192,7 +201,7 @@ final class BackupVerb {
             json.name("notes")
                 .values(report.notes())
                 .name("problems")
-                .values(report.problems())
+                .values(report.problems().stream().map(Problem::text).toList())
                 .end());
       }
     }

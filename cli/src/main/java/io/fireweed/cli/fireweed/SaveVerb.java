@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.GuardedSnapshot;
+import io.fireweed.archive.capture.Problem;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.ArgumentCount;
@@ -43,11 +44,17 @@ final class SaveVerb {
       The cluster is that of --endpoints, else of the configuration. ETCDCTL_ENDPOINTS, _CACERT, _CERT,
       _KEY, _USER and _PASSWORD are read as etcdctl reads them. A REPO needs the cluster's name.
 
-      Exit codes: 0 saved; 3 the member's db is damaged, or members differ; 4 FILE exists, or rights
-      or room are lacking; 6 cluster or store did not answer.
+      Exit codes: 0 saved; 3 the member's db is damaged, or members differ; 4 FILE exists, rights
+      or room are lacking, or the endpoint is a gRPC proxy; 6 cluster or store did not answer.
 
       Example: fireweed save backup.db --endpoints 10.0.0.1:2379,10.0.0.2:2379
       """;
+
+  private record Outcome(StatusHash saved, boolean isProven, List<Problem> problems) {
+    static Outcome of(BackupReport report) {
+      return new Outcome(report.base().orElseThrow(), report.isProven(), report.problems());
+    }
+  }
 
   private SaveVerb() {}
 
@@ -98,14 +105,12 @@ final class SaveVerb {
             isConfigured
                 ? client(call, clusters.getFirst().client(), _ -> Optional.empty())
                 : clusters.getFirst().client());
-    Optional<BackupReport> report =
+    Outcome outcome =
         isRepository
-            ? Optional.of(
-                BackupVerb.run(call, settings, target, cluster, BackupJob.Scope.WITH_BASE))
-            : Optional.empty();
-    StatusHash saved =
-        report.isPresent() ? report.get().base().orElseThrow() : toFile(call, cluster.client());
-    boolean isProven = report.filter(BackupReport::isProven).isPresent();
+            ? Outcome.of(BackupVerb.run(call, settings, target, cluster, BackupJob.Scope.WITH_BASE))
+            : toFile(call, cluster.client());
+    StatusHash saved = outcome.saved();
+    boolean isProven = outcome.isProven();
     long revision = Math.max(1, saved.revision());
     double seconds = (System.nanoTime() - began) / 1e9;
     call.terminal()
@@ -140,10 +145,10 @@ final class SaveVerb {
                       .end()
                       .toString();
             });
-    return report.map(BackupVerb::exitCode).orElse(ExitCode.DONE);
+    return BackupVerb.exitCode(outcome.problems());
   }
 
-  private static StatusHash toFile(Invocation call, ClientOptions client) throws IOException {
+  private static Outcome toFile(Invocation call, ClientOptions client) throws IOException {
     Disk disk = new LocalDisk();
     Path file = call.pathArgument(0).toAbsolutePath();
     if (disk.exists(file)) {
@@ -151,12 +156,13 @@ final class SaveVerb {
           file + ": expected a name not in use, found it taken",
           "nothing is ever replaced; for a repository in a directory write file:DIR");
     }
+    GuardedSnapshot.Saved saved;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      return GuardedSnapshot.save(client, disk, file, progress)
-          .examination()
-          .requireSound()
-          .status();
+      saved = GuardedSnapshot.save(client, disk, file, progress);
     }
+    BackupVerb.tell(saved.problems(), call.terminal().err());
+    return new Outcome(
+        saved.snapshot().examination().requireSound().status(), false, saved.problems());
   }
 
   private static Settings unconfigured(Invocation call, String target, boolean isRepository) {

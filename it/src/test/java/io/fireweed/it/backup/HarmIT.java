@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.GuardedSnapshot;
 import io.fireweed.archive.object.ObjectKind;
@@ -15,6 +16,7 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.fault.SmallDisk;
+import io.fireweed.it.served.Ask;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -28,12 +30,15 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the backup spares the cluster.
 class HarmIT {
@@ -96,6 +101,115 @@ class HarmIT {
     saver.backup();
 
     assertThat(eventCounts).containsExactly(0, 3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void largeRevisionIsReadOnce(boolean isInABase) throws IOException {
+    putKeys(2000, 10);
+    saver.backup();
+    site.client().delete(Ask.deletePrefix("k"));
+    (isInABase ? saver.whenBaseIsDue() : saver).backup();
+    AtomicInteger events = new AtomicInteger();
+    relay.watch =
+        told -> {
+          events.addAndGet(told.getEventsCount());
+          return List.of(told);
+        };
+
+    saver.backup();
+    site.client().put("a", "1");
+    saver.backup();
+
+    assertThat(events).hasValue(1);
+    assertThat(saver.contents("@latest").pairs()).containsExactly("a=1");
+  }
+
+  @Test
+  void otherClusterIsNoticedAtALargeRevisionToo() throws IOException {
+    saver.client = ClientOptions.of(site.urls().getFirst());
+    putKeys(2000, 10);
+    long revision = site.client().delete(Ask.deletePrefix("k")).getHeader().getRevision();
+    String history = saver.backup().history();
+    site.lose();
+    site.start();
+    while (site.client().revision() < revision + 10) {
+      site.client().put("other", "1");
+    }
+
+    assertThat(saver.backup().history()).isNotEqualTo(history);
+  }
+
+  @Test
+  void deletionOfVeryManyKeysIsNotAskedForInFragments() throws IOException {
+    putKeys(12_000, 800);
+    saver.backup();
+    site.client().delete(Ask.deletePrefix("k"));
+    AtomicInteger fragments = new AtomicInteger();
+    relay.watch =
+        told -> {
+          fragments.addAndGet(told.getFragment() ? 1 : 0);
+          return List.of(told);
+        };
+
+    assertThat(saver.backup().base()).isEmpty();
+
+    assertThat(fragments).hasValue(0);
+    assertThat(saver.contents("@latest").pairs()).isEmpty();
+  }
+
+  private void putKeys(int count, int keyBytes) {
+    for (int first = 0; first < count; first += 125) {
+      TxnRequest.Builder txn = Ask.txn();
+      for (int i = first; i < first + 125; i++) {
+        txn.addSuccess(Ask.op(Ask.put("k" + i + "x".repeat(keyBytes), "")));
+      }
+      site.client().txn(txn);
+    }
+  }
+
+  /// A compaction makes room that the new rows take, so that the db does not grow.
+  @Test
+  void manyBytesBehindAreReadFromASnapshotAlsoIfTheDbHasNotGrown() throws IOException {
+    saver.client = ClientOptions.of(site.urls().getFirst());
+    saver.backup();
+    for (int round = 0; round < (Boolean.getBoolean("slow") ? 2 : 1); round++) {
+      IntStream.range(0, 54).forEach(_ -> site.client().put("a", "v".repeat(1_400_000)));
+      awaitUsedBytes(bytes -> bytes > 75_000_000);
+
+      BackupReport report = saver.backup();
+
+      assertThat(report.notes()).singleElement().asString().endsWith(" MB behind");
+      assertThat(report.base()).isEmpty();
+      site.etcdctl("compaction --physical " + report.revision());
+      awaitUsedBytes(bytes -> bytes < 10_000_000);
+    }
+    site.client().put("a", "1");
+    assertThat(saver.backup().notes()).isEmpty();
+  }
+
+  /// A member counts its pages when it commits, which a write brings about.
+  private void awaitUsedBytes(LongPredicate isReached) {
+    Eventually.within(
+        Member.PATIENCE,
+        site.member(0)::lastWords,
+        () ->
+            site.client().put("tick", "") > 0
+                && isReached.test(site.client().status().getDbSizeInUse()));
+  }
+
+  @Test
+  void manyNewLeasesAreReadFromASnapshot() throws IOException {
+    saver.backup();
+    site.grant(2500, 900);
+    Saver other = new Saver(folder, relay.urls());
+    other.id = "two";
+
+    assertThat(saver.backup().base()).isEmpty();
+    assertThat(saver.contents("@latest").leases()).hasSize(2500).containsEntry(2500L, 900L);
+    other.backup();
+
+    assertThat(relay.count("LeaseTimeToLive")).isZero();
   }
 
   @Test

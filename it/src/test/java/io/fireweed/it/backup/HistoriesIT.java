@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.served.Ask;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A history ends when the cluster contradicts it, and only then.
 class HistoriesIT {
@@ -69,6 +71,61 @@ class HistoriesIT {
       assertThat(record.cause()).contains(cause);
       assertThat(record.parent()).contains(parent);
       assertThat(saver.backup().history()).isEqualTo(record.id());
+    }
+  }
+
+  @Test
+  void wipedClusterIsSavedAndToldInEveryRunUntilTheOldHistoriesAreRemoved() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      Saver other = new Saver(folder, site.urls());
+      other.id = "two";
+      write(site, "ab");
+      List<String> old = List.of(saver.backup().history(), other.backup().history());
+      site.lose();
+      site.start();
+      Saver late = new Saver(folder, site.urls());
+      late.id = "three";
+
+      String hint = "";
+      for (Saver machine : List.of(saver, saver, other, late)) {
+        ProgramRun run = machine.command();
+        assertThat(run.exitCode()).as("%s", run).isEqualTo(3);
+        assertThat(run.out()).contains("saved up to revision 1");
+        assertThat(run.err()).contains(old).contains("revision 3").doesNotContain("corrupt");
+        hint = run.err().lines().toList().getLast();
+      }
+
+      String expire = hint.substring(hint.indexOf("expire ")).replace("REPO", saver.location);
+      saver.fireweed(expire.split(" ")).requireSuccess();
+      for (Saver machine : List.of(saver, other, late)) {
+        machine.command().requireSuccess();
+      }
+      saver.read("points", "", "--max-age", "1h").requireSuccess();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"auto", "none"})
+  void restoreAfterAWipeEndsTheComplaintOnEveryMachine(String bump) throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      Saver other = new Saver(folder, site.urls());
+      other.id = "two";
+      write(site, "ab");
+      saver.backup();
+      other.backup();
+      site.lose();
+      site.start();
+      assertThat(saver.command().exitCode()).isEqualTo(3);
+
+      site.restore(saver, "@rev:3", bump);
+
+      Saver late = new Saver(folder, site.urls());
+      late.id = "three";
+      for (Saver machine : List.of(other, saver, late)) {
+        machine.command().requireSuccess();
+      }
     }
   }
 

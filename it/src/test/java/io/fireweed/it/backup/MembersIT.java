@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.capture.Problem;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.KeyValue;
@@ -67,7 +68,7 @@ class MembersIT {
 
   private void requireBlame(BackupReport report, int member) {
     assertThat(report.problems())
-        .anyMatch(problem -> problem.contains(site.member(member).place().clientAddress()));
+        .anyMatch(problem -> problem.text().contains(site.member(member).place().clientAddress()));
   }
 
   @Test
@@ -117,6 +118,7 @@ class MembersIT {
     site.change(0, rows -> rows.delete(RevisionKey.put(Revision.of(2)).encode()));
 
     assertThat(backupWithLeader(2).problems())
+        .map(Problem::text)
         .first()
         .asString()
         .endsWith(site.urls().getFirst() + " was damaged");

@@ -5,6 +5,7 @@ import io.fireweed.api.rpc.ClusterGrpc;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.LeaseGrpc;
 import io.fireweed.api.rpc.MaintenanceGrpc;
+import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.api.rpc.WatchGrpc;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.fixtures.FreePorts;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// Stands before a member: counts calls, lets a test act before one, and edits what watches tell.
 final class Relay implements AutoCloseable {
@@ -41,6 +43,9 @@ final class Relay implements AutoCloseable {
 
   /// What is told in place of a response.
   volatile Function<WatchResponse, List<WatchResponse>> watch = List::of;
+
+  /// What is told in place of a status.
+  volatile UnaryOperator<StatusResponse> status = UnaryOperator.identity();
 
   Relay(Site site) throws IOException {
     member = site.member(0).connect();
@@ -88,8 +93,13 @@ final class Relay implements AutoCloseable {
           @Override
           @SuppressWarnings("unchecked")
           public void onMessage(A answer) {
-            (answer instanceof WatchResponse told ? (List<A>) watch.apply(told) : List.of(answer))
-                .forEach(in::sendMessage);
+            List<?> answers =
+                switch (answer) {
+                  case WatchResponse told -> watch.apply(told);
+                  case StatusResponse told -> List.of(status.apply(told));
+                  default -> List.of(answer);
+                };
+            ((List<A>) answers).forEach(in::sendMessage);
           }
 
           @Override

@@ -49,6 +49,7 @@ final class Saver {
   String location;
   Path workDir;
   ClientOptions client;
+  Keys keys = Keys.NONE;
   Map<String, String> environment = Map.of();
   UnaryOperator<ObjectStore> store = UnaryOperator.identity();
   InstantSource clock = InstantSource.system();
@@ -67,7 +68,7 @@ final class Saver {
     try (ObjectStore opened = Stores.open(location, environment)) {
       return Backup.run(
           new BackupJob(
-              new Repository(store.apply(opened), Keys.NONE),
+              new Repository(store.apply(opened), keys),
               new Settings.Cluster("prod", client),
               id,
               workDir,
@@ -78,6 +79,11 @@ final class Saver {
           () -> clock.instant().plus(ahead),
           Progress.NONE);
     }
+  }
+
+  /// Runs `fireweed backup`, which takes only the settings of [#configuration].
+  ProgramRun command() throws IOException {
+    return fireweed("backup", "-c", configuration());
   }
 
   Saver whenWitnessIsDue() {
@@ -157,7 +163,7 @@ final class Saver {
 
   List<Folder> folders() throws IOException {
     try (ObjectStore opened = Stores.open(location, environment)) {
-      return Catalog.read(new Repository(opened, Keys.NONE), "").folders();
+      return Catalog.read(new Repository(opened, keys), "").folders();
     }
   }
 
@@ -177,9 +183,9 @@ final class Saver {
   Surroundings surroundings() throws IOException {
     try (ObjectStore opened = Stores.open(location, environment);
         OpenObject segment =
-            new Repository(opened, Keys.NONE)
+            new Repository(opened, keys)
                 .open(current().path(), current().all(ObjectKind.SEGMENT).getLast())) {
-      return new SegmentReader(segment, Keys.NONE).surroundings();
+      return new SegmentReader(segment, keys).surroundings();
     }
   }
 }

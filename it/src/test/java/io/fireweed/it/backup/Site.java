@@ -20,8 +20,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /// A cluster that can be lost and brought back at its old addresses, with its old id.
 final class Site implements AutoCloseable {
@@ -77,6 +81,16 @@ final class Site implements AutoCloseable {
   /// {@return a client of the first member}
   Client client() {
     return client;
+  }
+
+  /// Grants the leases from 1 to `count`, many at a time.
+  void grant(int count, long seconds) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(64)) {
+      LongStream.rangeClosed(1, count)
+          .mapToObj(id -> CompletableFuture.runAsync(() -> client.grant(id, seconds), threads))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
   }
 
   void etcdctl(String words) {

@@ -33,10 +33,9 @@ class SurroundingsIT {
   @TempDir Path folder;
 
   @Test
-  void leaseIsAskedForOnceAndOneThatWasNeverSeenGetsTheShortestTime() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1);
-        Relay relay = new Relay(site)) {
-      Saver saver = new Saver(folder, relay.urls());
+  void leaseThatWasNeverSeenGetsTheShortestTime() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+      Saver saver = new Saver(folder, site.urls());
       Client client = site.client();
       client.grant(1, 900);
       saver.backup();
@@ -47,7 +46,6 @@ class SurroundingsIT {
       client.revoke(0xabc);
       saver.backup();
 
-      assertThat(relay.count("LeaseTimeToLive")).isEqualTo(2);
       assertThat(saver.restore("@rev:2").requireSuccess().err())
           .contains("never captured get 700 s: abc");
       assertThat(saver.restored().leases()).isEqualTo(Map.of(1L, 900L, 2L, 700L, 0xabcL, 700L));

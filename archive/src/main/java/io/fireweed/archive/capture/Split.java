@@ -1,0 +1,209 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.api.rpc.Member;
+import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.MemberId;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Finds members that answer for another cluster than the one that was saved.
+///
+/// Each is asked between two looks at the saved member, every time after a linearizable read. In
+/// one cluster it then has a revision between the two, and the leader and members of both, however
+/// far it lagged. Where the two looks differ, or a read fails, nothing follows: so elections,
+/// changes of members, restarts and learners raise no alarm.
+final class Split {
+  /// A status is not read at one instant, so a disagreement must repeat.
+  private static final int ROUNDS = 3;
+
+  /// A member that is cut off holds a read until its time is over.
+  private static final Duration READ_LIMIT = Duration.ofSeconds(3);
+
+  /// For so long the address of a member that is no longer listed is asked.
+  private static final Duration MEMORY = Duration.ofDays(30);
+
+  private static final int MAX_ADDRESSES = 64;
+
+  private final LiveCluster cluster;
+  private final LiveMember own;
+  private final List<String> findings = new ArrayList<>();
+  private final List<LiveMember> involved = new ArrayList<>();
+  private final Set<Long> agreeing = new HashSet<>();
+  private final Set<Long> apart = new TreeSet<>();
+
+  private record View(long revision, long leader, long term, Set<Long> members) {}
+
+  /// @param own the member that was saved
+  private Split(LiveCluster cluster, LiveMember own) {
+    this.cluster = cluster;
+    this.own = own;
+    agreeing.add(own.id());
+    involved.add(own);
+  }
+
+  /// {@return the disagreements among those that answer}
+  static List<Problem> find(LiveCluster cluster, LiveMember own) {
+    Split split = new Split(cluster, own);
+    split.hear(cluster.answering());
+    return split.problems();
+  }
+
+  /// Asks also where earlier runs saw members, and notes all in the head.
+  ///
+  /// @param earlier the head with which the run began
+  static void check(Run run, LiveCluster cluster, LiveMember own, Optional<Head> earlier)
+      throws IOException {
+    Optional<Head> same = earlier.filter(head -> head.clusterId() == own.clusterId());
+    Split split = new Split(cluster, own);
+    Map<String, Instant> addresses =
+        split.addresses(same.map(Head::addresses).orElse(Map.of()), run.clock().instant());
+    cluster.greetFormer(addresses.keySet());
+    split.hear(cluster.answering());
+    same.ifPresent(head -> split.miss(head.apart()));
+    split.problems().forEach(run::problem);
+    run.writer()
+        .change(
+            head ->
+                head.withAlarms(Alarm.Kind.SPLIT, split.findings)
+                    .withApart(split.apart)
+                    .withAddresses(addresses));
+  }
+
+  private Map<String, Instant> addresses(Map<String, Instant> remembered, Instant now) {
+    Map<String, Instant> all = new HashMap<>(remembered);
+    cluster
+        .listOf(own)
+        .forEach(member -> member.getClientURLsList().forEach(url -> all.put(url, now)));
+    return all.entrySet().stream()
+        .filter(address -> Duration.between(address.getValue(), now).compareTo(MEMORY) < 0)
+        .sorted(Map.Entry.<String, Instant>comparingByValue().reversed())
+        .limit(MAX_ADDRESSES)
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  private void hear(List<LiveMember> answering) {
+    for (LiveMember stranger : cluster.strangers()) {
+      involved.add(stranger);
+      findings.add(
+          "%s: expected cluster %s as at %s, found %s"
+              .formatted(
+                  stranger.endpoint(),
+                  new ClusterId(own.clusterId()),
+                  own.endpoint(),
+                  new ClusterId(stranger.clusterId())));
+    }
+    for (LiveMember other : answering) {
+      if (!other.endpoint().equals(own.endpoint()) && other.follows()) {
+        compare(other);
+      }
+    }
+  }
+
+  private void compare(LiveMember other) {
+    for (int round = 1; round <= ROUNDS; round++) {
+      Optional<View> before = findView(own);
+      Optional<View> theirs = before.flatMap(_ -> findView(other));
+      Optional<View> after = theirs.flatMap(_ -> findView(own));
+      if (after.isEmpty()) {
+        return;
+      }
+      List<String> differences =
+          differences(before.orElseThrow(), theirs.orElseThrow(), after.get());
+      if (differences.isEmpty()) {
+        if (theirs.orElseThrow().leader() == after.get().leader()) {
+          agreeing.add(other.id());
+        }
+        return;
+      }
+      if (round == ROUNDS) {
+        apart.add(other.id());
+        involved.add(other);
+        findings.add(
+            "expected one cluster, found that %s and %s disagree about %s"
+                .formatted(own, other, String.join(", ", differences)));
+      }
+    }
+  }
+
+  private static Optional<View> findView(LiveMember member) {
+    try {
+      long revision = member.revision(READ_LIMIT);
+      StatusResponse status = member.status();
+      return Optional.of(
+          new View(
+              revision,
+              status.getLeader(),
+              status.getRaftTerm(),
+              LiveCluster.listedBy(member).stream()
+                  .map(Member::getID)
+                  .collect(Collectors.toSet())));
+    } catch (MemberFailure | RefusedException silent) {
+      return Optional.empty();
+    }
+  }
+
+  private static List<String> differences(View before, View theirs, View after) {
+    List<String> differences = new ArrayList<>();
+    if (before.members().equals(after.members()) && !theirs.members().equals(after.members())) {
+      differences.add(
+          "the members (" + ids(after.members()) + " and " + ids(theirs.members()) + ")");
+    }
+    if (before.leader() == after.leader()
+        && before.term() == after.term()
+        && after.leader() != 0
+        && theirs.leader() != 0
+        && theirs.leader() != after.leader()) {
+      differences.add(
+          "the leader ("
+              + new MemberId(after.leader())
+              + " and "
+              + new MemberId(theirs.leader())
+              + ")");
+    }
+    if (theirs.revision() < before.revision() || theirs.revision() > after.revision()) {
+      differences.add("the revision (" + after.revision() + " and " + theirs.revision() + ")");
+    }
+    return differences;
+  }
+
+  private static List<String> ids(Set<Long> members) {
+    return members.stream().map(id -> new MemberId(id).toString()).sorted().toList();
+  }
+
+  /// Silence mends nothing: such a member has writes of its own, and may start again.
+  private void miss(Set<Long> foundApart) {
+    for (Member member : cluster.listOf(own)) {
+      long id = member.getID();
+      if (foundApart.contains(id) && !agreeing.contains(id) && apart.add(id)) {
+        findings.add(
+            "expected one cluster, found that member %s disagreed with the others, and has not answered since"
+                .formatted(new MemberId(id)));
+      }
+    }
+  }
+
+  private List<Problem> problems() {
+    String hint =
+        involved.size() == 1
+            ? "keep its data directory if its writes matter. On its machine it is replaced by: fireweed node join"
+            : "only the side of "
+                + own.endpoint()
+                + " was saved. Stop the side that you do not want, and keep its data directories; compare them with: etcdctl endpoint status -w table --endpoints "
+                + LiveMember.endpoints(involved);
+    return findings.stream().map(text -> new Problem(text, hint)).toList();
+  }
+}

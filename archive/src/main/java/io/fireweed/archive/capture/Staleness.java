@@ -1,0 +1,73 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.rows.Surroundings;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What only a base holds, or is read with, as it is now. No event tells that it has changed.
+///
+/// @param accounts see [Accounts]
+/// @param recipients a digest of them; nothing without encryption
+/// @param release the oldest among the members, such as `3.5`
+record Staleness(String accounts, Optional<String> recipients, String release) {
+  /// In place of a digest: no one set of recipients reads the base and all after it.
+  private static final String MIXED = "mixed";
+
+  static Staleness of(String accounts, Keys keys, Surroundings around) {
+    return new Staleness(
+        accounts,
+        keys.findRecipientsDigest(),
+        around.versions().values().stream()
+            .map(version -> version.replaceFirst("^(\\d+\\.\\d+).*", "$1"))
+            .min(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
+            .orElse(""));
+  }
+
+  /// {@return the label of a base that is taken now}
+  Label into(Label base) {
+    return base.with("accounts", accounts)
+        .withAll("recipients", recipients.stream().toList())
+        .with("release", release);
+  }
+
+  /// {@return the head before anything is encrypted to the recipients of now}
+  Head noted(Head head) {
+    return head.findRecipients().isEmpty() || head.findRecipients().equals(recipients)
+        ? head
+        : head.withRecipients(MIXED);
+  }
+
+  /// {@return why the head's base does not do any more}
+  Optional<String> findReason(Head head) {
+    return Accounts.findChange(head.accounts(), accounts)
+        .or(() -> findOtherRecipients(head))
+        .or(
+            () ->
+                head.findRelease()
+                    .filter(then -> !then.equals(release))
+                    .map(then -> "etcd changed from " + then + " to " + release));
+  }
+
+  private Optional<String> findOtherRecipients(Head head) {
+    return head.findRecipients().equals(recipients)
+        ? Optional.empty()
+        : Optional.of(
+            head.findRecipients().isEmpty()
+                ? "the last one does not tell its recipients"
+                : "the recipients changed");
+  }
+
+  /// {@return what a restore of the newest point would suffer from}
+  static List<String> alarms(Head head) {
+    return Stream.concat(
+            Accounts.findChange(head.accounts(), head.accountsSeen()).stream(),
+            head.findRecipients().filter(MIXED::equals).map(_ -> "the recipients changed").stream())
+        .map(change -> "expected a base since " + change + ", found none")
+        .toList();
+  }
+}

@@ -1,0 +1,209 @@
+package io.fireweed.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.client.UserLogin;
+import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.cluster.Member;
+import io.fireweed.it.served.Client;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Members that should be one cluster and are not, and troubles that only look like it.
+class SplitIT {
+  @TempDir Path folder;
+
+  @Test
+  void forcedMemberBesideTheOldQuorumIsAnAlarmOnEveryMachine() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+      site.client().put("a", "1");
+      Saver all = machine("all", site.urls());
+      Saver forced = machine("forced", site.urls().subList(0, 1));
+      Saver old = machine("old", site.urls().subList(1, 2));
+      for (Saver saver : List.of(all, forced, old)) {
+        saver.command().requireSuccess();
+      }
+      String id = Long.toHexString(site.id(0));
+
+      split(site);
+
+      for (Saver saver : List.of(all, forced, old)) {
+        ProgramRun run = saver.command();
+        assertThat(run.exitCode()).as("%s", run).isEqualTo(3);
+        assertThat(run.err())
+            .contains("expected one cluster", site.urls().getFirst(), "etcdctl endpoint status");
+        assertThat(saver.head().alarms()).map(Alarm::kind).contains(Alarm.Kind.SPLIT);
+      }
+      Path file = folder.resolve("one.db");
+      assertThat(all.fireweed("save", file.toString(), "-c", all.configuration()).exitCode())
+          .isEqualTo(3);
+      assertThat(file).exists();
+
+      site.member(0).stop();
+      assertThat(old.command().err()).contains("has not answered since");
+      Eventually.within(
+          Member.PATIENCE,
+          site.member(1)::lastWords,
+          () -> site.member(1).running().etcdctl("member", "remove", id).exitCode() == 0);
+      old.command().requireSuccess();
+      assertThat(old.head().alarms()).isEmpty();
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "a second split")
+  void tokenOfOneSideDoesNotHideTheOther() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 3)) {
+      List<Saver> savers =
+          List.of(machine("all", site.urls()), machine("forced", site.urls().subList(0, 1)));
+      List.of("user add root:sesame", "auth enable").forEach(site::etcdctl);
+      for (Saver saver : savers) {
+        saver.client = saver.client.withLogin(new UserLogin("root", "sesame"));
+        assertThat(saver.backup().problems()).isEmpty();
+      }
+      force(site);
+      try (Client forced = site.member(0).connect()) {
+        Client root = forced.patientFor(Member.PATIENCE).as("root", "sesame");
+        IntStream.range(0, 50).forEach(i -> root.put("forced", "v" + i));
+      }
+      bringBack(site);
+      for (Member member : site.members()) {
+        Eventually.within(
+            Member.PATIENCE,
+            member::lastWords,
+            () -> member.running().etcdctl("--user=root:sesame", "get", "a").exitCode() == 0);
+      }
+
+      for (int i = 0; i < 6; i++) {
+        Saver saver = savers.get(i % 2);
+        saver.backup();
+        assertThat(saver.head().alarms()).map(Alarm::kind).contains(Alarm.Kind.SPLIT);
+      }
+    }
+  }
+
+  @Test
+  void memberThatBeganAClusterOfItsOwnIsAnAlarmAndTheOthersAreSaved() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+      Saver all = machine("all", site.urls().reversed());
+      Saver one = machine("one", site.urls().subList(0, 1));
+      all.backup();
+      one.backup();
+      site.lead(0);
+      Member wiped = site.member(2);
+      wiped.kill();
+      new LocalDisk().deleteTree(wiped.directory());
+      wiped.restart();
+      wiped.awaitReady();
+      long revision = site.client().put("a", "1");
+
+      for (Saver saver : List.of(all, one)) {
+        ProgramRun run = saver.command();
+        assertThat(run.exitCode()).as("%s", run).isEqualTo(3);
+        assertThat(run.err()).contains("expected cluster", site.urls().getLast());
+        assertThat(saver.head().revision()).isEqualTo(revision);
+      }
+      assertThat(machine("new", site.urls()).command().exitCode()).isEqualTo(4);
+
+      wiped.kill();
+      all.command().requireSuccess();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "many elections")
+  void electionsRestartsAndChangesOfMembersAreNoAlarm(Kind kind) throws Exception {
+    try (Site site = new Site(folder, kind, 3, "--strict-reconfig-check=false");
+        ExecutorService other = Executors.newSingleThreadExecutor()) {
+      Saver saver = machine("all", site.urls());
+      Future<Boolean> troubles = other.submit(() -> trouble(site));
+      int saved = 0;
+      while (!troubles.isDone()) {
+        try {
+          assertThat(saver.backup().problems()).isEmpty();
+          saved++;
+        } catch (UnavailableException withoutLeader) {
+          assertThat(saver.head().alarms()).map(Alarm::kind).doesNotContain(Alarm.Kind.SPLIT);
+        }
+      }
+      assertThat(troubles.get()).isTrue();
+      assertThat(saved).isPositive();
+    }
+  }
+
+  private static boolean trouble(Site site) {
+    for (int round = 0; round < 9; round++) {
+      site.lead(round % 3);
+      RealEtcd leader = site.member(round % 3).running();
+      String peer = "--peer-urls=http://127.0.0.1:" + FreePorts.one();
+      leader.etcdctl("member", "add", "late", "--learner", peer);
+      Member follower = site.member((round + 1) % 3);
+      follower.freeze();
+      leader.etcdctl("put", "a", "v" + round);
+      follower.thaw();
+      leader
+          .etcdctl("member", "list")
+          .out()
+          .lines()
+          .filter(line -> line.contains("unstarted"))
+          .forEach(line -> leader.etcdctl("member", "remove", line.replaceFirst(",.*", "")));
+      Member victim = site.member(round / 3);
+      victim.kill();
+      victim.restart();
+      victim.awaitReady();
+    }
+    return true;
+  }
+
+  private Saver machine(String id, List<String> urls) throws IOException {
+    Saver saver = new Saver(folder, urls);
+    saver.id = id;
+    return saver;
+  }
+
+  private static void split(Site site) {
+    site.members().forEach(Member::catchUp);
+    force(site);
+    try (Client forced = site.member(0).connect()) {
+      forced.patientFor(Member.PATIENCE).put("forced", "1");
+    }
+    bringBack(site);
+    site.members().forEach(Member::catchUp);
+  }
+
+  /// All die, and the first goes on alone, out of reach of the others.
+  private static void force(Site site) {
+    site.members().forEach(Member::kill);
+    Member first = site.member(0);
+    first.start(
+        new ClusterPlan("not-read", List.of(first.place())),
+        "new",
+        "--force-new-cluster",
+        "--listen-peer-urls=http://127.0.0.1:" + FreePorts.one());
+    first.running().awaitReady(Member.PATIENCE);
+  }
+
+  private static void bringBack(Site site) {
+    site.members().subList(1, 3).forEach(Member::restart);
+    site.members().subList(1, 3).forEach(member -> member.running().awaitReady(Member.PATIENCE));
+  }
+}

@@ -1,0 +1,219 @@
+package io.fireweed.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.client.TlsFiles;
+import io.fireweed.client.UserLogin;
+import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.conformance.Authority;
+import io.fireweed.it.served.Ask;
+import io.fireweed.it.served.Client;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What one run remembers for the next, and how it can change without an event.
+class StaleIT {
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void pointsAfterAChangeOfUsersThatNoBaseHasAreNotCalledWhole(boolean isIdle) throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      site.etcdctl("user add fired:sesame");
+      site.client().put("a", "1");
+      saver.backup();
+      site.client().put("a", "2");
+      saver.backup();
+      Instant before = saver.current().findNewest().orElseThrow().time();
+      site.etcdctl("user delete fired");
+      long revision = isIdle ? 3 : site.client().put("a", "3");
+      saver.ahead = Duration.ofMinutes(1);
+      saver.store = HookedStore.calling(StaleIT::refuseBases);
+      assertThatThrownBy(saver::backup).hasMessageContaining("no bases");
+      Instant after = saver.head().reached().plusSeconds(30);
+      saver.ahead = Duration.ofMinutes(2);
+      assertThatThrownBy(saver::backup).hasMessageContaining("no bases");
+
+      for (String moment : List.of("@" + after, "@rev:" + revision, "@latest")) {
+        ProgramRun run = saver.restore(moment);
+        assertThat(run.exitCode()).as("%s", run).isEqualTo(3);
+        assertThat(run.err()).contains("users or roles changed");
+      }
+      saver.restore("@" + before).requireSuccess();
+      assertThat(saver.head().alarms()).map(Alarm::kind).containsExactly(Alarm.Kind.STALE);
+
+      saver.store = UnaryOperator.identity();
+      saver.ahead = Duration.ofMinutes(3);
+      saver.backup();
+      assertThat(saver.head().alarms()).isEmpty();
+      saver.restore("@rev:" + revision).requireSuccess();
+      assertThat(saver.restore("@" + after).exitCode()).isEqualTo(3);
+    }
+  }
+
+  private static void refuseBases(String name) {
+    if (name.contains("/base-")) {
+      throw new UnavailableException("no bases");
+    }
+  }
+
+  @Test
+  void userWhoLivedOnlyWhileTheSnapshotWasTakenIsNotKept() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+        Relay relay = new Relay(site)) {
+      Saver saver = new Saver(folder, relay.urls());
+      relay.beforeNext("Snapshot", () -> site.etcdctl("user add guest:sesame"));
+      saver.backup();
+      site.etcdctl("user delete guest");
+
+      assertThat(saver.backup().base()).isPresent();
+      assertThat(saver.backup().base()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void authenticationThatIsTurnedOnOrOffIsSeenWithTheCertificateOfRoot(boolean hasLogin)
+      throws IOException {
+    Authority authority = Authority.create(folder, "ca");
+    Authority.Identity own = authority.issue("root");
+    ClusterPlan plan =
+        new ClusterPlan("tls", List.of(ClusterPlan.of(1).members().getFirst().withTlsClients()));
+    try (RealEtcd etcd =
+        RealEtcd.start(
+            Kind.GO_3_4.programs(),
+            plan,
+            folder.resolve("m"),
+            "--client-cert-auth",
+            "--bcrypt-cost=4",
+            "--trusted-ca-file=" + authority.certificateFile(),
+            "--cert-file=" + own.certificateFile(),
+            "--key-file=" + own.keyFile())) {
+      String tls =
+          " --cacert=%s --cert=%s --key=%s"
+              .formatted(authority.certificateFile(), own.certificateFile(), own.keyFile());
+      Consumer<String> etcdctl = words -> etcd.etcdctl((words + tls).split(" ")).requireSuccess();
+      Saver saver = new Saver(folder, List.of(etcd.clientUrl()));
+      saver.client =
+          saver.client.withTls(
+              new TlsFiles(
+                  Optional.of(authority.certificateFile()),
+                  Optional.of(new TlsFiles.Identity(own.certificateFile(), own.keyFile())),
+                  TlsFiles.system().proof(),
+                  TlsFiles.system().serverName()));
+      saver.client =
+          hasLogin ? saver.client.withLogin(new UserLogin("root", "sesame")) : saver.client;
+      List.of("user add root:sesame", "role add root", "user grant-role root root")
+          .forEach(etcdctl);
+      saver.backup();
+
+      for (String change : List.of("auth enable", "auth disable")) {
+        etcdctl.accept(change);
+        assertThat(saver.backup().base()).as(change).isPresent();
+        assertThat(saver.backup().base()).as(change).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void otherRecipientsGiveABaseAndUntilThenAnAlarm() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      Keys linked = Keys.NONE.withSecrets(Keys.newLinkKey(), "test");
+      Keys.Pair first = Keys.newPair();
+      Keys.Pair second = Keys.newPair();
+      saver.keys = linked.withRecipient(first.recipient(), "test");
+      saver.backup();
+      site.client().put("a", "1");
+
+      saver.keys = linked.withRecipient(second.recipient(), "test");
+      saver.store = HookedStore.calling(StaleIT::refuseBases);
+      assertThatThrownBy(saver::backup).hasMessageContaining("no bases");
+      assertThat(saver.head().alarms()).map(Alarm::kind).containsExactly(Alarm.Kind.STALE);
+
+      // The first alone cannot read what was saved meanwhile.
+      saver.keys = linked.withRecipient(first.recipient(), "test");
+      saver.store = UnaryOperator.identity();
+      assertThat(saver.backup().notes())
+          .containsExactly("a new base, because the recipients changed");
+      assertThat(saver.head().alarms()).isEmpty();
+
+      saver.keys = linked.withRecipient(second.recipient(), "test");
+      site.client().put("b", "1");
+      saver.backup();
+      Path kit = Files.writeString(folder.resolve("kit"), second.identity());
+      assertThat(
+              saver
+                  .fireweed("ls", saver.location + "@latest", "--identity", kit.toString())
+                  .requireSuccess()
+                  .out())
+          .contains("a", "b");
+
+      saver.keys = saver.keys.withRecipient(first.recipient(), "test");
+      assertThat(saver.backup().base()).isPresent();
+      saver.keys =
+          linked.withRecipient(first.recipient(), "test").withRecipient(second.recipient(), "test");
+      assertThat(saver.backup().base()).as("their order does not count").isEmpty();
+    }
+  }
+
+  @Test
+  void otherReleaseOfEtcdGivesABase() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 1);
+        Relay relay = new Relay(site)) {
+      Saver saver = new Saver(folder, relay.urls());
+      saver.backup();
+
+      relay.status = told -> told.toBuilder().setVersion("3.5.999").build();
+      assertThat(saver.backup().base()).isEmpty();
+      relay.status = told -> told.toBuilder().setVersion("3.6.0").build();
+      assertThat(saver.backup().notes())
+          .containsExactly("a new base, because etcd changed from 3.5 to 3.6");
+      assertThat(saver.backup().base()).isEmpty();
+    }
+  }
+
+  @Test
+  void leaseThatWasGrantedAnewUnderItsOldIdHasItsNewTime() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+        Relay relay = new Relay(site)) {
+      Saver saver = new Saver(folder, relay.urls());
+      Client client = site.client();
+      site.grant(600, 900);
+      saver.backup();
+      for (long id : List.of(300L, 500L)) {
+        client.revoke(id);
+        client.grant(id, 7000);
+      }
+      client.put(Ask.put("a", "1").setLease(500));
+      int asked = relay.count("LeaseTimeToLive");
+
+      saver.backup();
+      assertThat(saver.contents("@latest").leases()).containsEntry(500L, 7000L);
+      assertThat(relay.count("LeaseTimeToLive") - asked).isLessThanOrEqualTo(257);
+
+      saver.backup();
+      saver.backup();
+      assertThat(saver.contents("@latest").leases()).hasSize(600).containsEntry(300L, 7000L);
+    }
+  }
+}

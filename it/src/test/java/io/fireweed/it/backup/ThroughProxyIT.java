@@ -1,0 +1,123 @@
+package io.fireweed.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.client.ClientOptions;
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.cluster.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Nothing is saved through a gRPC proxy, which tells its own members and may hide keys.
+class ThroughProxyIT {
+  @TempDir Path folder;
+  private final List<Process> proxies = new ArrayList<>();
+
+  @AfterEach
+  void end() {
+    proxies.forEach(proxy -> proxy.destroyForcibly().onExit().join());
+  }
+
+  static List<Kind> kinds() {
+    return Kind.sample(List.of(Kind.GO_3_5), List.of(Kind.GO_3_4, Kind.OURS));
+  }
+
+  @ParameterizedTest
+  @MethodSource("kinds")
+  void proxyThatListsItselfIsRefusedUnlessAMemberIsNamedToo(Kind kind) throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+      String proxy = proxy(kind, site, "--namespace=app/");
+      Saver saver = new Saver(folder, List.of(proxy));
+      Path file = folder.resolve("one.db");
+
+      for (ProgramRun run :
+          List.of(saver.command(), saver.fireweed("save", file.toString(), "--endpoints", proxy))) {
+        assertThat(run.exitCode()).as("%s", run).isEqualTo(4);
+        assertThat(run.err()).contains(proxy, "found a gRPC proxy", "hint: ");
+      }
+      assertThat(saver.folders()).isEmpty();
+      assertThat(file).doesNotExist();
+
+      saver.client = ClientOptions.of(proxy, site.urls().getFirst());
+      requireWholeKeys(site, saver);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  void proxyThatListsTheMembersIsGoneRound(Kind kind) throws IOException {
+    try (Site site = new Site(folder, kind, 1)) {
+      String proxy = proxy(kind, site, "--namespace=app/", "--advertise-client-url=");
+
+      requireWholeKeys(site, new Saver(folder, List.of(proxy)));
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "starts a JVM")
+  void namespaceThatAnswersLikeAMemberSavesNoKey() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      saver.backup();
+      saver.client =
+          ClientOptions.of(proxy(Kind.OURS, site, "--namespace=app/", "--advertise-client-url="));
+      site.client().put("app/a", "1");
+
+      ProgramRun run = saver.command();
+
+      assertThat(run.exitCode()).as("%s", run).isEqualTo(4);
+      assertThat(run.err()).contains("grpcproxy", "hint: name the members");
+      assertThat(saver.restore("@latest").exitCode()).isEqualTo(3);
+    }
+  }
+
+  private static void requireWholeKeys(Site site, Saver saver) throws IOException {
+    saver.command().requireSuccess();
+    site.client().put("app/a", "1");
+    saver.command().requireSuccess();
+
+    assertThat(saver.contents("@latest").pairs()).containsExactly("app/a=1");
+    assertThat(saver.surroundings().members())
+        .map(member -> member.id().value())
+        .containsExactly(site.id(0));
+  }
+
+  /// {@return the URL of a proxy before the site}
+  private String proxy(Kind kind, Site site, String... flags) throws IOException {
+    String address = "127.0.0.1:" + FreePorts.one();
+    List<String> words =
+        new ArrayList<>(
+            List.of(
+                kind.programs().etcd().toString(),
+                "grpc-proxy",
+                "start",
+                "--listen-addr=" + address,
+                "--advertise-client-url=" + address,
+                "--data-dir=" + folder.resolve("proxy"),
+                "--endpoints=" + site.member(0).place().clientAddress()));
+    words.addAll(List.of(flags));
+    Path log = Files.createTempFile(folder, "proxy", ".log");
+    ProcessBuilder builder =
+        new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.environment().remove("NOTIFY_SOCKET");
+    proxies.add(builder.start());
+    Eventually.within(
+        Member.PATIENCE,
+        () -> "the start of " + words,
+        () -> Files.readString(log).contains("started gRPC proxy"));
+    return "http://" + address;
+  }
+}
