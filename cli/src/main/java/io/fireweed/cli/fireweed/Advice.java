@@ -35,7 +35,7 @@ record Advice(CallFacts facts, Lines lines) implements UnaryOperator<String> {
     static final Pattern LEAD = Pattern.compile("(?:: |  |\\bsudo |\\bTMPDIR=DIR )\\z");
     static final Pattern JOINT = Pattern.compile("[;,.:)]? *");
     static final Pattern ELSEWHERE =
-        Pattern.compile("\\b(?:on (?:each|every|the others)|there|that machine)\\b[^;.\n]*\\z");
+        Pattern.compile("\\b(?:on (?:each|every|its|the others)|there|that machine)\\b[^;.\n]*\\z");
   }
 
   @Override

@@ -110,6 +110,8 @@ class HintsTest {
   void otherMachinesAreNotGivenTheIdOfThisOne() {
     assertThat(hint("node join -c f --machine-id m --from d", "on each: fireweed node recover"))
         .isEqualTo("hint: on each: fireweed node recover -c f");
+    assertThat(hint("node recover -c f --machine-id m", "on its machine: fireweed node join"))
+        .endsWith("join -c f");
   }
 
   @Test
