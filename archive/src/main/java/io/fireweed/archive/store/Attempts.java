@@ -2,6 +2,7 @@ package io.fireweed.archive.store;
 
 import io.fireweed.archive.Waiting;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import java.io.IOException;
@@ -75,7 +76,9 @@ record Attempts(String location, Duration timeout, Function<Exception, Fault> tr
             ? new UnavailableException(
                 message + " (tried " + TRIES + " times)",
                 fault.hint().orElse("check the store and the way to it, then try again"))
-            : new RefusedException(message, fault.hint().orElse("check the location"));
+            : fault instanceof NotFoundException
+                ? new NotFoundException(message, fault.hint().orElse("check the location"))
+                : new RefusedException(message, fault.hint().orElse("check the location"));
     // Without the library's text, which may quote a signed request.
     located.setStackTrace(cause.getStackTrace());
     return located;

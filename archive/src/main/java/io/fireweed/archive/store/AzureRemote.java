@@ -8,6 +8,7 @@ import com.azure.core.http.rest.PagedResponse;
 import com.azure.core.util.BinaryData;
 import com.azure.core.util.Context;
 import com.azure.storage.blob.BlobContainerClient;
+import com.azure.storage.blob.models.AccessTier;
 import com.azure.storage.blob.models.BlobDownloadHeaders;
 import com.azure.storage.blob.models.BlobItem;
 import com.azure.storage.blob.models.BlobListDetails;
@@ -65,7 +66,10 @@ record AzureRemote(BlobContainerClient container, String prefix, Attempts attemp
           entries.add(
               new ObjectStore.Entry(
                   blob.getName().substring(prefix.length()),
-                  blob.getProperties().getContentLength()));
+                  blob.getProperties().getContentLength(),
+                  AccessTier.ARCHIVE.equals(blob.getProperties().getAccessTier())
+                      ? ObjectStore.Tier.ARCHIVED
+                      : ObjectStore.Tier.ONLINE));
         }
       }
       if (Objects.toString(page.getContinuationToken(), "").isEmpty()) {
@@ -157,7 +161,21 @@ record AzureRemote(BlobContainerClient container, String prefix, Attempts attemp
 
   @Override
   public void put(String name, byte[] content) throws IOException {
-    attempts.run(name, attempts.limit(content.length), () -> putOnce(name, content, null));
+    attempts.run(
+        name,
+        attempts.limit(content.length),
+        () -> {
+          try {
+            return putOnce(name, content, null);
+          } catch (BlobStorageException e) {
+            if (!Network.isArchived(code(e))) {
+              throw e;
+            }
+            // An archived blob cannot be replaced, and nobody can be reading it.
+            blob(name).deleteIfExists();
+            return putOnce(name, content, null);
+          }
+        });
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.fireweed.archive.store;
 
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import java.io.BufferedInputStream;
@@ -17,6 +18,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -88,6 +90,11 @@ final class Network {
           text,
           "raise the quota, or make room with fireweed expire; old versions in a bucket count too");
     }
+    if (isArchived(code)) {
+      return new NotFoundException(
+          "expected an object that can be read, found it archived (" + code + ")",
+          "have the store fetch it back, then run this again");
+    }
     return switch (code) {
       case "NoSuchBucket", "ContainerNotFound" ->
           new RefusedException(text, "check the name of the bucket or container, or make it");
@@ -113,6 +120,11 @@ final class Network {
               : new RefusedException(
                   text, "check the location, the credentials and their permissions");
     };
+  }
+
+  /// {@return whether an error says that the object is there, but in cold storage}
+  static boolean isArchived(String code) {
+    return List.of("InvalidObjectState", "BlobArchived", "BlobBeingRehydrated").contains(code);
   }
 
   /// {@return what a request without an answer means}

@@ -14,7 +14,18 @@ import java.util.List;
 /// as "not there".
 public interface ObjectStore extends AutoCloseable {
   /// One object of a list.
-  record Entry(String name, long sizeBytes) {}
+  record Entry(String name, long sizeBytes, Tier tier) {
+    public Entry(String name, long sizeBytes) {
+      this(name, sizeBytes, Tier.ONLINE);
+    }
+  }
+
+  /// Whether an object can be read, as far as a list tells.
+  enum Tier {
+    ONLINE,
+    /// Not before the store has been asked to fetch it back, which takes hours.
+    ARCHIVED
+  }
 
   /// {@return the place as it can be typed again, without secrets}
   String location();
@@ -29,7 +40,8 @@ public interface ObjectStore extends AutoCloseable {
   /// {@return the content} The stream fails rather than end before the object does, and closing it
   /// early does not fetch the rest.
   ///
-  /// @throws io.fireweed.format.fault.NotFoundException if there is no such object
+  /// @throws io.fireweed.format.fault.NotFoundException if there is no such object, or if
+  ///     it is archived
   InputStream open(String name) throws IOException;
 
   /// Stores a file of any size, replacing what has that name. It appears whole or not at all, and

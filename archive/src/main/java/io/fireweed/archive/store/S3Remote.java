@@ -28,6 +28,9 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectLockConfiguration;
 import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
+import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
+import software.amazon.awssdk.services.s3.model.OptionalObjectAttributes;
+import software.amazon.awssdk.services.s3.model.RestoreStatus;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.S3Response;
@@ -101,8 +104,18 @@ record S3Remote(
         ListObjectsV2Request.builder().bucket(bucket).prefix(prefix + folder);
     while (true) {
       ListObjectsV2Response page = attempts.run(folder, () -> s3.listObjectsV2(next.build()));
+      // Only asked where it matters: not every store knows the question.
+      if (!next.build().hasOptionalObjectAttributes()
+          && page.contents().stream().anyMatch(S3Remote::isArchived)) {
+        next.optionalObjectAttributes(OptionalObjectAttributes.RESTORE_STATUS);
+        continue;
+      }
       for (S3Object object : page.contents()) {
-        entries.add(new ObjectStore.Entry(object.key().substring(prefix.length()), object.size()));
+        entries.add(
+            new ObjectStore.Entry(
+                object.key().substring(prefix.length()),
+                object.size(),
+                isArchived(object) ? ObjectStore.Tier.ARCHIVED : ObjectStore.Tier.ONLINE));
       }
       if (Boolean.FALSE.equals(page.isTruncated())) {
         return entries;
@@ -117,6 +130,13 @@ record S3Remote(
     }
   }
 
+  private static boolean isArchived(S3Object object) {
+    RestoreStatus fetched = object.restoreStatus();
+    return (object.storageClass() == ObjectStorageClass.GLACIER
+            || object.storageClass() == ObjectStorageClass.DEEP_ARCHIVE)
+        && (fetched == null || fetched.restoreExpiryDate() == null);
+  }
+
   /// Reads one byte: the answer to HEAD does not tell a missing object from a missing bucket.
   @Override
   public boolean exists(String name) throws IOException {
@@ -129,7 +149,7 @@ record S3Remote(
           } catch (NoSuchKeyException absent) {
             return false;
           } catch (S3Exception e) {
-            if (e.statusCode() == 416) {
+            if (e.statusCode() == 416 || Network.isArchived(code(e))) {
               return true;
             }
             throw e;

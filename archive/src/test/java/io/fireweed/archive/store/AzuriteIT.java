@@ -1,10 +1,14 @@
 package io.fireweed.archive.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.azure.storage.blob.models.AccessTier;
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.StoreServer;
+import io.fireweed.format.fault.NotFoundException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +32,26 @@ class AzuriteIT extends BucketContract {
       signed.put("signed", ONE);
     }
     assertThat(read(store, "signed")).isEqualTo(ONE);
+  }
+
+  @Test
+  void anArchivedBlobIsListedAsSuchAndCanBeWrittenAgain() throws IOException {
+    store.put("cold/a", ONE);
+    new AzureAccess(
+            BucketUrl.parse(store.location(), List.of("account", "endpoint")),
+            new Variables(environment))
+        .client()
+        .getBlobClient("place/cold/a")
+        .setAccessTier(AccessTier.ARCHIVE);
+    assertThat(store.list("cold/"))
+        .extracting(ObjectStore.Entry::tier)
+        .containsExactly(ObjectStore.Tier.ARCHIVED);
+    assertThat(store.exists("cold/a")).isTrue();
+    assertThatThrownBy(() -> store.open("cold/a"))
+        .isInstanceOf(NotFoundException.class)
+        .hasMessageContaining("archived");
+    store.put("cold/a", ONE);
+    assertThat(read(store, "cold/a")).isEqualTo(ONE);
   }
 
   @Test

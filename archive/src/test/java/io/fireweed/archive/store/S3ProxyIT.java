@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.StoreServer;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
@@ -59,6 +60,37 @@ class S3ProxyIT extends BucketContract {
         new FaultyProxy.Fail(404, "NoSuchUpload"));
     faulty().put("lost/a", file(noise(LARGE_BYTES)));
     assertThat(store.list("lost/")).containsExactly(new ObjectStore.Entry("lost/a", LARGE_BYTES));
+  }
+
+  @Test
+  void anArchivedObjectIsListedAsSuchUntilItIsFetchedBack() throws IOException {
+    String object =
+        "<Contents><Key>place/%s</Key><Size>1</Size><StorageClass>%s</StorageClass>%s</Contents>";
+    String fetched =
+        "<RestoreStatus><IsRestoreInProgress>false</IsRestoreInProgress>"
+            + "<RestoreExpiryDate>2030-01-01T00:00:00.000Z</RestoreExpiryDate></RestoreStatus>";
+    proxy.treat(
+        request ->
+            new FaultyProxy.Answer(
+                "<ListBucketResult><IsTruncated>false</IsTruncated>"
+                    + object.formatted("a", "DEEP_ARCHIVE", "")
+                    + object.formatted(
+                        "b",
+                        "GLACIER",
+                        request.headers().containsKey("x-amz-optional-object-attributes")
+                            ? fetched
+                            : "")
+                    + object.formatted("c", "GLACIER_IR", "")
+                    + "</ListBucketResult>"));
+    assertThat(faulty().list(""))
+        .extracting(ObjectStore.Entry::tier)
+        .containsExactly(
+            ObjectStore.Tier.ARCHIVED, ObjectStore.Tier.ONLINE, ObjectStore.Tier.ONLINE);
+    proxy.treat(_ -> new FaultyProxy.Fail(403, "InvalidObjectState"));
+    assertThat(faulty().exists("a")).isTrue();
+    assertThatThrownBy(() -> faulty().open("a"))
+        .isInstanceOf(NotFoundException.class)
+        .hasMessageContaining("archived");
   }
 
   @Test
