@@ -315,6 +315,11 @@ public final class Head {
     return label.time("reached");
   }
 
+  /// {@return when its machine last ran, with success or without}
+  public Instant written() {
+    return label.find("time").isPresent() ? label.time("time") : reached();
+  }
+
   public Instant witnessed() {
     return label.time("witnessed");
   }

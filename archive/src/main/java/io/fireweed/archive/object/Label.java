@@ -57,7 +57,7 @@ public final class Label {
     String text = bytes.findUtf8().orElse("");
     Matcher first = FIRST_LINE.matcher(text);
     Matcher last = LAST_LINES.matcher(text);
-    if (!first.lookingAt() || !last.find()) {
+    if (!first.lookingAt() || !last.find(text.lastIndexOf("\nsha256 ") + 1)) {
       throw new CorruptException(
           where + ": expected a label from 'fireweed 1' to 'sha256', found it cut or damaged");
     }

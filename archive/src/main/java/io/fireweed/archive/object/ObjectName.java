@@ -1,15 +1,18 @@
 package io.fireweed.archive.object;
 
+import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.IntBinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -54,13 +57,26 @@ public record ObjectName(
                   Long.parseLong(parts.group(2)),
                   Long.parseLong(parts.group(3)),
                   Long.parseLong(parts.group(4)),
-                  parts.group(5).equals("0")
-                      ? 0
-                      : Instant.from(TIME.parse(parts.group(5))).toEpochMilli()))
+                  parts.group(5).equals("0") ? 0 : millis(parts.group(5))))
           .filter(name -> name.from <= name.to);
     } catch (NumberFormatException | DateTimeException e) {
       return Optional.empty();
     }
+  }
+
+  /// A formatter would take most of the time that a long list takes.
+  private static long millis(String time) {
+    IntBinaryOperator digits = (from, to) -> Integer.parseInt(time, from, to, 10);
+    return LocalDateTime.of(
+                digits.applyAsInt(0, 4),
+                digits.applyAsInt(4, 6),
+                digits.applyAsInt(6, 8),
+                digits.applyAsInt(9, 11),
+                digits.applyAsInt(11, 13),
+                digits.applyAsInt(13, 15))
+            .toInstant(ZoneOffset.UTC)
+            .toEpochMilli()
+        + digits.applyAsInt(16, 19);
   }
 
   /// @param digest SHA-256 of the stored bytes
@@ -99,10 +115,21 @@ public record ObjectName(
 
   /// Refuses stored bytes with another SHA-256 than this name has.
   void requireDigest(Bytes found, String where) {
-    String digits = found.toHex().substring(0, DIGEST_DIGITS);
-    if (!text.startsWith(digits, text.lastIndexOf('-') + 1)) {
-      throw new CorruptException(where + ": sha256 expected as in its name, found " + digits);
+    if (!hasDigest(found)) {
+      throw new CorruptException(
+          where
+              + ": sha256 expected as in its name, found "
+              + found.toHex().substring(0, DIGEST_DIGITS));
     }
+  }
+
+  public boolean hasDigest(Bytes sha256) {
+    return text.startsWith(sha256.toHex().substring(0, DIGEST_DIGITS), text.lastIndexOf('-') + 1);
+  }
+
+  /// {@return whether those are the stored bytes of this object}
+  public boolean isOf(Bytes stored) {
+    return hasDigest(Sha256Trailer.of(stored.segment()));
   }
 
   /// {@return where a segment goes on from}
