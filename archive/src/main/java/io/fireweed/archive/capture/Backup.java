@@ -9,6 +9,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
+import io.fireweed.archive.retention.Renewal;
 import io.fireweed.format.fault.ConflictException;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -75,6 +76,10 @@ public final class Backup {
     run.writer()
         .publish(
             run.report().problems().stream().map(Problem::text).collect(Collectors.joining("; ")));
+    new Renewal(
+            run.job().repository(), run.job().workspace().resolve("records"), run.clock().instant())
+        .run(run.job().machinePath() + run.report().history() + "/")
+        .forEach(run::note);
     if (run.report().base().isPresent() && run.job().keep().isPresent()) {
       expire(run.job().keep().get());
     }
@@ -200,9 +205,12 @@ public final class Backup {
 
   private void expire(Keep keep) throws IOException {
     try {
-      Catalog own = Catalog.read(run.job().repository(), run.job().machinePath());
-      Expiry expiry = new Expiry(own, run.clock().instant());
-      for (Folder folder : own.folders()) {
+      Catalog all = Catalog.read(run.job().repository(), run.job().cluster().name() + "/");
+      Expiry expiry = new Expiry(all, run.clock().instant());
+      for (Folder folder :
+          all.folders().stream()
+              .filter(one -> one.machine().equals(run.job().machine()))
+              .toList()) {
         Expiry.Change change = expiry.plan(folder, keep);
         boolean _ =
             new Meanwhile(run)

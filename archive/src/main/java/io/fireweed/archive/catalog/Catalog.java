@@ -24,6 +24,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Everything below one place of a store.
 ///
@@ -53,8 +54,15 @@ public record Catalog(Repository repository, List<Folder> folders, List<String> 
           opened
               .findLabel(entry.name(), Head.NAME)
               .map(Head::of)
-              .ifPresent(
-                  head -> heads.put(Folder.above(entry.name()) + head.history() + "/", head));
+              .ifPresentOrElse(
+                  head -> heads.put(Folder.above(entry.name()) + head.history() + "/", head),
+                  () -> {
+                    if (entry.tier() == ObjectStore.Tier.ARCHIVED) {
+                      damage.add(
+                          opened.where(entry.name())
+                              + ": expected a head that can be read, found it archived");
+                    }
+                  });
         } catch (CorruptException damaged) {
           damage.add(String.valueOf(damaged.getMessage()));
         }
@@ -63,6 +71,11 @@ public record Catalog(Repository repository, List<Folder> folders, List<String> 
     for (Map.Entry<String, Head> head : heads.entrySet()) {
       catchUp(opened.store(), head.getKey(), head.getValue(), objects);
     }
+    Set<String> archived =
+        entries.stream()
+            .filter(entry -> entry.tier() == ObjectStore.Tier.ARCHIVED)
+            .map(ObjectStore.Entry::name)
+            .collect(Collectors.toSet());
     List<Folder> folders = new ArrayList<>();
     for (Map.Entry<String, NavigableMap<ObjectName, Long>> folder : objects.entrySet()) {
       String path = folder.getKey();
@@ -77,7 +90,10 @@ public record Catalog(Repository repository, List<Folder> folders, List<String> 
               id,
               folder.getValue(),
               record,
-              Optional.ofNullable(isNamed ? heads.remove(usual) : null)));
+              Optional.ofNullable(isNamed ? heads.remove(usual) : null),
+              folder.getValue().keySet().stream()
+                  .filter(name -> !archived.isEmpty() && archived.contains(path + name))
+                  .collect(Collectors.toSet())));
     }
     heads.forEach(
         (path, head) ->
@@ -279,6 +295,11 @@ public record Catalog(Repository repository, List<Folder> folders, List<String> 
     } catch (CorruptException | NotFoundException | RefusedException unread) {
       return Optional.empty();
     }
+  }
+
+  /// {@return the message for one of [Folder#gone]}
+  public String toldGone(Folder folder, ObjectName name) {
+    return repository.where(folder.path() + name) + ": its machine's head names it, but it is gone";
   }
 
   boolean canOpen(ObjectName name) {

@@ -10,9 +10,11 @@ import io.fireweed.format.wire.Bytes;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -22,14 +24,26 @@ import java.util.function.Predicate;
 /// @param id from its record, else from its path
 /// @param objects with their sizes in the store, in [ObjectName#ORDER]
 /// @param head if its machine's head names this history
+/// @param archived those of its objects that the store lists as not readable now
 public record Folder(
     String path,
     String id,
     NavigableMap<ObjectName, Long> objects,
     Optional<HistoryRecord> record,
-    Optional<Head> head) {
+    Optional<Head> head,
+    Set<ObjectName> archived) {
   public Folder {
     objects = Collections.unmodifiableNavigableMap(new TreeMap<>(objects));
+    archived = Set.copyOf(archived);
+  }
+
+  public Folder(
+      String path,
+      String id,
+      NavigableMap<ObjectName, Long> objects,
+      Optional<HistoryRecord> record,
+      Optional<Head> head) {
+    this(path, id, objects, record, head, Set.of());
   }
 
   /// {@return the path of its cluster's folder; empty if that or less was listed}
@@ -40,6 +54,13 @@ public record Folder(
   /// {@return the name of its machine's folder; empty if that or less was listed}
   public String machine() {
     return lastName(above(path));
+  }
+
+  /// {@return its machine, or else its id, for messages}
+  public String told() {
+    return machine().isEmpty()
+        ? "history " + Bytes.ofUtf8(id)
+        : "machine " + Bytes.ofUtf8(machine());
   }
 
   public String headPath() {
@@ -74,6 +95,62 @@ public record Folder(
 
   public Optional<ObjectName> findNewest() {
     return objects.descendingKeySet().stream().filter(Folder::isData).findFirst();
+  }
+
+  /// {@return the highest revision that it has saved, even if only its head is left to tell}
+  long savedRevision() {
+    return Math.max(
+        findNewest().map(ObjectName::to).orElse(0L), head.map(Head::revision).orElse(0L));
+  }
+
+  /// {@return the revision of its first base; 0 if nothing tells}
+  long firstRevision() {
+    return record
+        .map(HistoryRecord::revision)
+        .or(
+            () ->
+                objects.keySet().stream()
+                    .filter(
+                        name ->
+                            name.kind() == ObjectKind.HISTORY
+                                || (name.kind() == ObjectKind.BASE && name.serial() == 1))
+                    .map(ObjectName::to)
+                    .findFirst())
+        .orElse(0L);
+  }
+
+  /// {@return the objects that tell what a revision wrote: segments with its rows come first}
+  List<ObjectName> holders(long revision) {
+    return data().reversed().stream()
+        .filter(
+            name ->
+                name.to() == revision
+                    || (name.kind() == ObjectKind.SEGMENT
+                        && name.from() < revision
+                        && revision < name.to()))
+        .sorted(
+            Comparator.comparing((ObjectName name) -> name.kind() == ObjectKind.BASE)
+                .thenComparing(name -> name.from() == name.to()))
+        .toList();
+  }
+
+  Optional<Head> findHeadAt(long revision) {
+    return head.filter(one -> one.revision() == revision);
+  }
+
+  /// {@return whether it began by finding the head of another to be true}
+  boolean vouchesFor(Folder other) {
+    return record.filter(own -> own.agrees().contains(other.history())).isPresent();
+  }
+
+  /// {@return whether no head, base or segment of it can be read}
+  boolean isDormant() {
+    return head.isEmpty() && archived.containsAll(data());
+  }
+
+  /// {@return this folder without what is archived}
+  public Folder online() {
+    return archived.isEmpty() ? this : without(archived::contains);
   }
 
   /// {@return the highest revision that its cluster is known to have had}
@@ -131,6 +208,6 @@ public record Folder(
   public Folder without(Predicate<ObjectName> left) {
     NavigableMap<ObjectName, Long> rest = new TreeMap<>(objects);
     rest.keySet().removeIf(left);
-    return new Folder(path, id, rest, record, head);
+    return new Folder(path, id, rest, record, head, archived);
   }
 }

@@ -10,10 +10,11 @@ import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,48 +26,136 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds out whether folders hold one history, by their records and by their rows.
+/// Finds out whether folders hold one history, by their records, their rows and their times.
+///
+/// Rows are compared at the [Meeting]. That they cannot be is never taken for agreement.
 final class Kinship {
   /// Of the loose ends in a folder, the newest are looked at: older ones are those of killed runs.
   private static final int MAX_LOOSE_ENDS = 4;
 
-  /// What the clocks of two machines may differ by.
-  private static final Duration CLOCK_SLACK = Duration.ofMinutes(1);
+  /// An idle cluster has any number of objects at one revision.
+  private static final int MAX_HOLDERS = 3;
 
   /// What is known of two folders.
   enum Verdict {
     SAME,
+    /// Nothing speaks against one line, and nothing is missing that could.
     UNKNOWN,
-    CONTRADICTING
+    /// What would tell is lost.
+    UNPROVEN,
+    /// One cluster stood still long after the other had gone on, or a clock is wrong.
+    OUTRUN,
+    CONTRADICTING;
+
+    boolean parts() {
+      return this != SAME && this != UNKNOWN;
+    }
   }
+
+  /// What comes of comparing one revision in two folders.
+  private enum Rows {
+    EQUAL,
+    DIFFERENT,
+    /// The revision has no row, or none is expected.
+    BLANK,
+    /// They are there, but these keys do not open them.
+    SHUT,
+    MISSING
+  }
+
+  /// What one folder says of a revision.
+  ///
+  /// @param otherwise why there is nothing to compare, if no position tells
+  private record Reading(List<Position> positions, Rows otherwise) {}
+
+  /// An object that nothing goes on from, and one that holds its revision too.
+  private record LooseEnd(ObjectName end, ObjectName holder) {}
 
   private final Catalog catalog;
   private final Map<Set<String>, Verdict> verdicts = new HashMap<>();
+  private final Map<String, List<Folder>> branches = new HashMap<>();
 
   Kinship(Catalog catalog) {
     this.catalog = catalog;
   }
 
   Verdict between(Folder one, Folder other) throws IOException {
+    Verdict verdict = directly(one, other);
+    if (verdict != Verdict.UNPROVEN) {
+      return verdict;
+    }
+    long shared = Math.min(one.savedRevision(), other.savedRevision());
+    for (Folder listed : catalog.folders()) {
+      for (Folder third : branches(listed)) {
+        if (third.savedRevision() >= shared
+            && directly(one, third) == Verdict.SAME
+            && directly(third, other) == Verdict.SAME) {
+          return Verdict.SAME;
+        }
+      }
+    }
+    return verdict;
+  }
+
+  /// {@return why two folders are kept apart, if that is not that they contradict each other}
+  Optional<String> findDoubt(Folder one, Folder other) throws IOException {
+    Folder lower = one.savedRevision() <= other.savedRevision() ? one : other;
+    Folder higher = one.savedRevision() <= other.savedRevision() ? other : one;
+    String both = "the histories " + Bytes.ofUtf8(lower.id()) + " and " + Bytes.ofUtf8(higher.id());
+    return switch (between(one, other)) {
+      case SAME, UNKNOWN, CONTRADICTING -> Optional.empty();
+      case OUTRUN ->
+          Optional.of(
+              "%s are of two clusters, or a clock is wrong: %s found revision %d at %s, long after %s had saved a higher one"
+                  .formatted(
+                      both,
+                      lower.told(),
+                      lower.knownRevision(),
+                      lower.reached().truncatedTo(ChronoUnit.SECONDS),
+                      higher.told()));
+      case UNPROVEN ->
+          Optional.of(
+              both
+                  + " may be of one cluster, but what would show it is gone, archived or damaged: "
+                  + (lower.record().isEmpty() || higher.record().isEmpty()
+                      ? "the record of how one began"
+                      : "the rows of revision " + Meeting.of(catalog, one, other).revision()));
+    };
+  }
+
+  private Verdict directly(Folder one, Folder other) throws IOException {
     Set<String> pair = Set.copyOf(List.of(one.path() + one.id(), other.path() + other.id()));
     Verdict verdict = verdicts.get(pair);
     if (verdict == null) {
       verdict =
-          denies(one, other) || denies(other, one) ? Verdict.CONTRADICTING : byRows(one, other);
+          isToldApart(one, other) || haveOtherKeys(one, other)
+              ? Verdict.CONTRADICTING
+              : one.savedRevision() <= other.savedRevision()
+                  ? byRows(one, other)
+                  : byRows(other, one);
       verdicts.put(pair, verdict);
     }
     return verdict;
   }
 
-  private static boolean denies(Folder one, Folder other) {
-    if (one.record().filter(record -> record.contradicts().containsKey(other.history())).isPresent()
+  /// {@return whether their records or cluster ids say that they are of two clusters}
+  static boolean isToldApart(Folder one, Folder other) {
+    return denies(one, other)
+        || denies(other, one)
         || Stream.of(one, other)
                 .flatMap(folder -> folder.findClusterId().stream())
                 .distinct()
                 .count()
-            > 1) {
-      return true;
-    }
+            > 1;
+  }
+
+  private static boolean denies(Folder one, Folder other) {
+    return one.record()
+        .filter(record -> record.contradicts().containsKey(other.history()))
+        .isPresent();
+  }
+
+  private static boolean haveOtherKeys(Folder one, Folder other) {
     return one.head().map(Head::revision).equals(other.head().map(Head::revision))
         && one.head()
             .flatMap(Head::findFingerprint)
@@ -75,86 +164,163 @@ final class Kinship {
             .isPresent();
   }
 
-  private Verdict byRows(Folder one, Folder other) throws IOException {
-    if (one.findNewest().isEmpty() || other.findNewest().isEmpty()) {
+  private Verdict byRows(Folder lower, Folder higher) throws IOException {
+    long end = lower.savedRevision();
+    if (end == 0) {
       return Verdict.UNKNOWN;
     }
-    ObjectName end = one.findNewest().orElseThrow();
-    if (end.to() > other.findNewest().orElseThrow().to()) {
-      return byRows(other, one);
+    long revision = Meeting.of(catalog, lower, higher).revision();
+    Rows rows = revision == 0 ? Rows.BLANK : compare(read(lower, revision), read(higher, revision));
+    if (rows == Rows.DIFFERENT) {
+      return Verdict.CONTRADICTING;
     }
-    Optional<ObjectName> holder =
-        other.data().reversed().stream().filter(name -> holds(name, end.to())).findFirst();
-    Verdict verdict = holder.isEmpty() ? Verdict.UNKNOWN : compare(one, end, other, holder.get());
-    // Clusters that are empty, or were just restored, have no row to compare.
-    boolean isBlank =
-        holder.filter(name -> name.to() == end.to()).isPresent()
-            && one.record().isPresent()
-            && other.record().isPresent()
-            && one.record()
-                .get()
-                .contradicts()
-                .keySet()
-                .equals(other.record().get().contradicts().keySet());
-    boolean isVouched = vouches(one, other) || vouches(other, one);
-    if (verdict != Verdict.UNKNOWN) {
-      return verdict;
+    if (Clocks.findOutrunning(lower, higher).isPresent()
+        && !Clocks.isBehind(higher, lower, rows == Rows.EQUAL ? revision : 0)) {
+      return Verdict.OUTRUN;
     }
-    return isBlank || isVouched
-        ? Verdict.SAME
-        : wentBack(one, other) ? Verdict.CONTRADICTING : Verdict.UNKNOWN;
+    boolean isKnown =
+        switch (rows) {
+          case EQUAL -> revision == end;
+          case BLANK -> revision == end && beganAlike(lower, higher);
+          // Without the keys no point is built, and the next best is what the machines found.
+          case SHUT -> revision == end && (lower.vouchesFor(higher) || higher.vouchesFor(lower));
+          case DIFFERENT, MISSING -> false;
+        };
+    if (isKnown
+        || (rows != Rows.MISSING && (hasSeenEnd(higher, lower) || hasSeenEnd(lower, higher)))) {
+      return Verdict.SAME;
+    }
+    boolean isLost = rows == Rows.MISSING || lower.record().isEmpty() || higher.record().isEmpty();
+    return isLost && !lower.isDormant() ? Verdict.UNPROVEN : Verdict.UNKNOWN;
   }
 
-  /// {@return whether one cluster stood at a lower revision long after the other had a higher}
-  private static boolean wentBack(Folder lower, Folder higher) {
-    long revision = lower.knownRevision();
-    Instant before = lower.reached().minus(CLOCK_SLACK);
-    return higher.data().stream()
-        .anyMatch(
-            name -> name.to() > revision && name.timeMillis() != 0 && name.time().isBefore(before));
+  /// Clusters that are empty, or were just restored, have no row to compare.
+  private static boolean beganAlike(Folder one, Folder other) {
+    return one.record().isPresent()
+        && one.record()
+            .map(record -> record.contradicts().keySet())
+            .equals(other.record().map(record -> record.contradicts().keySet()));
   }
 
-  /// A history that began by finding another's head to be true, and tells of the same past.
-  private static boolean vouches(Folder one, Folder other) {
-    return one.record().filter(record -> record.agrees().contains(other.history())).isPresent();
+  /// What a history found when it began says nothing of the revisions that came after.
+  private static boolean hasSeenEnd(Folder later, Folder earlier) {
+    return later.vouchesFor(earlier)
+        && earlier.savedRevision() <= later.firstRevision()
+        && earlier.holders(earlier.savedRevision()).stream()
+            .anyMatch(name -> !name.time().isAfter(later.record().orElseThrow().time()));
   }
 
-  private static boolean holds(ObjectName name, long revision) {
-    return name.to() == revision
-        || (name.kind() == ObjectKind.SEGMENT && name.from() < revision && revision < name.to());
+  private static Rows compare(Reading one, Reading other) {
+    return one.positions().stream()
+        .flatMap(
+            mine -> other.positions().stream().flatMap(theirs -> mine.hasRowsOf(theirs).stream()))
+        .findFirst()
+        .map(isSame -> isSame ? Rows.EQUAL : Rows.DIFFERENT)
+        .orElse(Collections.max(List.of(one.otherwise(), other.otherwise())));
   }
 
-  private Verdict compare(Folder one, ObjectName end, Folder other, ObjectName holder)
+  private Reading read(Folder folder, long revision) throws IOException {
+    List<Position> positions = new ArrayList<>();
+    folder.findHeadAt(revision).map(Head::position).ifPresent(positions::add);
+    return read(folder, folder.holders(revision), revision, positions);
+  }
+
+  private Reading read(
+      Folder folder, List<ObjectName> holders, long revision, List<Position> positions)
       throws IOException {
-    Optional<Position> mine = findPosition(one, end, end.to());
-    Optional<Position> theirs = findPosition(other, holder, end.to());
-    return mine.flatMap(position -> theirs.flatMap(position::hasRowsOf))
-        .map(isSame -> isSame ? Verdict.SAME : Verdict.CONTRADICTING)
-        .orElse(Verdict.UNKNOWN);
+    boolean isShut = false;
+    for (ObjectName name : holders.stream().limit(MAX_HOLDERS).toList()) {
+      if (positions.stream().anyMatch(position -> !position.tip().isEmpty())) {
+        break;
+      }
+      try {
+        if (catalog.canOpen(name)) {
+          positions.add(position(folder, name, revision));
+        } else {
+          isShut |= !folder.archived().contains(name);
+        }
+      } catch (RefusedException otherRecipient) {
+        isShut = true;
+      } catch (CorruptException | NotFoundException unread) {
+        // Another may hold it.
+      }
+    }
+    return new Reading(
+        positions, !positions.isEmpty() ? Rows.BLANK : isShut ? Rows.SHUT : Rows.MISSING);
   }
 
-  private Optional<Position> findPosition(Folder folder, ObjectName name, long revision)
-      throws IOException {
-    if (name.to() == revision || !catalog.canOpen(name)) {
-      Optional<Position> told =
-          folder
-              .head()
-              .filter(head -> head.newest().equals(name) && name.to() == revision)
-              .map(Head::position);
-      return told.isPresent() ? told : catalog.findLabel(folder, name).map(Position::of);
+  private Position position(Folder folder, ObjectName name, long revision) throws IOException {
+    if (name.to() == revision) {
+      return Position.of(catalog.repository().label(folder.path(), name));
     }
     try (OpenObject object = catalog.repository().open(folder.path(), name)) {
       SegmentReader reader = new SegmentReader(object, catalog.repository().keys());
       Position position = reader.readUpTo(revision, _ -> {});
       reader.finish(_ -> {});
-      return Optional.of(position);
-    } catch (CorruptException | NotFoundException | RefusedException unread) {
-      return Optional.empty();
+      return position;
     }
   }
 
   /// {@return the folder, or its branches where clones of a machine saved different clusters}
   List<Folder> branches(Folder folder) throws IOException {
+    List<Folder> known = branches.get(folder.path() + folder.id());
+    if (known == null) {
+      known = split(folder);
+      branches.put(folder.path() + folder.id(), known);
+    }
+    return known;
+  }
+
+  /// {@return what must stay for branches to be found: all, if there are some}
+  Set<ObjectName> ofBranches(Folder folder) throws IOException {
+    Set<ObjectName> needed = new HashSet<>();
+    for (LooseEnd loose : looseEnds(folder)) {
+      Rows rows = compare(folder, loose);
+      if (rows == Rows.DIFFERENT) {
+        return folder.objects().keySet();
+      }
+      if (rows == Rows.SHUT && loose.end().kind() == ObjectKind.SEGMENT) {
+        needed.addAll(List.of(loose.end(), loose.holder()));
+      }
+    }
+    return needed;
+  }
+
+  private List<Folder> split(Folder folder) throws IOException {
+    for (LooseEnd loose : looseEnds(folder)) {
+      if (compare(folder, loose) == Rows.DIFFERENT) {
+        Set<Joint> branch = leadingTo(loose.end(), folder.data());
+        Set<Joint> trunk = leadingTo(loose.holder(), folder.data());
+        List<Folder> all =
+            new ArrayList<>(
+                split(
+                    part(
+                        folder,
+                        folder.id(),
+                        joint -> trunk.contains(joint) || !branch.contains(joint))));
+        all.add(part(folder, folder.id() + "." + loose.end().end().link(), branch::contains));
+        return all;
+      }
+    }
+    return List.of(folder);
+  }
+
+  private Rows compare(Folder folder, LooseEnd loose) throws IOException {
+    long revision = loose.end().to();
+    return compare(read(folder, loose.end(), revision), read(folder, loose.holder(), revision));
+  }
+
+  private Reading read(Folder folder, ObjectName name, long revision) throws IOException {
+    List<Position> positions = new ArrayList<>();
+    folder
+        .findHeadAt(revision)
+        .filter(head -> head.newest().equals(name))
+        .map(Head::position)
+        .ifPresent(positions::add);
+    return read(folder, List.of(name), revision, positions);
+  }
+
+  private static List<LooseEnd> looseEnds(Folder folder) {
     List<ObjectName> data = folder.data();
     Set<Joint> continued =
         data.stream()
@@ -164,31 +330,16 @@ final class Kinship {
     folder.findNewest().ifPresent(newest -> continued.add(newest.end()));
     List<ObjectName> loose =
         data.reversed().stream().filter(name -> continued.add(name.end())).toList();
-    for (ObjectName end :
-        loose.stream()
-            .sorted(Comparator.comparing(ObjectName::time).reversed())
-            .limit(MAX_LOOSE_ENDS)
-            .toList()) {
-      Optional<ObjectName> holder =
-          data.reversed().stream()
-              .filter(name -> holds(name, end.to()) && !name.end().equals(end.end()))
-              .findFirst();
-      if (holder.isPresent()
-          && compare(folder, end, folder, holder.get()) == Verdict.CONTRADICTING) {
-        Set<Joint> branch = leadingTo(end, data);
-        Set<Joint> trunk = leadingTo(holder.get(), data);
-        List<Folder> all =
-            new ArrayList<>(
-                branches(
-                    part(
-                        folder,
-                        folder.id(),
-                        joint -> trunk.contains(joint) || !branch.contains(joint))));
-        all.add(part(folder, folder.id() + "." + end.end().link(), branch::contains));
-        return all;
-      }
-    }
-    return List.of(folder);
+    return loose.stream()
+        .sorted(Comparator.comparing(ObjectName::time).reversed())
+        .flatMap(
+            end ->
+                folder.holders(end.to()).stream()
+                    .filter(name -> !name.end().equals(end.end()))
+                    .limit(1)
+                    .map(holder -> new LooseEnd(end, holder)))
+        .limit(MAX_LOOSE_ENDS)
+        .toList();
   }
 
   private static Set<Joint> leadingTo(ObjectName end, List<ObjectName> data) {
@@ -207,6 +358,7 @@ final class Kinship {
         id,
         folder.without(name -> !name.kind().isRecord() && !kept.test(name.end())).objects(),
         folder.record(),
-        folder.head().filter(head -> kept.test(head.newest().end())));
+        folder.head().filter(head -> kept.test(head.newest().end())),
+        folder.archived());
   }
 }

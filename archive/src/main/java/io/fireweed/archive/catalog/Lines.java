@@ -40,14 +40,25 @@ public final class Lines {
     for (Folder folder : catalog.folders()) {
       if (folder.head().isPresent()
           || folder.findNewest().isPresent()
-          || catalog.isContradicted(folder)) {
+          || catalog.isContradicted(folder)
+          || tellsOfAnotherCluster(folder)) {
         folders.addAll(kinship.branches(folder));
       }
     }
-    folders.sort(
-        Comparator.comparingLong(
-                (Folder folder) -> folder.findNewest().map(ObjectName::to).orElse(0L))
-            .reversed());
+    folders.sort(Comparator.comparingLong(Folder::savedRevision).reversed());
+  }
+
+  /// A record without a base still shows that the cluster was not what the others hold.
+  private boolean tellsOfAnotherCluster(Folder folder) {
+    return folder.record().stream()
+        .anyMatch(
+            record ->
+                catalog.folders().stream()
+                    .map(Folder::history)
+                    .anyMatch(
+                        id ->
+                            record.contradicts().containsKey(id)
+                                && !record.replaces().containsKey(id)));
   }
 
   /// {@return the lines that no restore has left behind; more than one contradict each other}
@@ -61,7 +72,9 @@ public final class Lines {
   /// {@return whether a restored cluster has taken the place of that folder's}
   public boolean isReplaced(Folder folder) {
     long known = folder.knownRevision();
-    return records()
+    return folders.stream()
+        .filter(other -> other.savedRevision() > 0 || catalog.isContradicted(other))
+        .flatMap(other -> other.record().stream())
         .anyMatch(
             record ->
                 record.replaces().getOrDefault(folder.history(), -1L) >= known
@@ -100,7 +113,24 @@ public final class Lines {
     if (moment instanceof Moment.AtTime(Instant time) && !current.contains(chosen)) {
       requireNoneBetween(chosen, time);
     }
+    if (moment instanceof Moment.AtTime(Instant time) && history.isEmpty()) {
+      requireOthersEnded(chosen, time);
+    }
     return chosen;
+  }
+
+  /// By a clock that is behind, a restored cluster seems to have begun while the old one still ran.
+  private void requireOthersEnded(Line chosen, Instant time) throws IOException {
+    for (HistoryRecord record :
+        chosen.folders().stream().flatMap(one -> one.record().stream()).toList()) {
+      for (Folder folder : folders) {
+        if (record.replaces().containsKey(folder.history())
+            && !record.time().isAfter(time)
+            && folder.reached().isAfter(time.plus(CLOCK_SLACK))) {
+          throw contradiction(List.of(around(folder), chosen));
+        }
+      }
+    }
   }
 
   /// Between the history that was restored and its continuation, other clusters may have lived.
@@ -147,7 +177,39 @@ public final class Lines {
                 }
               });
     }
+    for (Folder folder : chosen.folders()) {
+      if (folder.isDormant() && folder.findNewest().isPresent()) {
+        doubts.add(
+            "history "
+                + Bytes.ofUtf8(folder.id())
+                + " is archived, so its rows were not compared with these");
+      }
+    }
     return List.copyOf(doubts);
+  }
+
+  /// {@return why lines are kept apart that are not known to contradict each other}
+  public List<String> reasons(List<Line> lines) throws IOException {
+    List<String> reasons = new ArrayList<>();
+    for (int i = 0; i < lines.size(); i++) {
+      for (Line before : lines.subList(0, i)) {
+        findReason(before, lines.get(i)).ifPresent(reasons::add);
+      }
+    }
+    return reasons;
+  }
+
+  private Optional<String> findReason(Line one, Line other) throws IOException {
+    List<String> doubts = new ArrayList<>();
+    for (Folder mine : one.folders()) {
+      if (verdicts(mine, other.folders()).contains(Kinship.Verdict.CONTRADICTING)) {
+        return Optional.empty();
+      }
+      for (Folder theirs : other.folders()) {
+        kinship.findDoubt(mine, theirs).ifPresent(doubts::add);
+      }
+    }
+    return doubts.stream().findFirst();
   }
 
   private static boolean couldHold(Line line, Moment moment) {
@@ -201,26 +263,35 @@ public final class Lines {
   }
 
   private Line around(Folder first) throws IOException {
-    return group(
-            Stream.concat(
-                    Stream.of(first),
-                    folders.stream()
-                        .filter(
-                            folder ->
-                                !(folder.path() + folder.id()).equals(first.path() + first.id())))
-                .toList())
-        .getFirst();
+    List<Folder> kin = new ArrayList<>();
+    for (Folder folder : folders) {
+      if (!(folder.path() + folder.id()).equals(first.path() + first.id())
+          && !kinship.between(first, folder).parts()) {
+        kin.add(folder);
+      }
+    }
+    // Where two clusters go on from it, its name stands for neither.
+    List<Folder> line = new ArrayList<>(List.of(first));
+    for (Folder folder : kin) {
+      if (folder.savedRevision() <= first.savedRevision() || fitsAll(folder, kin)) {
+        line.add(folder);
+      }
+    }
+    return group(line).getFirst();
   }
 
-  /// Where nothing contradicts anything, all is one line.
+  /// Where nothing parts any two, all is one line.
   private boolean isPeaceful(List<Folder> all) throws IOException {
-    boolean isPeaceful =
-        all.stream()
-            .allMatch(folder -> folder.record().isPresent() || folder.findNewest().isEmpty());
-    for (int i = 0; i < all.size() && isPeaceful; i++) {
-      isPeaceful = !verdicts(all.get(i), all.subList(0, i)).contains(Kinship.Verdict.CONTRADICTING);
+    for (int i = 0; i < all.size(); i++) {
+      if (!fitsAll(all.get(i), all.subList(0, i))) {
+        return false;
+      }
     }
-    return isPeaceful;
+    return true;
+  }
+
+  private boolean fitsAll(Folder folder, List<Folder> others) throws IOException {
+    return verdicts(folder, others).stream().noneMatch(Kinship.Verdict::parts);
   }
 
   /// A folder belongs only where it is known to.
@@ -230,9 +301,7 @@ public final class Lines {
       List<Folder> line = new ArrayList<>(List.of(left.removeFirst()));
       int next = 0;
       while (next < left.size()) {
-        Set<Kinship.Verdict> known = verdicts(left.get(next), line);
-        if (!known.contains(Kinship.Verdict.CONTRADICTING)
-            && (known.contains(Kinship.Verdict.SAME) || left.get(next).findNewest().isEmpty())) {
+        if (belongs(left.get(next), line)) {
           line.add(left.remove(next));
           next = 0;
         } else {
@@ -242,6 +311,17 @@ public final class Lines {
       lines.add(lineOf(line));
     }
     return lines;
+  }
+
+  /// Two that agree with a third which ended before both may still differ after that.
+  private boolean belongs(Folder folder, List<Folder> line) throws IOException {
+    long shared =
+        Math.min(
+            folder.savedRevision(), line.stream().mapToLong(Folder::savedRevision).max().orElse(0));
+    List<Folder> farEnough = line.stream().filter(one -> one.savedRevision() >= shared).toList();
+    return fitsAll(folder, line)
+        && (folder.savedRevision() == 0
+            || verdicts(folder, farEnough).contains(Kinship.Verdict.SAME));
   }
 
   private Set<Kinship.Verdict> verdicts(Folder folder, List<Folder> others) throws IOException {
@@ -268,11 +348,13 @@ public final class Lines {
 
   /// {@return the refusal to choose, with what an operator chooses by}
   public RefusedException contradiction(List<Line> lines) throws IOException {
+    List<String> reasons = reasons(lines);
     StringBuilder text =
         new StringBuilder(catalog.repository().store().location())
             .append(": expected one history, found ")
             .append(lines.size())
-            .append(" that contradict each other:");
+            .append(reasons.isEmpty() ? " that" : " that may")
+            .append(" contradict each other:");
     for (Line line : lines) {
       Folder first = line.folders().getFirst();
       text.append(
@@ -288,9 +370,11 @@ public final class Lines {
           .ifPresent(
               record -> text.append("; began because ").append(Bytes.ofUtf8(record.cause())));
     }
+    reasons.forEach(reason -> text.append("\n  ").append(reason));
     return new RefusedException(
         text.toString(),
-        "name the one that you want with --history; to look inside first: fireweed ls REPO@latest --history ID");
+        "name the one that you want with --history; to look inside first: fireweed ls REPO@latest --history "
+            + lines.getFirst().id());
   }
 
   private String keys(Folder folder) throws IOException {

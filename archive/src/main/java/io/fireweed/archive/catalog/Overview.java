@@ -3,34 +3,42 @@ package io.fireweed.archive.catalog;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.LongStream;
 
 /// How the backups of one cluster stand, by names and heads.
 ///
 /// @param lines those that no restore has left behind
 /// @param newest the freshest point that can be restored
+/// @param skews the clocks that are known to differ
+/// @param alarms of all heads, whether they count or not
 /// @param problems what monitoring must tell somebody
 public record Overview(
     List<Entry> entries,
     List<Line> lines,
     Optional<Newest> newest,
     Optional<Lag> lag,
+    List<Clocks.Skew> skews,
+    List<Alarms.Told> alarms,
     List<String> problems) {
   private static final Duration TIMER_ACCURACY = Duration.ofSeconds(1);
 
   /// A time further in the future than this says nothing of an age.
   private static final Duration CLOCK_SLACK = Duration.ofMinutes(1);
 
-  /// A machine that has missed so many runs has given its folder up.
-  private static final int MISSED_RUNS = 20;
+  /// No label fits into less, so a file that is smaller is worth a look.
+  private static final long SMALLEST_OBJECT_BYTES = 200;
 
   /// Whether a folder still grows.
   public enum State {
@@ -60,27 +68,38 @@ public record Overview(
   public Overview {
     entries = List.copyOf(entries);
     lines = List.copyOf(lines);
+    skews = List.copyOf(skews);
+    alarms = List.copyOf(alarms);
     problems = List.copyOf(problems);
   }
 
   public static Overview of(Catalog catalog, Instant now, Optional<Duration> maxAge)
       throws IOException {
     Lines all = new Lines(catalog);
+    List<Line> lines = all.current();
+    List<Clocks.Skew> skews =
+        lines.stream().flatMap(line -> new Clocks(line).skews().stream()).toList();
     List<Entry> entries = new ArrayList<>();
     for (Folder folder :
         catalog.folders().stream().sorted(Comparator.comparing(Folder::reached)).toList()) {
-      entries.add(new Entry(folder, state(folder, catalog, all, now), Windows.of(catalog, folder)));
+      Instant byItsClock = now.minus(Clocks.lagOf(folder, skews));
+      entries.add(
+          new Entry(folder, state(folder, catalog, all, byItsClock), Windows.of(catalog, folder)));
     }
-    List<Line> lines = all.current();
     List<String> problems = new ArrayList<>();
     List<Newest> points = new ArrayList<>();
     for (Line line : lines) {
-      List<Route> routes =
-          line.folders().stream()
-              .flatMap(folder -> new Reach(folder).findFurthest().stream())
-              .toList();
-      routes.forEach(route -> points.add(newestOf(route)));
-      findProblem(line, routes).ifPresent(problems::add);
+      List<Route> routes = new ArrayList<>();
+      for (Folder folder : line.folders()) {
+        findWhole(catalog, folder).ifPresent(routes::add);
+      }
+      long furthest = routes.stream().mapToLong(Route::revision).max().orElse(0);
+      routes.forEach(route -> points.add(new Newest(furthest, timeOf(route))));
+      Optional<String> problem = findProblem(line, routes);
+      problem.ifPresent(problems::add);
+      if (problem.isEmpty() && maxAge.isPresent()) {
+        problems.addAll(losses(catalog, line, routes));
+      }
     }
     Optional<Newest> newest =
         points.stream()
@@ -88,11 +107,19 @@ public record Overview(
                 Comparator.comparing((Newest point) -> point.time().isBefore(now.plus(CLOCK_SLACK)))
                     .thenComparing(Newest::time));
     if (maxAge.isPresent() && lines.size() > 1) {
+      List<String> reasons = all.reasons(lines);
       problems.add(
           "expected one history, found "
               + lines.size()
-              + " that contradict each other: the cluster was wiped or replaced");
+              + (reasons.isEmpty()
+                  ? " that contradict each other: the cluster was wiped or replaced, or a copy of it backs up under its name"
+                  : ": " + String.join("; ", reasons)));
     }
+    List<Alarms.Told> alarms =
+        Alarms.of(catalog, all, lines, skews, now, maxAge.orElse(Duration.ZERO));
+    alarms.stream()
+        .filter(alarm -> maxAge.isPresent() && alarm.standing() == Alarms.Standing.RAISED)
+        .forEach(alarm -> problems.add(alarm.text()));
     if (newest.isEmpty()) {
       problems.add("expected something to restore, found no base");
     }
@@ -115,7 +142,59 @@ public record Overview(
                             : Collections.max(
                                 List.of(head.lag(), Duration.between(head.reached(), now)))))
             .min(Comparator.comparing(Lag::promised));
-    return new Overview(entries, lines, newest, lag, problems);
+    return new Overview(entries, lines, newest, lag, skews, alarms, problems);
+  }
+
+  /// {@return the furthest route without an object that the list shows to be archived or cut}
+  private static Optional<Route> findWhole(Catalog catalog, Folder listed) throws IOException {
+    Folder folder = listed.online();
+    while (true) {
+      Optional<Route> route = new Reach(folder).findFurthest();
+      Set<ObjectName> cut = new HashSet<>();
+      for (ObjectName name : route.map(Route::needed).orElse(List.of())) {
+        try {
+          if (folder.sizeBytes(List.of(name)) < SMALLEST_OBJECT_BYTES) {
+            catalog.repository().readBack(folder.path(), name);
+          }
+        } catch (CorruptException | NotFoundException damaged) {
+          cut.add(name);
+        }
+      }
+      if (cut.isEmpty()) {
+        return route;
+      }
+      folder = folder.without(cut::contains);
+    }
+  }
+
+  /// {@return what a restore of the newest point would call missing}
+  private static List<String> losses(Catalog catalog, Line line, List<Route> routes)
+      throws IOException {
+    Optional<Route> best =
+        routes.stream().filter(route -> !isDisputed(route)).max(Shortfall.FURTHER);
+    if (best.isEmpty()) {
+      return List.of();
+    }
+    Route route = best.get();
+    Shortfall shortfall = new Shortfall(catalog, line, route);
+    List<String> losses = new ArrayList<>(shortfall.losses());
+    Optional<Head> head = route.folder().head();
+    Optional<String> accounts =
+        head.filter(own -> own.base().equals(route.base())).map(Head::accounts);
+    if (accounts.isEmpty()) {
+      accounts =
+          catalog.findLabel(route.folder(), route.base()).flatMap(label -> label.find("accounts"));
+    }
+    if (accounts.filter(shortfall::lacksAccounts).isPresent()) {
+      losses.add(Shortfall.toldAccounts(route));
+    }
+    head.filter(own -> !route.folder().objects().containsKey(own.base()))
+        .ifPresent(
+            own ->
+                losses.add(
+                    catalog.repository().where(route.folder().path() + own.base())
+                        + ": expected the newest base, found it gone, cut or archived"));
+    return losses;
   }
 
   private static State state(Folder folder, Catalog catalog, Lines lines, Instant now) {
@@ -124,7 +203,8 @@ public record Overview(
     }
     if (folder
         .head()
-        .filter(head -> head.reached().plus(head.every().multipliedBy(MISSED_RUNS)).isAfter(now))
+        .filter(
+            head -> head.reached().plus(head.every().multipliedBy(Alarms.MISSED_RUNS)).isAfter(now))
         .isPresent()) {
       return State.CURRENT;
     }
@@ -132,24 +212,22 @@ public record Overview(
   }
 
   /// A fresh head is worth nothing if what it names is gone.
-  private static Newest newestOf(Route route) {
-    return new Newest(
-        route.revision(),
-        route
-            .folder()
-            .head()
-            .filter(head -> head.revision() <= route.revision())
-            .map(Head::reached)
-            .orElseGet(
-                () ->
-                    route.needed().reversed().stream()
-                        .filter(name -> name.timeMillis() != 0)
-                        .findFirst()
-                        .orElse(route.base())
-                        .time()));
+  private static Instant timeOf(Route route) {
+    return route
+        .folder()
+        .head()
+        .filter(head -> head.revision() <= route.revision())
+        .map(Head::reached)
+        .orElseGet(
+            () ->
+                route.needed().reversed().stream()
+                    .filter(name -> name.timeMillis() != 0)
+                    .findFirst()
+                    .orElse(route.base())
+                    .time());
   }
 
-  /// What a run has seen and is still saving is no problem: that shows in the age.
+  /// What a run has seen and is still saving is left to [#losses].
   private static Optional<String> findProblem(Line line, List<Route> routes) {
     long complete = routes.stream().mapToLong(Route::revision).max().orElse(0);
     long saved =
@@ -166,25 +244,23 @@ public record Overview(
               + line.id()
               + " was saved up to revision "
               + saved
-              + ", but objects are gone: it is complete only up to "
+              + ", but objects are "
+              + (line.folders().stream().allMatch(folder -> folder.archived().isEmpty())
+                  ? "gone"
+                  : "archived or gone")
+              + ": it is complete only up to "
               + complete);
     }
-    boolean isDisputed =
-        !routes.isEmpty()
-            && routes.stream()
-                .map(Route::witnesses)
-                .allMatch(
-                    all ->
-                        all.reversed().stream()
-                            .filter(
-                                name ->
-                                    name.has(Witness.Verdict.EQUAL)
-                                        || name.has(Witness.Verdict.DIFFERS))
-                            .limit(1)
-                            .anyMatch(name -> name.has(Witness.Verdict.DIFFERS)));
     return Optional.of(
             "the last witness of history " + line.id() + " had another HashKV than what is saved")
-        .filter(_ -> isDisputed);
+        .filter(_ -> !routes.isEmpty() && routes.stream().allMatch(Overview::isDisputed));
+  }
+
+  private static boolean isDisputed(Route route) {
+    return route.witnesses().reversed().stream()
+        .filter(name -> name.has(Witness.Verdict.EQUAL) || name.has(Witness.Verdict.DIFFERS))
+        .limit(1)
+        .anyMatch(name -> name.has(Witness.Verdict.DIFFERS));
   }
 
   private static Optional<String> findTooOld(Duration age, Duration limit) {

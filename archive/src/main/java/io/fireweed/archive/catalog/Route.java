@@ -2,6 +2,7 @@ package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Witness;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -25,6 +26,17 @@ public record Route(
   /// {@return the base and its segments, in order}
   public List<ObjectName> needed() {
     return Stream.concat(Stream.of(base), segments.stream()).toList();
+  }
+
+  /// {@return the newest revision up to its own that witnesses proved when they were taken; or 0}
+  public long provenByNames() {
+    return Span.provenBy(
+            witnesses().stream().filter(name -> name.has(Witness.Verdict.EQUAL)).toList())
+        .stream()
+        .filter(span -> span.first() <= revision)
+        .mapToLong(span -> Math.min(span.last(), revision))
+        .max()
+        .orElse(0);
   }
 
   /// {@return the witnesses along the way, in order}

@@ -21,6 +21,8 @@ public record Windows(List<Span> complete, List<Span> proven, List<Hole> holes) 
   public enum Kind {
     NEVER_SAVED,
     EXPIRED,
+    /// The store has them, but must fetch them back first.
+    ARCHIVED,
     LOST
   }
 
@@ -31,11 +33,20 @@ public record Windows(List<Span> complete, List<Span> proven, List<Hole> holes) 
   }
 
   public static Windows of(Catalog catalog, Folder folder) throws IOException {
-    Reach reach = new Reach(folder);
-    List<Span> complete =
-        Span.joined(
-            reach.objects().stream().map(name -> new Span(name.from(), name.to())).toList());
-    List<Hole> known = recordedHoles(catalog, folder);
+    Reach reach = new Reach(folder.online());
+    List<Span> complete = spans(reach);
+    List<Hole> known = new ArrayList<>();
+    if (!folder.archived().isEmpty()) {
+      spans(new Reach(folder))
+          .forEach(
+              span ->
+                  known.add(
+                      new Hole(
+                          span,
+                          Kind.ARCHIVED,
+                          "archived by the store; fetch them back to restore them")));
+    }
+    known.addAll(recordedHoles(catalog, folder));
     List<Hole> holes = new ArrayList<>();
     long next =
         folder
@@ -49,7 +60,12 @@ public record Windows(List<Span> complete, List<Span> proven, List<Hole> holes) 
     if (folder.head().isPresent() || !folder.data().isEmpty() || catalog.isContradicted(folder)) {
       explain(new Span(next, folder.knownRevision()), known, holes);
     }
-    return new Windows(complete, proven(folder, reach), holes);
+    return new Windows(complete, proven(folder.online(), reach), holes);
+  }
+
+  private static List<Span> spans(Reach reach) {
+    return Span.joined(
+        reach.objects().stream().map(name -> new Span(name.from(), name.to())).toList());
   }
 
   private static List<Span> proven(Folder folder, Reach reach) {

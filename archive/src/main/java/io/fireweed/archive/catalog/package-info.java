@@ -3,6 +3,10 @@
 /// A [Catalog] has a [Folder] for each history of each machine. [Reach] finds the [Route] from a
 /// base to a revision in one; [Windows] sums that up for people. [Kinship] compares folders, and
 /// [Lines] sorts them into each [Line] of history, of which a [Moment] names one.
+///
+/// Two folders are compared at their [Meeting]; the [Evidence] is what that takes. [Clocks] tells
+/// which times can be believed, [Shortfall] what the newest point lacks, and [Alarms] what the
+/// machines have found wrong. An [Overview] has all of that for monitoring.
 @NullMarked
 package io.fireweed.archive.catalog;
 

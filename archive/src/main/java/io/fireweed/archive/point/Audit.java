@@ -63,24 +63,26 @@ public final class Audit {
 
   public Result whole(Folder folder) throws IOException {
     Tally tally = new Tally();
+    tally.read.addAll(folder.archived());
     for (Optional<Route> route = findUnread(folder, tally);
         route.isPresent();
         route = findUnread(folder, tally)) {
       replay(route.get(), tally);
     }
-    return finish(folder, List.copyOf(folder.objects().keySet()), tally);
+    tally.read.removeAll(folder.archived());
+    return finish(folder, List.copyOf(folder.online().objects().keySet()), tally);
   }
 
   /// Reads a random share of the objects, each by itself, and follows the links by their names.
   public Result sample(Folder folder, double share, RandomGenerator random) throws IOException {
-    List<ObjectName> names = new ArrayList<>(folder.objects().keySet());
+    List<ObjectName> names = new ArrayList<>(folder.online().objects().keySet());
     Collections.shuffle(names, random);
     return finish(folder, names.subList(0, (int) Math.ceil(names.size() * share)), new Tally());
   }
 
   /// {@return a chain with a base or a witness that was not read yet, the newest first}
   private static Optional<Route> findUnread(Folder folder, Tally tally) {
-    Reach reach = new Reach(folder.without(tally.damaged::contains));
+    Reach reach = new Reach(folder.online().without(tally.damaged::contains));
     return reach.objects().reversed().stream()
         .filter(name -> !tally.read.contains(reach.baseOf(name)))
         .findFirst()

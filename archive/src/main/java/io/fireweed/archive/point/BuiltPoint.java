@@ -12,6 +12,7 @@ import java.util.List;
 /// @param provenRevision the newest proven one up to this point; 0 if there is none
 /// @param agreedRevision the same if the member of the base counts as a witness too
 /// @param version of the member that the base came from
+/// @param splits those of the losses which say that other members may have gone on differently
 /// @param losses what is known to be missing; the point is not what was asked for
 /// @param warnings what was damaged or guessed, without a loss of revisions
 public record BuiltPoint(
@@ -23,9 +24,11 @@ public record BuiltPoint(
     String version,
     long provenRevision,
     long agreedRevision,
+    List<String> splits,
     List<String> losses,
     List<String> warnings) {
   public BuiltPoint {
+    splits = List.copyOf(splits);
     losses = List.copyOf(losses);
     warnings = List.copyOf(warnings);
   }
@@ -39,6 +42,6 @@ public record BuiltPoint(
   }
 
   public boolean isProven() {
-    return provenRevision == revision();
+    return provenRevision == revision() && splits.isEmpty();
   }
 }

@@ -1,14 +1,16 @@
 package io.fireweed.archive.point;
 
+import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Clocks;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.catalog.Shortfall;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.catalog.Windows;
-import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
@@ -30,17 +32,9 @@ import java.util.stream.Stream;
 
 /// Which revision of a line a moment means, by which route, and what that is known to lack.
 final class Choice {
-  /// Two machines that read at the same time note their revisions in either order.
-  private static final Duration CLOCK_SLACK = Duration.ofSeconds(5);
 
   /// A few runs: a point that is further from the time that was asked for is worth a word.
   private static final Duration USUAL_GAP = Duration.ofMinutes(2);
-
-  /// Of two folders with one revision, that with the newer leases and users.
-  private static final Comparator<Route> FURTHER =
-      Comparator.comparingLong(Route::revision)
-          .thenComparingLong(route -> route.folder().head().map(Head::appliedIndex).orElse(0L))
-          .thenComparingLong(Choice::provenByNames);
 
   private static final String POINTS_HINT =
       "see what this and other histories hold with: fireweed points REPO";
@@ -80,15 +74,21 @@ final class Choice {
   /// {@return the best route that is left}
   Route route() throws IOException {
     return switch (moment) {
-      case Moment.Latest _ ->
-          folders.stream()
-              .flatMap(folder -> new Reach(folder).findFurthest().stream())
-              .max(FURTHER)
-              .orElseThrow(() -> damaged("expected a base that holds, found none"));
+      case Moment.Latest _ -> {
+        Route route =
+            folders.stream()
+                .flatMap(folder -> new Reach(folder).findFurthest().stream())
+                .max(Shortfall.FURTHER)
+                .orElseThrow(() -> damaged("expected a base that holds, found none"));
+        if (asked instanceof Moment.AtTime(Instant time)) {
+          requireReached(route.revision(), time);
+        }
+        yield route;
+      }
       case Moment.Proven _ ->
           folders.stream()
               .flatMap(Choice::toLastWitness)
-              .max(FURTHER)
+              .max(Shortfall.FURTHER)
               .orElseThrow(
                   () ->
                       findings.isEmpty()
@@ -125,23 +125,13 @@ final class Choice {
         .limit(1);
   }
 
-  private static long provenByNames(Route route) {
-    return Span.provenBy(
-            route.witnesses().stream().filter(name -> name.has(Witness.Verdict.EQUAL)).toList())
-        .stream()
-        .filter(span -> span.first() <= route.revision())
-        .mapToLong(span -> Math.min(span.last(), route.revision()))
-        .max()
-        .orElse(0);
-  }
-
   private static Optional<Route> findBest(long revision, List<Folder> among) {
     return among.stream()
         .flatMap(folder -> new Reach(folder).routes(revision).stream())
         .max(
             Comparator.comparing((Route route) -> route.base().to() <= revision)
-                .thenComparing(route -> provenByNames(route) == revision)
-                .thenComparing(FURTHER));
+                .thenComparing(route -> route.provenByNames() == revision)
+                .thenComparing(Shortfall.FURTHER));
   }
 
   private Route to(long revision, List<Folder> among) throws IOException {
@@ -191,69 +181,56 @@ final class Choice {
                             + " on, found "
                             + time,
                         "older revisions may be in the first base, without a time: fireweed points REPO"));
-    Optional<ObjectName> against =
-        marks.stream()
-            .filter(
-                name ->
-                    name.kind() == ObjectKind.SEGMENT
-                        && name.to() < revision
-                        && name.time().isAfter(time.plus(CLOCK_SLACK)))
-            .min(Comparator.comparing(ObjectName::time));
-    if (against.isPresent()) {
-      throw new RefusedException(
-          "%s: expected one revision for %s, found that clocks disagree: one saw %d by then, another only %d at %s"
-              .formatted(place(), time, revision, against.get().to(), against.get().time()),
-          "compare them, and name a revision: fireweed diff REPO@rev:"
-              + against.get().to()
-              + " REPO@rev:"
-              + revision);
-    }
+    requireReached(revision, time);
     return revision;
+  }
+
+  /// Refuses a revision that existed at a time only by a clock that another one refutes.
+  private void requireReached(long revision, Instant time) {
+    // A segment without a time, such as a disk adds to a recovery, is not dated by any clock.
+    long dated =
+        line.data()
+            .filter(name -> name.timeMillis() != 0 && name.to() <= revision)
+            .mapToLong(ObjectName::to)
+            .max()
+            .orElse(0);
+    Clocks clocks = new Clocks(line);
+    long sure = clocks.sureRevision(time);
+    if (sure < dated) {
+      throw new RefusedException(
+          "%s: expected one revision for %s, found that clocks disagree: one had seen %d by then, but by another %s%s"
+              .formatted(
+                  place(),
+                  time,
+                  revision,
+                  sure == 0 ? "nothing may have been saved yet" : "only " + sure + " is sure",
+                  clocks.skews().stream()
+                      .map(skew -> "; " + skew.told())
+                      .collect(Collectors.joining())),
+          sure == 0
+              ? "name a revision: fireweed ls REPO@rev:" + revision
+              : "compare them, and name a revision: fireweed diff REPO@rev:"
+                  + sure
+                  + " REPO@rev:"
+                  + revision);
+    }
   }
 
   /// {@return how a replayed route falls short of what was asked for}
   List<String> losses(Replay replay) {
-    Route route = replay.route();
+    return losses(replay.route(), replay.baseAccounts(), replay.lacksAccounts());
+  }
+
+  /// @param hasOtherAccounts whether its last segment followed a base with other users or roles
+  List<String> losses(Route route, String baseAccounts, boolean hasOtherAccounts) {
     long revision = route.revision();
-    List<String> losses = new ArrayList<>();
-    boolean lacksAccounts = replay.lacksAccounts();
+    List<String> losses = new ArrayList<>(splits(revision));
+    boolean lacksAccounts = hasOtherAccounts;
     switch (moment) {
       case Moment.Latest _ -> {
-        if (line.knownRevision() > revision) {
-          losses.add(
-              "the cluster reached revision "
-                  + line.knownRevision()
-                  + ", but only "
-                  + revision
-                  + " can be restored");
-        }
-        for (Folder folder : line.folders()) {
-          if (folder.knownRevision() >= revision) {
-            folder.gone().stream()
-                .filter(name -> name.kind() == ObjectKind.SEGMENT)
-                .forEach(name -> losses.add(gone(folder, name)));
-          }
-        }
-        Optional<Head> head =
-            route
-                .folder()
-                .head()
-                .filter(
-                    one ->
-                        one.revision() == revision
-                            && one.newest().serial() >= route.needed().getLast().serial());
-        lacksAccounts |=
-            othersSawOtherAccounts(replay)
-                || head.filter(one -> !one.accountsSeen().equals(replay.baseAccounts()))
-                    .isPresent();
-        if (losses.isEmpty()
-            && head.filter(
-                    one ->
-                        one.newest().kind() == ObjectKind.SEGMENT
-                            && !route.folder().objects().containsKey(one.newest()))
-                .isPresent()) {
-          losses.add("the newest changes of leases or members cannot be restored");
-        }
+        Shortfall shortfall = new Shortfall(catalog, line, route);
+        losses.addAll(shortfall.losses());
+        lacksAccounts |= shortfall.lacksAccounts(baseAccounts);
       }
       case Moment.Proven _ ->
           line.folders().stream()
@@ -284,12 +261,27 @@ final class Choice {
       case Moment.AtRevision _ -> {}
     }
     if (lacksAccounts) {
-      losses.add(
-          "users or roles changed after revision "
-              + route.base().to()
-              + ", and no base with that change can be read");
+      losses.add(Shortfall.toldAccounts(route));
     }
     return losses;
+  }
+
+  /// {@return why a revision that was asked for as the newest may be that of only some members}
+  List<String> splits(long revision) {
+    boolean isNewest =
+        switch (moment) {
+          case Moment.Latest _, Moment.Proven _ -> true;
+          case Moment.AtTime _ -> revision >= line.knownRevision();
+          case Moment.AtRevision _ -> false;
+        };
+    return Alarms.splits(line).stream()
+        .filter(split -> isNewest && split.standing() == Alarms.Standing.RAISED)
+        .map(Choice::told)
+        .toList();
+  }
+
+  static String told(Alarms.Told split) {
+    return "the cluster was split, and what its other part wrote is not here: " + split.text();
   }
 
   /// {@return the first object after a time, if segments lead there from a revision}
@@ -330,23 +322,6 @@ final class Choice {
                     + " were first seen at "
                     + next.time()
                     + ", and may be older than that time");
-  }
-
-  /// {@return whether another machine later saw other users or roles at the same revision}
-  private boolean othersSawOtherAccounts(Replay replay) {
-    long index = replay.route().folder().head().map(Head::appliedIndex).orElse(Long.MAX_VALUE);
-    return line.folders().stream()
-        .flatMap(folder -> folder.head().stream())
-        .anyMatch(
-            head ->
-                head.revision() == replay.route().revision()
-                    && head.appliedIndex() > index
-                    && !head.accountsSeen().equals(replay.baseAccounts()));
-  }
-
-  String gone(Folder folder, ObjectName name) {
-    return catalog.repository().where(folder.path() + name)
-        + ": its machine's head names it, but it is gone";
   }
 
   private CorruptException damaged(String text) {

@@ -1,6 +1,7 @@
 package io.fireweed.archive.point;
 
 import io.fireweed.archive.Progress;
+import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
@@ -213,6 +214,7 @@ public final class PointBuilder {
         replay.baseVersion(),
         replay.testimony().provenUpTo(route.revision()),
         replay.testimony().agreedUpTo(route.revision()),
+        choice.splits(route.revision()),
         losses,
         warnings);
   }
@@ -225,9 +227,11 @@ public final class PointBuilder {
     }
     choice.findVagueness(replay.route().revision()).ifPresent(warnings::add);
     warnings.addAll(choice.findings());
+    Alarms.splits(line).forEach(split -> warnings.add(Choice.told(split)));
     warnings.addAll(replay.damagedWitnesses());
     line.folders()
-        .forEach(folder -> folder.gone().forEach(name -> warnings.add(choice.gone(folder, name))));
+        .forEach(
+            folder -> folder.gone().forEach(name -> warnings.add(catalog.toldGone(folder, name))));
     if (replay.route().base().to() > replay.route().revision()) {
       warnings.add(
           "users, roles and members are those of revision "

@@ -1,6 +1,7 @@
 package io.fireweed.archive.retention;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Evidence;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
@@ -34,7 +35,7 @@ import java.util.stream.Stream;
 /// Applies a [Keep] to folders: what it lets go is marked, and deleted by a call a day later.
 ///
 /// A mark alone deletes nothing: the rule must still let go of it then. The chain to a folder's
-/// newest revision, the one to its head and whatever a plan names always stay.
+/// newest revision, the one to its head, whatever a plan names and the [Evidence] always stay.
 public final class Expiry {
   /// Long enough for any restore that began before the mark.
   private static final Duration GRACE = Duration.ofDays(1);
@@ -113,10 +114,12 @@ public final class Expiry {
 
     Label mark(Instant time) {
       return Label.of(ObjectKind.EXPIRY, first.revision, until.revision, first.serial, time)
-          .with("until", until.serial);
+          .with("until", until.serial)
+          .with(Evidence.SPARED, 1);
     }
   }
 
+  /// @param catalog with all folders of a cluster, even if only some of them are to expire
   /// @throws RefusedException if the store's top is not that of the repository, where plans are
   public Expiry(Catalog catalog, Instant now) throws IOException {
     this.catalog = catalog;
@@ -129,6 +132,9 @@ public final class Expiry {
           "name folders after it: fireweed expire REPO CLUSTER/MACHINE ...");
     }
     for (ObjectStore.Entry plan : repository.store().list(PLANS)) {
+      if (plan.tier() == ObjectStore.Tier.ARCHIVED) {
+        continue; // No recovery can follow it.
+      }
       if (plan.sizeBytes() > MAX_PLAN_BYTES) {
         throw new RefusedException(
             repository.where(plan.name())
@@ -154,6 +160,7 @@ public final class Expiry {
     Set<ObjectName> staying = staying(folder, reach);
     Set<ObjectName> bases = keep.choose(folder.all(ObjectKind.BASE));
     staying.stream().filter(name -> name.kind() == ObjectKind.BASE).forEach(bases::add);
+    Set<ObjectName> evidence = Evidence.in(folder, catalog);
     Map<ObjectName, Stretch> marks = new HashMap<>();
     for (ObjectName name : folder.all(ObjectKind.EXPIRY)) {
       catalog
@@ -175,6 +182,7 @@ public final class Expiry {
       for (ObjectName name : folder.objects().descendingKeySet()) {
         boolean isNeeded =
             staying.contains(name)
+                || evidence.contains(name)
                 || (reach.objects().contains(name) && bases.contains(reach.baseOf(name)));
         if (stretch.holds(name)
             && !isNeeded
@@ -197,8 +205,10 @@ public final class Expiry {
     }
     marks.forEach(
         (name, stretch) -> {
-          if (marks.entrySet().stream()
-              .anyMatch(other -> isRipe(other.getKey()) && isWithin(stretch, other.getValue()))) {
+          if (!evidence.contains(name)
+              && marks.entrySet().stream()
+                  .anyMatch(
+                      other -> isRipe(other.getKey()) && isWithin(stretch, other.getValue()))) {
             deleted.add(name);
           }
         });

@@ -1,5 +1,7 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.catalog.Alarms;
+import io.fireweed.archive.catalog.Clocks;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Overview;
@@ -83,6 +85,19 @@ record PointsPrinter(PrintStream out, WriteOut format) {
           .flatMap(Head::findFailure)
           .ifPresent(text -> out.println("last run  " + id + ": " + shown(text)));
     }
+    overview.skews().forEach(skew -> out.println("clocks    " + skew.told()));
+    for (Alarms.Told alarm : overview.alarms()) {
+      out.println(
+          "alarm     "
+              + alarm.text()
+              + switch (alarm.standing()) {
+                case RAISED -> "";
+                case LEFT_BEHIND ->
+                    " (no longer counted: that machine last ran at "
+                        + time(alarm.folder().head().orElseThrow().written())
+                        + ")";
+              });
+    }
     if (overview.lines().size() > 1) {
       out.println(
           "conflict  these contradict each other; a restore needs one as --history: "
@@ -137,8 +152,25 @@ record PointsPrinter(PrintStream out, WriteOut format) {
         .values(overview.lines().stream().map(Line::id).toList())
         .name("problems")
         .values(overview.problems())
-        .name("histories")
+        .name("clocks")
+        .values(overview.skews().stream().map(Clocks.Skew::told).toList())
+        .name("alarms")
         .beginArray();
+    for (Alarms.Told alarm : overview.alarms()) {
+      json.beginObject()
+          .name("machine")
+          .value(alarm.folder().machine())
+          .name("history")
+          .value(alarm.folder().id())
+          .name("kind")
+          .value(alarm.alarm().kind().word())
+          .name("text")
+          .value(alarm.alarm().text())
+          .name("counts")
+          .value(alarm.standing() == Alarms.Standing.RAISED)
+          .end();
+    }
+    json.end().name("histories").beginArray();
     for (Overview.Entry entry : overview.entries()) {
       Folder folder = entry.folder();
       describe(json.beginObject(), folder, entry.windows());

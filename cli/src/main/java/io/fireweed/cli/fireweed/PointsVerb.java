@@ -1,6 +1,8 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Overview;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -8,12 +10,14 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.format.text.ShellWord;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// `fireweed points REPO [--max-age D]`.
 final class PointsVerb {
@@ -26,8 +30,11 @@ final class PointsVerb {
 
       An idle cluster does not grow old: the age is that of the last run that found all saved.
 
-      Exit codes: 0 listed; 3 the newest revisions are missing or disputed, or the newest point is
-      older than --max-age; 5 no backups there.
+      With --max-age it is the check for monitoring. It then also ends with 3 if a restore of @latest
+      would be refused or lack something, or if a machine that backs up has raised an alarm.
+
+      Exit codes: 0 listed; 3 the newest revisions are missing or disputed, or --max-age has found
+      something; 5 no backups there.
 
       Example: fireweed points s3://backups/etcd --max-age 2m
       """;
@@ -50,6 +57,7 @@ final class PointsVerb {
     Optional<Duration> maxAge =
         Optional.of(call.duration(MAX_AGE)).filter(_ -> call.isGiven(MAX_AGE));
     List<String> problems = new ArrayList<>();
+    List<String> hints = new ArrayList<>();
     try (RepositoryAccess access = RepositoryAccess.open(call)) {
       Catalog all = access.catalog();
       all.damage().forEach(text -> call.terminal().err().println("warning: " + text));
@@ -61,6 +69,9 @@ final class PointsVerb {
       for (String cluster : all.clusters()) {
         Overview overview = Overview.of(all.ofCluster(Optional.of(cluster)), Instant.now(), maxAge);
         printer.print(cluster, overview);
+        if (maxAge.isPresent() && overview.lines().size() > 1) {
+          overview.lines().forEach(line -> hints.add(removalHint(line)));
+        }
         overview
             .problems()
             .forEach(
@@ -73,8 +84,18 @@ final class PointsVerb {
       throw new CommandFailure(
           ExitCode.DAMAGED,
           String.join("\nError: ", problems)
+              + String.join("", hints)
               + "\nhint: look at the runs on the machines (journalctl -u fireweed-backup), and at: fireweed verify REPO");
     }
     return ExitCode.DONE;
+  }
+
+  private static String removalHint(Line line) {
+    return "\nhint: if this history is not wanted, see what its removal would delete: fireweed expire REPO --history "
+        + line.folders().stream()
+            .map(Folder::history)
+            .distinct()
+            .map(ShellWord::of)
+            .collect(Collectors.joining(","));
   }
 }

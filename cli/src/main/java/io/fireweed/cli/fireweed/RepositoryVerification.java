@@ -2,6 +2,8 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Windows;
 import io.fireweed.archive.point.Audit;
 import io.fireweed.archive.point.Scratch;
@@ -18,9 +20,11 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// `fireweed verify REPO [--subset 5%]`.
 final class RepositoryVerification {
@@ -47,6 +51,7 @@ final class RepositoryVerification {
         }
       }
       warnOfLostHeads(catalog, call.terminal().err());
+      warnOfConflicts(catalog, call.terminal().err());
     }
     if (results.isEmpty()) {
       throw new NotFoundException(
@@ -79,6 +84,19 @@ final class RepositoryVerification {
                     + ", so a loss of that machine's newest objects might not show"));
   }
 
+  /// No finding: each history may be sound by itself.
+  private static void warnOfConflicts(Catalog catalog, PrintStream err) throws IOException {
+    for (String cluster : catalog.clusters()) {
+      List<Line> lines = new Lines(catalog.ofCluster(Optional.of(cluster))).current();
+      if (lines.size() > 1) {
+        err.println(
+            "warning: these histories are not of one cluster, or not known to be; a restore needs one as --history: "
+                + PointsPrinter.shown(
+                    lines.stream().map(Line::id).collect(Collectors.joining(", "))));
+      }
+    }
+  }
+
   private static double share(String text) {
     double percent =
         text.matches("\\d{1,3}([.,]\\d+)? ?%")
@@ -107,7 +125,10 @@ final class RepositoryVerification {
     results.forEach(
         result ->
             result.windows().holes().stream()
-                .filter(hole -> hole.kind() == Windows.Kind.NEVER_SAVED)
+                .filter(
+                    hole ->
+                        hole.kind() == Windows.Kind.NEVER_SAVED
+                            || hole.kind() == Windows.Kind.ARCHIVED)
                 .forEach(
                     hole ->
                         out.println(

@@ -188,6 +188,28 @@ class LinesOfHistoryIT extends BackupScene {
   }
 
   @Test
+  void aCloneUnderItsOwnIdStaysAnotherLineWhenItsOldChainExpires() throws IOException {
+    String history = repo.save(only("prod").write(3), "a");
+    endClusters();
+    BackedUp.shell("cd '%s' && cp -a prod staging".formatted(folder));
+    String other = repo.save(only("staging"), "staging");
+    RecordedCluster prod = only("prod").write(2);
+    repo.save(prod, "a");
+    RecordedCluster clone = only("staging").write(5);
+    repo.save(clone, "staging");
+    repo.save(clone.write(1).compact(clone.revision()), "staging", Due.BASE);
+    repo.run("expire", "", "--keep-last=1", "--confirm", "--now").requireExit(0);
+    repo.ls("latest").requireExit(4);
+    assertThat(repo.verify().requireExit(0).err()).contains("not of one cluster");
+    assertThat(repo.run("points", "", "--max-age=2h").requireExit(3).err())
+        .contains("--history " + other);
+    repo.run("expire", "", "--history", other, "--confirm").requireExit(0);
+    repo.run("points", "", "--max-age=2h").requireExit(0);
+    assertThat(repo.ls("latest").err()).contains(history);
+    requireLatest(prod, "");
+  }
+
+  @Test
   void severalClustersAreNamed() throws IOException {
     repo.save(only("prod").write(2), "a");
     repo.cluster = "test";

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.Progress;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
@@ -150,6 +152,44 @@ class RepositoryPointsIT extends BackupScene {
     repo.save(etcd.write(1), "a");
     assertThat(repo.ls(inPause).requireExit(4).err()).contains("clocks disagree");
     requireLatest(etcd, "");
+  }
+
+  @Test
+  void aRunPutsBackTheRecordsThatABucketDeleted() throws IOException {
+    RecordedCluster etcd = only("etcd").write(2);
+    repo.save(etcd, "a");
+    repo.save(etcd, "b");
+    List<Path> records = repo.files("history-");
+    for (Path record : records) {
+      Files.delete(record);
+    }
+    repo.save(etcd.write(1), "b");
+    assertThat(repo.files("history-")).isEqualTo(records);
+    repo.verify().requireExit(0);
+  }
+
+  @Test
+  void aSplitInAHeadEndsMonitoringAndTheNewestPointWith3() throws IOException {
+    repo.save(start("3.4", ClusterPlan.of(3), "etcd").write(2), "a");
+    assertThat(repo.ls("latest").requireExit(0).err()).contains("complete and proven");
+    Path file = repo.root.resolve("prod/a/head");
+    Head head =
+        Head.of(Label.decode(Bytes.of(Files.readAllBytes(file)), Head.NAME, Keys.NONE, "head"));
+    Files.write(
+        file,
+        head.withAlarms(Alarm.Kind.SPLIT, List.of("m1 is at 72"))
+            .label(repo.now, "")
+            .encode(Keys.NONE)
+            .toArray());
+    assertThat(repo.run("points", "").requireExit(0).out())
+        .contains("alarm     machine a: m1 is at 72");
+    assertThat(repo.run("points", "", "--max-age=2h", "-w", "json").requireExit(3).out())
+        .contains("\"kind\":\"split\",\"text\":\"m1 is at 72\",\"counts\":true");
+    FireweedRun restore = repo.restore("latest", plan, folder.resolve("new")).requireExit(3);
+    assertThat(restore.out() + restore.err())
+        .contains("missing: the cluster was split")
+        .doesNotContain("complete and proven");
+    repo.ls("rev:3").requireExit(0);
   }
 
   @Test

@@ -1,0 +1,123 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/// Which of the alarms in heads count.
+///
+/// Only a run of its machine clears an alarm. So that of a machine that has stopped is told, but
+/// does not count for ever.
+public final class Alarms {
+  /// A machine that has missed so many runs has stopped.
+  static final int MISSED_RUNS = 20;
+
+  /// The same where runs are more frequent, or a head does not say how frequent.
+  private static final Duration SHORTEST_SILENCE = Duration.ofMinutes(10);
+
+  /// Whether an alarm counts.
+  public enum Standing {
+    RAISED,
+    /// Its machine no longer backs up.
+    LEFT_BEHIND
+  }
+
+  /// An alarm, and the folder whose head has it.
+  public record Told(Folder folder, Alarm alarm, Standing standing) {
+    /// {@return machine and text, fit for a terminal}
+    public String text() {
+      return folder.told() + ": " + alarm.text().replaceAll("[\\p{Cc}\\p{Cf}]", " ");
+    }
+  }
+
+  private Alarms() {}
+
+  /// {@return the splits that the machines of a line saw}
+  ///
+  /// Those count that were still seen when its backups ended, however long ago that is.
+  public static List<Told> splits(Line line) {
+    List<Told> splits = new ArrayList<>();
+    for (Folder folder : line.folders()) {
+      for (Alarm alarm : alarms(folder)) {
+        if (alarm.kind() == Alarm.Kind.SPLIT) {
+          splits.add(
+              new Told(
+                  folder,
+                  alarm,
+                  isOutlived(folder, line) ? Standing.LEFT_BEHIND : Standing.RAISED));
+        }
+      }
+    }
+    return splits;
+  }
+
+  /// By revisions as well as by times, since a clock may be wrong.
+  private static boolean isOutlived(Folder folder, Line line) {
+    Head head = folder.head().orElseThrow();
+    return head.revision() < line.knownRevision()
+        && !ranShortlyBefore(line.reached(), head, new Clocks(line).skews(), folder, Duration.ZERO);
+  }
+
+  /// {@return the alarms of all heads}
+  ///
+  /// @param patience for so long a machine may be silent at least
+  static List<Told> of(
+      Catalog catalog,
+      Lines all,
+      List<Line> current,
+      List<Clocks.Skew> skews,
+      Instant now,
+      Duration patience) {
+    boolean isShared =
+        catalog.folders().stream()
+                .filter(folder -> folder.head().isPresent())
+                .map(Folder::machine)
+                .distinct()
+                .count()
+            > 1;
+    List<Told> splits = current.stream().flatMap(line -> splits(line).stream()).toList();
+    Instant restored =
+        current.stream()
+            .flatMap(line -> line.findContinuation().stream())
+            .map(HistoryRecord::time)
+            .max(Comparator.naturalOrder())
+            .orElse(Instant.EPOCH);
+    List<Told> told = new ArrayList<>();
+    for (Folder folder : catalog.folders()) {
+      for (Alarm alarm : alarms(folder)) {
+        Head head = folder.head().orElseThrow();
+        boolean counts =
+            (ranShortlyBefore(now, head, skews, folder, patience)
+                    && (!all.isReplaced(folder) || head.written().isAfter(restored)))
+                || splits.stream()
+                    .anyMatch(
+                        split ->
+                            split.standing() == Standing.RAISED
+                                && split.alarm().equals(alarm)
+                                && split.folder().path().equals(folder.path()));
+        if (alarm.kind() != Alarm.Kind.UNSHARED || !isShared) {
+          told.add(new Told(folder, alarm, counts ? Standing.RAISED : Standing.LEFT_BEHIND));
+        }
+      }
+    }
+    return told;
+  }
+
+  private static List<Alarm> alarms(Folder folder) {
+    return folder.head().map(Head::alarms).orElse(List.of());
+  }
+
+  private static boolean ranShortlyBefore(
+      Instant time, Head head, List<Clocks.Skew> skews, Folder folder, Duration patience) {
+    Duration silence =
+        Collections.max(
+            List.of(head.every().multipliedBy(MISSED_RUNS), SHORTEST_SILENCE, patience));
+    return head.written().plus(Clocks.lagOf(folder, skews)).plus(silence).isAfter(time);
+  }
+}

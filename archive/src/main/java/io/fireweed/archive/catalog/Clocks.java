@@ -1,0 +1,236 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// What the times in the folders of one line prove about the clocks that wrote them.
+///
+/// Revisions only rise. So if a machine saw one before another machine found the cluster still
+/// below it, its clock is behind the other's, by that difference at least.
+public final class Clocks {
+  /// What the clocks of two machines may differ by.
+  static final Duration SLACK = Duration.ofMinutes(1);
+
+  /// Two machines that read at the same time note their revisions in either order.
+  private static final Duration SAME_TIME = Duration.ofSeconds(5);
+
+  /// Two machines with one time see a revision within a few runs of each other.
+  private static final Duration FEW_RUNS = Duration.ofMinutes(2);
+
+  /// A base has the time at which its snapshot had arrived, and the cluster went on meanwhile.
+  private static final Duration BASE_TRANSFER = Duration.ofHours(1);
+
+  /// The clock of one machine is behind that of another.
+  public record Skew(Folder behind, Folder ahead, Duration atLeast) {
+    public String told() {
+      return "the clock of %s is at least %d s behind that of %s, or that one is ahead"
+          .formatted(behind.told(), atLeast.toSeconds(), ahead.told());
+    }
+  }
+
+  private record Stamp(long revision, Instant time) {}
+
+  /// What one clock has noted.
+  ///
+  /// @param seen when a revision was known to exist
+  /// @param notBeyond by revision, the latest time at which the cluster was known not to be past it
+  /// @param watched by revision, when a segment with rows came to it
+  private record Diary(
+      Folder folder,
+      List<Stamp> seen,
+      NavigableMap<Long, Instant> notBeyond,
+      NavigableMap<Long, Instant> watched) {
+    static Diary of(Folder folder) {
+      List<Stamp> seen = new ArrayList<>();
+      NavigableMap<Long, Instant> notBeyond = new TreeMap<>();
+      NavigableMap<Long, Instant> watched = new TreeMap<>();
+      for (ObjectName name : folder.data()) {
+        if (name.timeMillis() != 0) {
+          seen.add(new Stamp(name.to(), name.time()));
+          boolean isBase = name.kind() == ObjectKind.BASE;
+          notBeyond.merge(
+              name.to(), isBase ? name.time().minus(BASE_TRANSFER) : name.time(), Clocks::later);
+          if (!isBase && name.from() < name.to()) {
+            watched.put(name.to(), name.time());
+          }
+        }
+      }
+      folder
+          .record()
+          .ifPresent(record -> notBeyond.merge(record.revision(), record.time(), Clocks::later));
+      folder
+          .head()
+          .ifPresent(
+              head -> {
+                seen.add(new Stamp(head.revision(), head.written()));
+                notBeyond.merge(head.revision(), head.reached(), Clocks::later);
+              });
+      Instant latest = Instant.EPOCH;
+      for (Map.Entry<Long, Instant> entry : notBeyond.entrySet()) {
+        latest = later(latest, entry.getValue());
+        entry.setValue(latest);
+      }
+      return new Diary(folder, seen, notBeyond, watched);
+    }
+
+    /// {@return by how much this clock shows a sighting to be too early; zero if it does not}
+    Duration refutes(Stamp sighting) {
+      return Optional.ofNullable(notBeyond.lowerEntry(sighting.revision()))
+          .map(below -> Duration.between(sighting.time(), below.getValue()))
+          .filter(Duration::isPositive)
+          .orElse(Duration.ZERO);
+    }
+  }
+
+  private final List<Diary> diaries;
+
+  public Clocks(Line line) {
+    this.diaries = line.folders().stream().map(Diary::of).toList();
+  }
+
+  /// {@return the differences that the last comparison of each two clocks has shown}
+  public List<Skew> skews() {
+    List<Skew> skews = new ArrayList<>();
+    for (Diary one : diaries) {
+      for (Diary other : diaries) {
+        Optional.ofNullable(lags(one, other).lastEntry())
+            .map(Map.Entry::getValue)
+            .filter(Duration::isPositive)
+            .ifPresent(lag -> skews.add(new Skew(one.folder(), other.folder(), lag)));
+      }
+    }
+    return skews;
+  }
+
+  /// {@return how far the clock of a folder is behind, by the largest of some skews}
+  static Duration lagOf(Folder folder, List<Skew> skews) {
+    return skews.stream()
+        .filter(skew -> skew.behind().path().equals(folder.path()))
+        .map(Skew::atLeast)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+  }
+
+  /// {@return the highest revision that existed at a time, whichever clock is right; or 0}
+  public long sureRevision(Instant time) {
+    long sure = 0;
+    for (Diary one : diaries) {
+      List<NavigableMap<Long, Duration>> lags =
+          diaries.stream().map(other -> lags(one, other)).toList();
+      for (Stamp sighting : one.seen().reversed()) {
+        if (sighting.revision() > sure
+            && IntStream.range(0, diaries.size())
+                .allMatch(i -> wasBy(time, sighting, diaries.get(i), lags.get(i)))) {
+          sure = sighting.revision();
+        }
+      }
+    }
+    return sure;
+  }
+
+  /// {@return whether a sighting was made by a time on another clock too}
+  private static boolean wasBy(
+      Instant time, Stamp sighting, Diary other, NavigableMap<Long, Duration> lags) {
+    Duration refuted = other.refutes(sighting);
+    if (refuted.compareTo(SLACK) > 0) {
+      return false; // Nothing tells how much later it was.
+    }
+    Duration lag =
+        Stream.of(
+                Stream.of(refuted.compareTo(SAME_TIME) > 0 ? refuted.plus(SLACK) : Duration.ZERO),
+                Stream.ofNullable(lags.floorEntry(sighting.revision())).map(Map.Entry::getValue),
+                Stream.ofNullable(lags.ceilingEntry(sighting.revision()))
+                    .filter(_ -> other.folder().firstRevision() <= sighting.revision())
+                    .map(Map.Entry::getValue))
+            .flatMap(some -> some)
+            .max(Comparator.naturalOrder())
+            .orElseThrow();
+    return !sighting.time().plus(lag).isAfter(time);
+  }
+
+  /// {@return by revision, how far one clock was behind another; zero where they went alike}
+  private static NavigableMap<Long, Duration> lags(Diary one, Diary other) {
+    NavigableMap<Long, Duration> lags = new TreeMap<>();
+    if (one.folder().path().equals(other.folder().path())) {
+      return lags;
+    }
+    one.watched()
+        .forEach(
+            (revision, time) ->
+                Optional.ofNullable(other.watched().ceilingEntry(revision))
+                    .filter(
+                        next ->
+                            Duration.between(time, next.getValue()).abs().compareTo(FEW_RUNS) <= 0)
+                    .ifPresent(_ -> lags.put(revision, Duration.ZERO)));
+    findEarlyBeginning(one.folder(), other.folder())
+        .ifPresent(lag -> lags.put(one.folder().firstRevision(), lag));
+    for (Stamp sighting : one.seen()) {
+      Duration lag = other.refutes(sighting);
+      if (lag.compareTo(SLACK) > 0) {
+        lags.merge(sighting.revision(), lag, BinaryOperator.maxBy(Comparator.naturalOrder()));
+      }
+    }
+    return lags;
+  }
+
+  /// {@return how long before another a history claims to have begun, which found that one there}
+  private static Optional<Duration> findEarlyBeginning(Folder later, Folder earlier) {
+    return later
+        .record()
+        .filter(record -> record.agrees().contains(earlier.history()))
+        .flatMap(own -> earlier.record().map(found -> Duration.between(own.time(), found.time())))
+        .filter(lag -> lag.compareTo(SLACK) > 0);
+  }
+
+  /// {@return the first object by which one cluster was past a revision, long before the other was
+  /// found still at it} They are two, or a clock is wrong.
+  static Optional<ObjectName> findOutrunning(Folder lower, Folder higher) {
+    long revision = lower.knownRevision();
+    Instant before = lower.reached().minus(SLACK);
+    return higher.data().stream()
+        .filter(
+            name -> name.to() > revision && name.timeMillis() != 0 && name.time().isBefore(before))
+        .findFirst();
+  }
+
+  /// {@return whether a clock is behind by times from when two folders were of one cluster}
+  ///
+  /// @param common up to which revision their rows are known to be the same; or 0
+  static boolean isBehind(Folder one, Folder other, long common) {
+    Stream<Stamp> beginning =
+        other.record().stream()
+            .filter(_ -> one.vouchesFor(other) || other.vouchesFor(one))
+            .map(record -> new Stamp(record.revision(), record.time()));
+    Stream<Stamp> past =
+        Diary.of(other).notBeyond().headMap(common).entrySet().stream()
+            .map(entry -> new Stamp(entry.getKey(), entry.getValue()));
+    NavigableMap<Long, Instant> earliest = new TreeMap<>();
+    for (Stamp sighting : Diary.of(one).seen().reversed()) {
+      if (earliest.isEmpty() || sighting.time().isBefore(earliest.firstEntry().getValue())) {
+        earliest.put(sighting.revision(), sighting.time());
+      }
+    }
+    return findEarlyBeginning(one, other).isPresent()
+        || Stream.concat(beginning, past)
+            .anyMatch(
+                below ->
+                    Stream.ofNullable(earliest.higherEntry(below.revision()))
+                        .anyMatch(seen -> seen.getValue().plus(SLACK).isBefore(below.time())));
+  }
+
+  private static Instant later(Instant one, Instant other) {
+    return one.isAfter(other) ? one : other;
+  }
+}

@@ -1,0 +1,88 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectKind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What the newest point of a line lacks, as far as names and heads tell. Restores and monitoring
+/// both ask here, so that they cannot differ.
+public final class Shortfall {
+  /// Of two folders with one revision, that with the newer leases and users.
+  public static final Comparator<Route> FURTHER =
+      Comparator.comparingLong(Route::revision)
+          .thenComparingLong(route -> route.folder().head().map(Head::appliedIndex).orElse(0L))
+          .thenComparingLong(Route::provenByNames);
+
+  private final Catalog catalog;
+  private final Line line;
+  private final Route route;
+
+  /// @param route the furthest that holds
+  public Shortfall(Catalog catalog, Line line, Route route) {
+    this.catalog = catalog;
+    this.line = line;
+    this.route = route;
+  }
+
+  /// {@return the revisions, leases and members that are missing}
+  public List<String> losses() {
+    long revision = route.revision();
+    List<String> losses = new ArrayList<>();
+    if (line.knownRevision() > revision) {
+      losses.add(
+          "the cluster reached revision "
+              + line.knownRevision()
+              + ", but only "
+              + revision
+              + " can be restored");
+    }
+    for (Folder folder : line.folders()) {
+      if (folder.knownRevision() >= revision) {
+        folder.gone().stream()
+            .filter(name -> name.kind() == ObjectKind.SEGMENT)
+            .forEach(name -> losses.add(catalog.toldGone(folder, name)));
+      }
+    }
+    if (losses.isEmpty()
+        && findOwnHead()
+            .filter(
+                head ->
+                    head.newest().kind() == ObjectKind.SEGMENT
+                        && !route.folder().objects().containsKey(head.newest()))
+            .isPresent()) {
+      losses.add("the newest changes of leases or members cannot be restored");
+    }
+    return losses;
+  }
+
+  /// {@return whether a machine saw other users or roles at that revision than those of the base}
+  public boolean lacksAccounts(String baseAccounts) {
+    long index = route.folder().head().map(Head::appliedIndex).orElse(Long.MAX_VALUE);
+    return Stream.concat(
+            findOwnHead().stream(),
+            line.folders().stream()
+                .flatMap(folder -> folder.head().stream())
+                .filter(head -> head.revision() == route.revision() && head.appliedIndex() > index))
+        .anyMatch(head -> !head.accountsSeen().equals(baseAccounts));
+  }
+
+  public static String toldAccounts(Route route) {
+    return "users or roles changed after revision "
+        + route.base().to()
+        + ", and no base with that change can be read";
+  }
+
+  private Optional<Head> findOwnHead() {
+    return route
+        .folder()
+        .head()
+        .filter(
+            head ->
+                head.revision() == route.revision()
+                    && head.newest().serial() >= route.needed().getLast().serial());
+  }
+}

@@ -1,0 +1,125 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.raftlog.Entry;
+import io.fireweed.format.wire.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/// A store in memory that knows when each object was written, as a bucket with rules does.
+final class AgingStore implements ObjectStore {
+  private record Kept(Bytes content, Instant written, Tier tier) {}
+
+  private final SortedMap<String, Kept> objects = new TreeMap<>();
+  private final InstantSource clock;
+
+  int requestCount;
+  int changeCount;
+  boolean isReadOnly;
+
+  AgingStore(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  List<String> names(String pattern) {
+    Predicate<String> fits = Pattern.compile(pattern).asPredicate();
+    return objects.keySet().stream().filter(fits).toList();
+  }
+
+  List<String> olderThan(Duration age) {
+    Instant limit = clock.instant().minus(age);
+    return objects.keySet().stream()
+        .filter(name -> objects.get(name).written().isBefore(limit))
+        .toList();
+  }
+
+  void archive(String name) {
+    changeCount++;
+    objects.compute(name, (_, kept) -> new Kept(kept.content(), kept.written(), Tier.ARCHIVED));
+  }
+
+  Bytes content(String name) {
+    return objects.get(name).content();
+  }
+
+  boolean isOnline(String name) {
+    return objects.containsKey(name) && objects.get(name).tier() == Tier.ONLINE;
+  }
+
+  @Override
+  public String location() {
+    return "memory";
+  }
+
+  @Override
+  public List<Entry> list(String folder) {
+    requestCount++;
+    return objects.entrySet().stream()
+        .filter(one -> one.getKey().startsWith(folder))
+        .map(
+            one ->
+                new Entry(one.getKey(), one.getValue().content().length(), one.getValue().tier()))
+        .toList();
+  }
+
+  @Override
+  public boolean exists(String name) {
+    requestCount++;
+    return objects.containsKey(name);
+  }
+
+  @Override
+  public InputStream open(String name) {
+    requestCount++;
+    if (!isOnline(name)) {
+      throw new NotFoundException(name + (objects.containsKey(name) ? " is archived" : " is gone"));
+    }
+    return new ByteArrayInputStream(content(name).toArray());
+  }
+
+  @Override
+  public void put(String name, Path file) throws IOException {
+    put(name, Bytes.of(Files.readAllBytes(file)));
+  }
+
+  @Override
+  public void put(String name, Bytes content) {
+    requestCount++;
+    if (isReadOnly) {
+      throw new RefusedException("the store is full");
+    }
+    changeCount++;
+    objects.put(name, new Kept(content, clock.instant(), Tier.ONLINE));
+  }
+
+  @Override
+  public boolean putIfAbsent(String name, Bytes content) {
+    if (!exists(name)) {
+      put(name, content);
+    }
+    return content(name).equals(content);
+  }
+
+  @Override
+  public void delete(String name) {
+    requestCount++;
+    changeCount++;
+    objects.remove(name);
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,125 @@
+package io.fireweed.archive.point;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.catalog.Windows;
+import io.fireweed.archive.point.ModelMachine.Run;
+import io.fireweed.archive.point.ModelSite.Secrecy;
+import io.fireweed.archive.retention.Expiry;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// A bucket deletes or archives by age, and knows nothing of what a backup needs.
+class BucketRulesTest extends ModelScene {
+  private enum Rule {
+    DELETE,
+    ARCHIVE
+  }
+
+  private void apply(Rule rule, List<String> names) {
+    names.forEach(rule == Rule.DELETE ? site.store::delete : site.store::archive);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DELETE, PLAIN", "DELETE, ENCRYPTED", "ARCHIVE, PLAIN", "ARCHIVE, ENCRYPTED"})
+  void aRuleOfThreeDaysRaisesNoAlarmAndTakesNoRecord(Rule rule, Secrecy secrecy)
+      throws IOException {
+    begin(secrecy);
+    ModelMachine b = site.machine("b", prod).save();
+    ModelMachine gone = site.machine("gone", prod).save();
+    Map<String, Bytes> records =
+        site.store.names("^repository|/[ab]/.*history-").stream()
+            .collect(Collectors.toMap(name -> name, site.store::content));
+    for (int run = 0; run < 40; run++) {
+      site.pass(Duration.ofHours(6));
+      site.write(prod, 2);
+      for (ModelMachine machine : run < 8 ? List.of(a, b, gone) : List.of(a, b)) {
+        assertThat(machine.save(Run.WITH_BASE).renew()).isEmpty();
+      }
+      apply(rule, site.store.olderThan(Duration.ofDays(3)));
+      requireSound(a);
+    }
+    assertThat(records)
+        .hasSize(3)
+        .allSatisfy(
+            (name, content) -> {
+              assertThat(site.store.isOnline(name)).isTrue();
+              assertThat(site.store.content(name)).isEqualTo(content);
+            });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theNextRunPutsLostRecordsBack(Rule rule) throws IOException {
+    a.cluster = site.restored(point(site.latest()), 1_000);
+    a.save().renew();
+    List<String> records = site.store.names("history-|restore-");
+    List<Bytes> contents = records.stream().map(site.store::content).toList();
+    apply(rule, records);
+    assertThat(site.monitor().problems()).isNotEmpty();
+    assertThat(a.save().renew()).hasSize(3).allMatch(note -> note.contains("is written again"));
+    assertThat(records.stream().map(site.store::content)).isEqualTo(contents);
+    requireSound(a);
+  }
+
+  @Test
+  void aHistoryThatWasRemovedStaysRemoved() throws IOException {
+    String old = a.history();
+    a.cluster = new ModelCluster(2);
+    a.save().renew();
+    Expiry expiry = new Expiry(site.catalog(), site.now);
+    expiry.apply(expiry.planRemoval(site.catalog().folders().getFirst()));
+    site.pass(Duration.ofDays(1));
+    a.save().renew();
+    assertThat(site.store.names(old)).isEmpty();
+    requireSound(a);
+  }
+
+  @Test
+  void aUsualRunCostsOneRequestAndAFailureIsOnlyANote() throws IOException {
+    a.renew();
+    site.store.requestCount = 0;
+    assertThat(a.renew()).isEmpty();
+    assertThat(site.store.requestCount).isOne();
+    site.pass(Duration.ofDays(1));
+    site.store.isReadOnly = true;
+    assertThat(a.renew()).singleElement().asString().contains("the store is full");
+    site.store.requestCount = 0;
+    assertThat(a.renew()).isEmpty();
+    assertThat(site.store.requestCount).isZero();
+  }
+
+  @Test
+  void anArchivedBaseIsNotListedAsRestorable() throws IOException {
+    startChain(a);
+    advance(a, 1);
+    site.store.archive(site.store.names("base").getFirst());
+    Windows windows = site.monitor().entries().getFirst().windows();
+    assertThat(windows.complete()).containsExactly(new Span(5, 6));
+    assertThat(windows.holes())
+        .extracting(Windows.Hole::kind)
+        .containsExactly(Windows.Kind.ARCHIVED);
+    assertThat(at(new Moment.AtRevision(4)).toString()).contains("is archived");
+    requireSound(a);
+    site.store.archive(site.store.names("base").getLast());
+    assertThat(site.monitor().problems()).anyMatch(text -> text.contains("archived"));
+  }
+
+  @Test
+  void aMachineThatIsWhollyArchivedStopsNothing() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    startChain(b);
+    apply(Rule.ARCHIVE, site.store.names("^repository|/a/|base-0+1-|segment"));
+    requireSound(b.save(Run.WITH_BASE));
+  }
+}

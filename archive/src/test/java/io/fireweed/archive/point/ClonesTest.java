@@ -1,0 +1,143 @@
+package io.fireweed.archive.point;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.point.ModelSite.Secrecy;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// That two folders cannot be compared never makes them one line.
+class ClonesTest extends ModelScene {
+  private ModelMachine cloneThatWritesDifferently() throws IOException {
+    ModelMachine staging = site.machine("staging", prod.cloned()).save();
+    advance(a, 2);
+    return advance(staging, 4);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void expiryDoesNotMakeACloneTheLatest(Secrecy secrecy) throws IOException {
+    begin(secrecy);
+    ModelMachine staging = cloneThatWritesDifferently();
+    for (int i = 0; i < 3; i++) {
+      assertThat(refusal(site.latest())).contains("found 2 that contradict each other");
+      assertThat(site.points().problems()).singleElement().asString().contains("a copy of it");
+      startChain(staging);
+      site.expireNow();
+    }
+    assertThat(site.store.names("staging/.*base")).hasSize(1);
+    requireWhole(site.restore(new Moment.Latest(), Optional.of(a.history())), 5);
+  }
+
+  @Test
+  void lostRowsAreNoAgreementEvenOnceExpiryHasPassedThem() throws IOException {
+    ModelMachine staging = cloneThatWritesDifferently();
+    site.store.names("staging/.*segment").forEach(site.store::delete);
+    startChain(staging);
+    site.expireNow();
+    assertThat(refusal(site.latest())).contains("may contradict", "the rows of revision 5");
+    assertThat(site.monitor().problems()).anyMatch(text -> text.contains("rows of revision 5"));
+  }
+
+  @Test
+  void aThirdMachineMakesUpForLostRows() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    ModelMachine c = site.machine("c", prod).save();
+    advance(a, 2);
+    advance(b, 2);
+    site.store.names("/b/.*segment").forEach(site.store::delete);
+    advance(c, 0);
+    startChain(b);
+    requireSound(c.save());
+  }
+
+  @Test
+  void aMonitorWithoutAnIdentityNoticesACloneWithinMinutes() throws IOException {
+    begin(Secrecy.ENCRYPTED);
+    cloneThatWritesDifferently();
+    site.pass(Duration.ofSeconds(61));
+    a.save();
+    assertThat(site.monitor().problems()).singleElement().asString().contains("two clusters");
+  }
+
+  @Test
+  void aCloneOfAClusterThatStaysIdleIsNotItsFuture() throws IOException {
+    ModelMachine staging = advance(site.machine("staging", prod.cloned()).save(), 4);
+    site.pass(Duration.ofSeconds(61));
+    a.save();
+    startChain(staging);
+    site.expireNow();
+    assertThat(refusal(site.latest())).contains("machine a found revision 3");
+  }
+
+  @Test
+  void theNameOfACommonAncestorStandsForNeitherClone() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    advance(site.machine("staging", prod.cloned()).save(), 4);
+    advance(b, 2);
+    requireWhole(site.restore(new Moment.Latest(), Optional.of(a.history())), 3);
+  }
+
+  @Test
+  void whatACloneFoundAtItsStartSaysNothingOfLaterWrites() throws IOException {
+    site.machine("staging", site.write(prod.cloned(), 4)).save();
+    advance(a, 1);
+    requireWhole(site.restore(new Moment.Latest(), Optional.of(a.history())), 4);
+  }
+
+  @Test
+  void expiryKeepsBothClonesThatWroteOneFolder() throws IOException {
+    ModelMachine twin = site.machine("a", prod.cloned());
+    twin.head = a.head;
+    advance(a, 2);
+    site.sources.put(a.path(), twin.cluster);
+    startChain(advance(twin, 4));
+    site.expireNow();
+    assertThat(refusal(site.latest())).contains(a.history() + ".");
+  }
+
+  @Test
+  void aWipeShowsWhileOnlyItsRecordIsLeft() throws IOException {
+    ModelMachine b = site.machine("b", new ModelCluster(1)).save();
+    site.store.names("/b/(head|.*base)").forEach(site.store::delete);
+    assertThat(refusal(site.latest())).contains(b.history());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aMachineThatIsGoneCostsOneSegmentAndNoAlarm(Secrecy secrecy) throws IOException {
+    begin(secrecy);
+    ModelMachine b = site.machine("b", prod).save();
+    advance(a, 2);
+    for (int i = 0; i < 3; i++) {
+      startChain(advance(b, 1));
+      site.expireNow();
+      requireSound(b);
+    }
+    assertThat(site.store.names("/b/.*(base|segment)")).hasSize(2);
+  }
+
+  @Test
+  void whatAnExpiryTookThatSparedNothingIsNotMissed() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    advance(a, 2);
+    startChain(advance(b, 1));
+    ObjectName _ =
+        site.writing.put(b.path(), Label.of(ObjectKind.EXPIRY, 3, 8, 1, site.now).with("until", 4));
+    site.store.names("/b/.*(segment|base-0+1-)").forEach(site.store::delete);
+    for (int i = 0; i < 3; i++) {
+      requireSound(b.save());
+      startChain(b);
+      site.expireNow();
+      site.pass(Duration.ofDays(2));
+    }
+  }
+}

@@ -1,0 +1,227 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.retention.Expiry;
+import io.fireweed.archive.retention.Keep;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// A repository with the true time and the truth about its folders, and the operator's commands.
+final class ModelSite {
+  private static final Duration MAX_AGE = Duration.ofMinutes(2);
+  private static final Keys.Pair PAIR = Keys.newPair();
+  private static final String LINK_KEY = Keys.newLinkKey();
+
+  /// How a repository is kept.
+  enum Secrecy {
+    PLAIN,
+    /// Only restores have the identity.
+    ENCRYPTED
+  }
+
+  /// How a restore ends.
+  sealed interface Answer {
+    /// With exit code 4.
+    record Refused(String told) implements Answer {}
+
+    /// With 3 or 5, and nothing restored.
+    record Failed(String told) implements Answer {}
+
+    /// With 0, or with 3 if there are losses.
+    record Point(Line line, Route route, List<String> losses) implements Answer {}
+  }
+
+  Instant now = Instant.parse("2026-12-01T00:00:00Z");
+  final AgingStore store = new AgingStore(() -> now);
+  final Path scratch;
+  final Repository writing;
+
+  /// By folder: the cluster that it saved, its record, and all that it ever had.
+  final Map<String, ModelCluster> sources = new HashMap<>();
+
+  final Map<String, HistoryRecord> records = new HashMap<>();
+  final Map<String, List<ObjectName>> saved = new HashMap<>();
+
+  /// By object: the users and roles that its label stands for.
+  final Map<ObjectName, String> savedAccounts = new HashMap<>();
+
+  private final Repository reading;
+  private long counter = 1;
+
+  /// What was read since the store last changed: most of the time of a seed would go into that.
+  private final Map<Repository, Catalog> catalogs = new HashMap<>();
+  private final List<Answer> latest = new ArrayList<>();
+  private int knownChangeCount;
+
+  /// @param scratch an empty directory
+  ModelSite(Path scratch, Secrecy secrecy) throws IOException {
+    Keys keys =
+        switch (secrecy) {
+          case PLAIN -> Keys.NONE;
+          case ENCRYPTED ->
+              Keys.NONE.withRecipient(PAIR.recipient(), "test").withSecrets(LINK_KEY, "test");
+        };
+    this.scratch = scratch;
+    this.writing = new Repository(store, keys);
+    this.reading =
+        keys.hasRecipient()
+            ? new Repository(store, keys.withSecrets(PAIR.identity(), "test"))
+            : writing;
+    boolean _ = writing.initialize(now);
+  }
+
+  /// {@return a number that nothing else has}
+  long fresh() {
+    return ++counter;
+  }
+
+  Path copies(String machine) {
+    return scratch.resolve(machine);
+  }
+
+  void pass(Duration time) {
+    now = now.plus(time);
+  }
+
+  /// {@return a time after all that has happened, and before all that will}
+  Moment.AtTime mark() {
+    pass(Duration.ofSeconds(2));
+    return new Moment.AtTime(now.minusSeconds(1));
+  }
+
+  ModelCluster write(ModelCluster cluster, int count) {
+    for (int i = 0; i < count; i++) {
+      cluster.write(new ModelCluster.Write(fresh(), now));
+    }
+    return cluster;
+  }
+
+  ModelMachine machine(String name, ModelCluster cluster) {
+    return new ModelMachine(this, name, cluster);
+  }
+
+  Catalog catalog() throws IOException {
+    return catalog(reading);
+  }
+
+  private Catalog catalog(Repository repository) throws IOException {
+    forgetWhatChanged();
+    if (!catalogs.containsKey(repository)) {
+      catalogs.put(repository, Catalog.read(repository, ""));
+    }
+    return catalogs.get(repository);
+  }
+
+  private void forgetWhatChanged() {
+    if (knownChangeCount != store.changeCount) {
+      knownChangeCount = store.changeCount;
+      catalogs.clear();
+      latest.clear();
+    }
+  }
+
+  /// `fireweed points --max-age 2m`, as a monitor runs it: without an identity.
+  Overview monitor() throws IOException {
+    return Overview.of(catalog(writing), now, Optional.of(MAX_AGE));
+  }
+
+  /// The same with the recovery kit.
+  Overview points() throws IOException {
+    return Overview.of(catalog(), now, Optional.of(MAX_AGE));
+  }
+
+  /// `fireweed expire --keep-last N --confirm`, without an identity.
+  void expire(int last, UnaryOperator<Expiry.Change> haste) throws IOException {
+    Catalog catalog = catalog(writing);
+    Expiry expiry = new Expiry(catalog, now);
+    for (Folder folder : catalog.folders()) {
+      try {
+        expiry.apply(haste.apply(expiry.plan(folder, new Keep(last, 0, 0, 0, 0, 0))));
+      } catch (CorruptException damaged) {
+        // Nothing of that folder goes.
+      }
+    }
+  }
+
+  void expireNow() throws IOException {
+    expire(1, Expiry.Change::atOnce);
+  }
+
+  Answer latest() throws IOException {
+    forgetWhatChanged();
+    if (latest.isEmpty()) {
+      latest.add(restore(new Moment.Latest(), Optional.empty()));
+    }
+    return latest.getFirst();
+  }
+
+  /// Chooses as [PointBuilder] does, and reads what is chosen.
+  Answer restore(Moment moment, Optional<String> history) throws IOException {
+    Catalog catalog = catalog();
+    try {
+      Line line = new Lines(catalog).choose(moment, history);
+      Choice choice = new Choice(catalog, line, moment);
+      while (true) {
+        Route route = choice.route();
+        try {
+          read(route);
+          String accounts = savedAccounts.get(route.base());
+          boolean differ = !accounts.equals(savedAccounts.get(route.needed().getLast()));
+          return new Answer.Point(line, route, choice.losses(route, accounts, differ));
+        } catch (Unusable unusable) {
+          choice.leaveAside(route.folder(), unusable::isAbout, List.of(unusable.told()));
+        }
+      }
+    } catch (RefusedException refused) {
+      return new Answer.Refused(refused.getMessage() + "\nhint: " + refused.hint().orElse(""));
+    } catch (CorruptException | NotFoundException failed) {
+      return new Answer.Failed(failed.getMessage());
+    }
+  }
+
+  private void read(Route route) throws IOException {
+    for (ObjectName name : route.needed()) {
+      try {
+        reading.readBack(route.folder().path(), name);
+      } catch (CorruptException | NotFoundException damaged) {
+        throw new Unusable(name, damaged.getMessage());
+      }
+    }
+  }
+
+  /// {@return the cluster that is made from a point, with the record of that}
+  ModelCluster restored(Answer.Point point, long bump) throws IOException {
+    Folder folder = point.route().folder();
+    long revision = point.route().revision();
+    ModelCluster made = sources.get(folder.path()).restored(fresh(), revision, revision + bump);
+    List<String> saw = catalog().folders().stream().map(Folder::id).toList();
+    ObjectName _ =
+        writing.put(
+            folder.path(),
+            new RestoreRecord(folder.history(), revision, made.revision, made.id, now, saw)
+                .label(fresh()));
+    return made;
+  }
+}
