@@ -12,7 +12,8 @@ import java.util.List;
 
 /// What backups cost, and how long the way back takes; `docs/benchmarks.md` has the method.
 final class BackupBench {
-  static final List<String> PARTS = List.of("runs", "replay", "tenfold", "file", "s3", "base");
+  static final List<String> PARTS =
+      List.of("runs", "harm", "replay", "tenfold", "file", "s3", "base");
 
   private static final int REVISIONS = 1_000_000;
   private static final SnapshotGenerator.Shape SMALL = SnapshotGenerator.Shape.SMALL;
@@ -46,7 +47,12 @@ final class BackupBench {
       clear();
       new BackupRounds(installation).run(rounds);
     }
-    List<String> others = parts.stream().filter(part -> !part.equals("runs")).toList();
+    if (parts.contains("harm")) {
+      clear();
+      new BackupHarm(installation).run();
+    }
+    List<String> others =
+        parts.stream().filter(part -> !List.of("runs", "harm").contains(part)).toList();
     if (!others.isEmpty()) {
       IO.println(
           "| job | repository MB | seconds | range | CPU s | heap MiB | beside mapped files MiB | revisions/s |");

@@ -85,7 +85,7 @@ public final class Bench {
         """
         usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
                ./dev bench start|recover [rounds [installation]]  or
-               ./dev bench backup [rounds [installation] [runs|replay|tenfold|file|s3|base...]]  or
+               ./dev bench backup [rounds [installation] [runs|harm|replay|tenfold|file|s3|base...]]  or
                ./dev bench member|cluster [rounds [seconds [row...]]]
         """);
     System.exit(2);

@@ -49,7 +49,7 @@ final class ProcessTimer {
     return new Sample(wall, cpu, resident, anonymous, process.exitValue());
   }
 
-  private static long statusBytes(long pid, String field) {
+  static long statusBytes(long pid, String field) {
     try {
       for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
         if (line.startsWith(field)) {

@@ -52,6 +52,7 @@ class SplitIT {
             .contains("expected one cluster", site.urls().getFirst(), "etcdctl endpoint status");
         assertThat(saver.head().alarms()).map(Alarm::kind).contains(Alarm.Kind.SPLIT);
       }
+      assertThat(old.read("points", "", "--max-age", "1h").err()).contains("disagree about");
       Path file = folder.resolve("one.db");
       assertThat(all.fireweed("save", file.toString(), "-c", all.configuration()).exitCode())
           .isEqualTo(3);

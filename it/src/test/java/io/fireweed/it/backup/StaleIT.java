@@ -3,13 +3,16 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
 import io.fireweed.client.TlsFiles;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.conformance.Authority;
@@ -59,6 +62,8 @@ class StaleIT {
         assertThat(run.err()).contains("users or roles changed");
       }
       saver.restore("@" + before).requireSuccess();
+      assertThat(saver.read("points", "", "--max-age", "1h").err())
+          .contains("expected a base since");
       assertThat(saver.head().alarms()).map(Alarm::kind).containsExactly(Alarm.Kind.STALE);
 
       saver.store = UnaryOperator.identity();
@@ -173,6 +178,32 @@ class StaleIT {
       saver.keys =
           linked.withRecipient(first.recipient(), "test").withRecipient(second.recipient(), "test");
       assertThat(saver.backup().base()).as("their order does not count").isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void headWithoutItsOptionalFieldsIsTakenUp(boolean isEncrypted) throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      Keys linked = Keys.NONE.withSecrets(Keys.newLinkKey(), "test");
+      saver.keys =
+          isEncrypted ? linked.withRecipient(Keys.newPair().recipient(), "test") : Keys.NONE;
+      String history = saver.backup().history();
+      Label head = saver.head().label(Instant.now(), "");
+      for (String field : List.of("recipients", "release", "fill", "fill-compact", "address")) {
+        head = head.withAll(field, List.of());
+      }
+      Files.write(folder.resolve("repo/prod/one/head"), head.encode(saver.keys).toArray());
+      new LocalDisk().deleteTree(saver.workDir);
+      site.client().put("a", "1");
+
+      BackupReport report = saver.backup();
+
+      assertThat(report.history()).isEqualTo(history);
+      assertThat(report.base().isPresent()).isEqualTo(isEncrypted);
+      assertThat(report.problems()).isEmpty();
+      assertThat(saver.backup().base()).isEmpty();
     }
   }
 
