@@ -49,6 +49,7 @@ public final class Clocks {
   /// @param watched by revision, when a segment with rows came to it
   private record Diary(
       Folder folder,
+      long firstRevision,
       List<Stamp> seen,
       NavigableMap<Long, Instant> notBeyond,
       NavigableMap<Long, Instant> watched) {
@@ -82,7 +83,7 @@ public final class Clocks {
         latest = later(latest, entry.getValue());
         entry.setValue(latest);
       }
-      return new Diary(folder, seen, notBeyond, watched);
+      return new Diary(folder, folder.firstRevision(), seen, notBeyond, watched);
     }
 
     /// {@return by how much this clock shows a sighting to be too early; zero if it does not}
@@ -131,6 +132,7 @@ public final class Clocks {
           diaries.stream().map(other -> lags(one, other)).toList();
       for (Stamp sighting : one.seen().reversed()) {
         if (sighting.revision() > sure
+            && !sighting.time().isAfter(time)
             && IntStream.range(0, diaries.size())
                 .allMatch(i -> wasBy(time, sighting, diaries.get(i), lags.get(i)))) {
           sure = sighting.revision();
@@ -152,7 +154,7 @@ public final class Clocks {
                 Stream.of(refuted.compareTo(SAME_TIME) > 0 ? refuted.plus(SLACK) : Duration.ZERO),
                 Stream.ofNullable(lags.floorEntry(sighting.revision())).map(Map.Entry::getValue),
                 Stream.ofNullable(lags.ceilingEntry(sighting.revision()))
-                    .filter(_ -> other.folder().firstRevision() <= sighting.revision())
+                    .filter(_ -> other.firstRevision() <= sighting.revision())
                     .map(Map.Entry::getValue))
             .flatMap(some -> some)
             .max(Comparator.naturalOrder())
@@ -175,7 +177,7 @@ public final class Clocks {
                             Duration.between(time, next.getValue()).abs().compareTo(FEW_RUNS) <= 0)
                     .ifPresent(_ -> lags.put(revision, Duration.ZERO)));
     findEarlyBeginning(one.folder(), other.folder())
-        .ifPresent(lag -> lags.put(one.folder().firstRevision(), lag));
+        .ifPresent(lag -> lags.put(one.firstRevision(), lag));
     for (Stamp sighting : one.seen()) {
       Duration lag = other.refutes(sighting);
       if (lag.compareTo(SLACK) > 0) {

@@ -119,7 +119,8 @@ public record Folder(
         .orElse(0L);
   }
 
-  /// {@return the objects that tell what a revision wrote: segments with its rows come first}
+  /// {@return the objects that tell what a revision wrote, the best first} That is one that
+  /// can be read, and of those a segment with its rows.
   List<ObjectName> holders(long revision) {
     return data().reversed().stream()
         .filter(
@@ -129,7 +130,9 @@ public record Folder(
                         && name.from() < revision
                         && revision < name.to()))
         .sorted(
-            Comparator.comparing((ObjectName name) -> name.kind() == ObjectKind.BASE)
+            Comparator.comparing(
+                    (ObjectName name) -> archived.contains(name) || sizeBytes(List.of(name)) == 0)
+                .thenComparing(name -> name.kind() == ObjectKind.BASE)
                 .thenComparing(name -> name.from() == name.to()))
         .toList();
   }

@@ -116,6 +116,16 @@ class BucketRulesTest extends ModelScene {
   }
 
   @Test
+  void expirySparesWhatCanBeReadBeforeWhatIsArchived() throws IOException {
+    advance(a, 1).save(Run.WITH_BASE);
+    site.machine("gone", prod).save();
+    apply(Rule.ARCHIVE, site.store.names("segment"));
+    startChain(a);
+    site.expireNow();
+    requireSound(a);
+  }
+
+  @Test
   void aMachineThatIsWhollyArchivedStopsNothing() throws IOException {
     ModelMachine b = site.machine("b", prod).save();
     startChain(b);

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// `fireweed points REPO [--max-age D]`.
@@ -70,7 +71,9 @@ final class PointsVerb {
         Overview overview = Overview.of(all.ofCluster(Optional.of(cluster)), Instant.now(), maxAge);
         printer.print(cluster, overview);
         if (maxAge.isPresent() && overview.lines().size() > 1) {
-          overview.lines().forEach(line -> hints.add(removalHint(line)));
+          overview.lines().stream()
+              .filter(line -> hasOwnFolders(line, overview))
+              .forEach(line -> hints.add(removalHint(line)));
         }
         overview
             .problems()
@@ -88,6 +91,15 @@ final class PointsVerb {
               + "\nhint: look at the runs on the machines (journalctl -u fireweed-backup), and at: fireweed verify REPO");
     }
     return ExitCode.DONE;
+  }
+
+  /// Clones that wrote one folder cannot be removed apart.
+  private static boolean hasOwnFolders(Line line, Overview overview) {
+    Set<String> own = line.folders().stream().map(Folder::history).collect(Collectors.toSet());
+    return overview.lines().stream()
+            .filter(other -> other.folders().stream().map(Folder::history).anyMatch(own::contains))
+            .count()
+        == 1;
   }
 
   private static String removalHint(Line line) {
