@@ -1,0 +1,479 @@
+package io.fireweed.archive.point;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.point.ModelMachine.Run;
+import io.fireweed.archive.point.ModelSite.Answer;
+import io.fireweed.archive.point.ModelSite.Secrecy;
+import io.fireweed.archive.retention.Expiry;
+import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Machines, clones, wipes, restores, wrong clocks, expiry and lost files, against three promises:
+///
+/// 1. No point is the state of another line, or of a later time than the names allow.
+/// 2. Neither expiry nor a loss turns a refusal into another line's answer, or clears its alarm,
+///    while the head or the last object of the refused line remains.
+/// 3. If `points --max-age` is content, `restore @latest` lacks nothing; and it is content with
+///    sound, fresh backups.
+class RepositoryModelPropertyTest {
+  private static final int MAX_STEPS = 24;
+  private static final int MAX_MACHINES = 4;
+
+  /// What may go wrong in one seed. A seed with none must never raise an alarm.
+  private enum Trouble {
+    CLONES,
+    WIPES,
+    CLOCKS,
+    LOSSES,
+    FAILURES
+  }
+
+  @TempDir Path folder;
+
+  @Test
+  void noPointIsOfAnotherLineAndMonitoringKnowsIt() {
+    SeededRandom.check(
+        Boolean.getBoolean("slow") ? 10_000 : 150,
+        random -> {
+          Path scratch = Files.createTempDirectory(folder, "seed");
+          Story story = new Story(random, scratch);
+          try {
+            story.tell();
+          } catch (AssertionError | RuntimeException failure) {
+            throw new AssertionError(failure + "\n" + story, failure);
+          }
+          new LocalDisk().deleteTree(scratch);
+        });
+  }
+
+  private static final class Story {
+    private final Random random;
+    private final ModelSite site;
+    private final Set<Trouble> troubles = EnumSet.noneOf(Trouble.class);
+    private final boolean renews;
+    private final List<ModelMachine> machines = new ArrayList<>();
+    private final List<Moment.AtTime> times = new ArrayList<>();
+    private final List<String> log = new ArrayList<>();
+    private int judgedChangeCount;
+
+    Story(Random random, Path scratch) throws IOException {
+      this.random = new Random(random.nextLong());
+      this.site = new ModelSite(scratch, oneIn(20) ? Secrecy.ENCRYPTED : Secrecy.PLAIN);
+      if (!oneIn(5)) {
+        Stream.of(Trouble.values()).filter(_ -> oneIn(2)).forEach(troubles::add);
+      }
+      this.renews = oneIn(4);
+    }
+
+    void tell() throws IOException {
+      join(site.write(new ModelCluster(1), random.nextInt(3)));
+      for (int left = random.nextInt(MAX_STEPS / 3, MAX_STEPS + 1); left > 0; left--) {
+        site.pass(Duration.ofSeconds(pick(List.of(1, 1, 1, 20, 20, 90, 4_000, 90_000))));
+        act(pick(machines));
+        times.add(site.mark());
+        if (judgedChangeCount != site.store.changeCount) {
+          judgedChangeCount = site.store.changeCount;
+          judgeLatest();
+        }
+        judgeSomePoint();
+      }
+    }
+
+    private void act(ModelMachine machine) throws IOException {
+      ModelCluster cluster = machine.cluster;
+      switch (random.nextInt(20)) {
+        case 0, 1 -> site.write(cluster, 1 + random.nextInt(4));
+        case 2 -> cluster.compact();
+        case 3 -> join(cluster);
+        case 4 -> leave(machine);
+        case 5, 6 -> {
+          cluster.compact();
+          site.write(cluster, random.nextInt(3));
+          save(machine, Run.WITH_BASE);
+        }
+        case 7, 8 -> expire();
+        case 9 -> restore();
+        case 10 -> changeUsers(machine);
+        case 11, 12, 13, 14 -> {
+          if (!troubles.isEmpty()) {
+            trouble(pick(List.copyOf(troubles)), machine);
+          }
+        }
+        default -> {
+          site.write(cluster, random.nextInt(4));
+          save(machine, Run.USUAL);
+        }
+      }
+    }
+
+    private void trouble(Trouble trouble, ModelMachine machine) throws IOException {
+      ModelCluster cluster = machine.cluster;
+      log.add(trouble + " at " + machine.name);
+      switch (trouble) {
+        case CLONES -> cloneOf(machine);
+        case WIPES -> {
+          ModelCluster empty =
+              site.write(new ModelCluster(oneIn(3) ? site.fresh() : 1), random.nextInt(12));
+          machines.stream()
+              .filter(one -> one.cluster == cluster)
+              .forEach(one -> one.cluster = empty);
+        }
+        case CLOCKS -> {
+          machine.clockError = Duration.ofSeconds(pick(List.of(-10_800, -200, 0, 200, 10_800)));
+          site.write(cluster, 1);
+          save(machine, Run.USUAL);
+        }
+        case LOSSES -> lose(someNames());
+        case FAILURES -> {
+          if (oneIn(3)) {
+            cluster.splits = cluster.splits.isEmpty() ? List.of("two leaders") : List.of();
+            save(machine, Run.USUAL);
+          } else {
+            cluster.accounts = oneIn(2) ? "users " + site.fresh() : cluster.accounts;
+            site.write(cluster, random.nextInt(2)).index++;
+            save(machine, Run.FAILING);
+          }
+        }
+      }
+    }
+
+    /// The clone mostly outlives the machine, and goes on to further chains.
+    private void cloneOf(ModelMachine machine) throws IOException {
+      if (machines.size() == MAX_MACHINES) {
+        return;
+      }
+      join(site.write(machine.cluster.cloned(), oneIn(3) ? 2 : 0));
+      ModelMachine clone = machines.getLast();
+      for (ModelMachine one : oneIn(2) ? List.of(machine, clone) : List.of(clone, machine)) {
+        site.write(one.cluster, random.nextInt(one == clone ? 5 : 3));
+        site.pass(Duration.ofSeconds(oneIn(3) ? 90 : 0));
+        save(one, Run.USUAL);
+      }
+      if (oneIn(2)) {
+        leave(machine);
+        site.write(clone.cluster, 2);
+        save(clone, Run.WITH_BASE);
+        if (troubles.contains(Trouble.LOSSES)) {
+          lose(site.store.names(clone.path() + "segment"));
+        }
+      }
+    }
+
+    private void join(ModelCluster cluster) throws IOException {
+      if (machines.size() < MAX_MACHINES) {
+        machines.add(site.machine("m" + site.fresh(), cluster));
+        save(machines.getLast(), Run.USUAL);
+      }
+    }
+
+    private void leave(ModelMachine machine) {
+      if (machines.size() > 1) {
+        machines.remove(machine);
+      }
+    }
+
+    private void changeUsers(ModelMachine machine) throws IOException {
+      machine.cluster.accounts = "users " + site.fresh();
+      machine.cluster.index++;
+      save(machine, Run.USUAL);
+    }
+
+    private void save(ModelMachine machine, Run run) throws IOException {
+      if (renews && machine.head.isPresent() && oneIn(3)) {
+        log.add("the record of " + machine.path() + " is lost");
+        site.store.names(machine.path() + "history-").forEach(site.store::delete);
+      }
+      machine.save(run);
+      log.add(
+          "%s: %s of cluster %d at %d, %s"
+              .formatted(
+                  site.now, run, machine.cluster.id, machine.cluster.revision, machine.path()));
+      if (renews) {
+        machine.renew();
+      }
+      if (troubles.isEmpty()) {
+        assertThat(site.monitor().problems()).as("the monitor, over sound backups").isEmpty();
+
+        assertThat(site.latest())
+            .isInstanceOfSatisfying(
+                Answer.Point.class,
+                point ->
+                    assertThat(state(point))
+                        .isEqualTo(machine.cluster.at(machine.cluster.revision)));
+      }
+      if (run != Run.FAILING
+          && !troubles.contains(Trouble.CLOCKS)
+          && !troubles.contains(Trouble.LOSSES)
+          && site.latest() instanceof Answer.Point point) {
+        assertThat(site.saved.get(point.route().folder().path()))
+            .as("%s is given, although %s has stayed behind", told(point), machine.name)
+            .noneMatch(
+                name ->
+                    name.to() > machine.cluster.revision
+                        && name.time().plusSeconds(60).isBefore(site.now)
+                        && site.store.isOnline(point.route().folder().path() + name));
+      }
+      if (run != Run.FAILING
+          && !machine.cluster.splits.isEmpty()
+          && !troubles.contains(Trouble.CLOCKS)) {
+        assertThat(site.monitor().problems()).as("the monitor, over a split").isNotEmpty();
+        assertThat(isWhole(site.restore(new Moment.Latest(), Optional.of(machine.history()))))
+            .as("a split is a loss")
+            .isFalse();
+      }
+    }
+
+    private void restore() throws IOException {
+      String history = pick(machines).history();
+      if (site.restore(oneIn(2) ? new Moment.Latest() : someRevision(), Optional.of(history))
+          instanceof Answer.Point point) {
+        log.add(
+            "restore of " + point.route().revision() + " from " + point.route().folder().path());
+        ModelCluster made = site.restored(point, oneIn(2) ? 0 : 1_000);
+        machines.forEach(machine -> machine.cluster = made);
+        site.pass(Duration.ofSeconds(10));
+        save(pick(machines), Run.USUAL);
+      }
+    }
+
+    private void expire() throws IOException {
+      log.add(site.now + ": expire");
+      boolean wasRefused = site.latest() instanceof Answer.Refused;
+      boolean wasAlarm = site.monitor().lines().size() > 1;
+      boolean wasOfLoss = isRefusedFor("what would show it");
+      site.expire(1 + random.nextInt(2), oneIn(3) ? change -> change : Expiry.Change::atOnce);
+      if (!wasOfLoss && !troubles.contains(Trouble.CLOCKS)) {
+        assertThat(site.latest() instanceof Answer.Refused)
+            .as("a refusal, after expiry")
+            .isEqualTo(wasRefused);
+        assertThat(site.monitor().lines().size() > 1)
+            .as("an alarm, after expiry")
+            .isEqualTo(wasAlarm);
+      }
+    }
+
+    private List<String> someNames() {
+      List<String> all = site.store.names("");
+      return switch (all.isEmpty() ? 0 : random.nextInt(3)) {
+        case 0 -> site.store.olderThan(Duration.ofHours(random.nextInt(1, 30)));
+        case 1 ->
+            site.store.names(
+                pick(machines).path() + pick(List.of("segment", "segment", "base", "history")));
+        default -> List.of(pick(all));
+      };
+    }
+
+    private void lose(List<String> names) throws IOException {
+      int how = random.nextInt(4);
+      for (String name : names) {
+        switch (how) {
+          case 0 -> site.store.archive(name);
+          case 1 -> site.store.put(name, Bytes.EMPTY);
+          default -> site.store.delete(name);
+        }
+      }
+      log.add(List.of("archived ", "cut ", "deleted ", "deleted ").get(how) + names);
+      if (oneIn(2)) {
+        judgeLatest();
+        expire();
+      }
+    }
+
+    private boolean isRefusedFor(String reason) throws IOException {
+      return site.latest() instanceof Answer.Refused(String told) && told.contains(reason);
+    }
+
+    private void judgeLatest() throws IOException {
+      Answer latest = site.latest();
+      if (latest instanceof Answer.Point point) {
+        site.saved.keySet().forEach(other -> requireNoRival(point, other));
+      }
+      if (site.points().problems().isEmpty()) {
+        assertThat(isWhole(latest))
+            .as("points is content, and a restore gives %s", told(latest))
+            .isTrue();
+      }
+      // Without an identity, no list shows that rows differ.
+      if (site.writing.keys().hasRecipient()
+          && site.monitor().problems().isEmpty()
+          && !(latest instanceof Answer.Refused)) {
+        assertThat(isWhole(latest))
+            .as("the monitor is content, and a restore gives %s", told(latest))
+            .isTrue();
+      }
+    }
+
+    /// Fails if a folder that still stands has saved something else, and that could once be seen.
+    private void requireNoRival(Answer.Point point, String other) {
+      String own = point.route().folder().path();
+      List<ObjectName> theirs = site.saved.get(other);
+      long shared = Math.min(point.route().revision(), theirs.getLast().to());
+
+      String id = site.records.get(other).id();
+      boolean isReplaced =
+          site.records.values().stream().anyMatch(record -> record.replaces().containsKey(id));
+      assertThat(
+              differ(own, other, shared)
+                  && !isReplaced
+                  && remains(other)
+                  && wasSeen(own, other, shared))
+          .as("%s is given, although %s saved something else", told(point), other)
+          .isFalse();
+    }
+
+    /// {@return whether a record, or a revision that both have saved, once told two folders apart}
+    private boolean wasSeen(String one, String other, long upTo) {
+      return denies(one, other)
+          || denies(other, one)
+          || LongStream.rangeClosed(Math.max(1, upTo - 200), upTo)
+              .anyMatch(
+                  revision ->
+                      differ(one, other, revision) && held(one, revision) && held(other, revision));
+    }
+
+    private boolean remains(String path) {
+      String head = path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1) + "head";
+      return site.store.isOnline(path + site.saved.get(path).getLast())
+          || (site.store.isOnline(head)
+              && site.store
+                  .content(head)
+                  .findUtf8()
+                  .orElse("")
+                  .contains("history " + site.records.get(path).id()));
+    }
+
+    private boolean denies(String one, String other) {
+      return site.records.get(one).contradicts().containsKey(site.records.get(other).id());
+    }
+
+    private boolean held(String path, long revision) {
+      return site.saved.get(path).stream()
+          .anyMatch(
+              name ->
+                  name.to() == revision
+                      || (name.kind() == ObjectKind.SEGMENT
+                          && name.from() < revision
+                          && revision < name.to()));
+    }
+
+    private boolean differ(String one, String other, long revision) {
+      return !site.sources.get(one).at(revision).equals(site.sources.get(other).at(revision));
+    }
+
+    private void judgeSomePoint() throws IOException {
+      ModelMachine machine = pick(machines);
+      Moment moment =
+          pick(List.of(new Moment.Latest(), someRevision(), pick(times), times.getLast()));
+      Optional<String> history = Optional.of(machine.history()).filter(_ -> oneIn(2));
+      Answer answer = site.restore(moment, history);
+      String asked = moment + " of " + history + " gives " + told(answer);
+      if (troubles.isEmpty() && answer instanceof Answer.Refused(String told)) {
+        assertThat(told).as(asked).doesNotContain("clock");
+      }
+      if (!(answer instanceof Answer.Point point)) {
+        return;
+      }
+      String own = point.route().folder().path();
+      long revision = point.route().revision();
+      long named = site.saved.get(machine.path()).getLast().to();
+      boolean isAncestor =
+          point.line().folders().stream().noneMatch(one -> one.path().equals(machine.path()));
+      // Where no rows could ever be compared, it takes right clocks to tell what a record has seen.
+      boolean canTell =
+          !troubles.contains(Trouble.CLOCKS)
+              || wasSeen(own, machine.path(), Math.min(revision, named));
+      if (history.isPresent() && remains(machine.path()) && !isAncestor && canTell) {
+        assertThat(differ(own, machine.path(), Math.min(revision, named))).as(asked).isFalse();
+      }
+      if (moment instanceof Moment.AtTime(Instant time) && state(point).time().isAfter(time)) {
+        assertThat(troubles).as(asked).contains(Trouble.CLOCKS);
+        assertThat(isRefuted(point, time)).as("%s, which the names refute", asked).isFalse();
+      }
+    }
+
+    /// {@return whether a lower revision was read well after all that dates the point to a time}
+    private static boolean isRefuted(Answer.Point point, Instant time) {
+      long revision = point.route().revision();
+      List<Head> heads =
+          point.line().folders().stream().flatMap(one -> one.head().stream()).toList();
+      Instant lower =
+          Stream.concat(
+                  point
+                      .line()
+                      .data()
+                      .filter(name -> name.kind() == ObjectKind.SEGMENT && name.to() < revision)
+                      .map(ObjectName::time),
+                  heads.stream().filter(head -> head.revision() < revision).map(Head::reached))
+              .max(Comparator.naturalOrder())
+              .orElse(Instant.EPOCH);
+      return Stream.concat(
+              point.line().data().filter(name -> name.to() >= revision).map(ObjectName::time),
+              heads.stream().filter(head -> head.revision() >= revision).map(Head::written))
+          .filter(seen -> !seen.isAfter(time))
+          .allMatch(seen -> seen.plusSeconds(60).isBefore(lower));
+    }
+
+    private ModelCluster.Write state(Answer.Point point) {
+      return site.sources.get(point.route().folder().path()).at(point.route().revision());
+    }
+
+    private static boolean isWhole(Answer answer) {
+      return answer instanceof Answer.Point point && point.losses().isEmpty();
+    }
+
+    private static String told(Answer answer) {
+      return answer instanceof Answer.Point point
+          ? "revision "
+              + point.route().revision()
+              + " of "
+              + point.route().folder().path()
+              + " "
+              + point.losses()
+          : answer.toString();
+    }
+
+    private Moment someRevision() {
+      return new Moment.AtRevision(
+          Math.max(1, pick(machines).cluster.revision - random.nextInt(12)));
+    }
+
+    private boolean oneIn(int count) {
+      return random.nextInt(count) == 0;
+    }
+
+    private <T> T pick(List<T> some) {
+      return some.get(random.nextInt(some.size()));
+    }
+
+    @Override
+    public String toString() {
+      return troubles
+          + "\n"
+          + String.join("\n", log)
+          + "\n"
+          + String.join("\n", site.store.names(""));
+    }
+  }
+}
