@@ -39,6 +39,8 @@ final class Kinship {
   /// What is known of two folders.
   enum Verdict {
     SAME,
+    /// One began by finding the end of the other to be true. That it was the end, only times tell.
+    VOUCHED,
     /// Nothing speaks against one line, and nothing is missing that could.
     UNKNOWN,
     /// What would tell is lost.
@@ -48,7 +50,11 @@ final class Kinship {
     CONTRADICTING;
 
     boolean parts() {
-      return this != SAME && this != UNKNOWN;
+      return !joins() && this != UNKNOWN;
+    }
+
+    boolean joins() {
+      return this == SAME || this == VOUCHED;
     }
   }
 
@@ -103,7 +109,7 @@ final class Kinship {
     Folder higher = one.savedRevision() <= other.savedRevision() ? other : one;
     String both = "the histories " + Bytes.ofUtf8(lower.id()) + " and " + Bytes.ofUtf8(higher.id());
     return switch (between(one, other)) {
-      case SAME, UNKNOWN, CONTRADICTING -> Optional.empty();
+      case SAME, VOUCHED, UNKNOWN, CONTRADICTING -> Optional.empty();
       case OUTRUN ->
           Optional.of(
               "%s are of two clusters, or a clock is wrong: %s found revision %d at %s, long after %s had saved a higher one"
@@ -186,9 +192,11 @@ final class Kinship {
           case SHUT -> revision == end && (lower.vouchesFor(higher) || higher.vouchesFor(lower));
           case DIFFERENT, MISSING -> false;
         };
-    if (isKnown
-        || (rows != Rows.MISSING && (hasSeenEnd(higher, lower) || hasSeenEnd(lower, higher)))) {
+    if (isKnown) {
       return Verdict.SAME;
+    }
+    if (rows != Rows.MISSING && (hasSeenEnd(higher, lower) || hasSeenEnd(lower, higher))) {
+      return Verdict.VOUCHED;
     }
     boolean isLost = rows == Rows.MISSING || lower.record().isEmpty() || higher.record().isEmpty();
     return isLost && !lower.isDormant() ? Verdict.UNPROVEN : Verdict.UNKNOWN;

@@ -321,7 +321,7 @@ public final class Lines {
     List<Folder> farEnough = line.stream().filter(one -> one.savedRevision() >= shared).toList();
     return fitsAll(folder, line)
         && (folder.savedRevision() == 0
-            || verdicts(folder, farEnough).contains(Kinship.Verdict.SAME));
+            || verdicts(folder, farEnough).stream().anyMatch(Kinship.Verdict::joins));
   }
 
   private Set<Kinship.Verdict> verdicts(Folder folder, List<Folder> others) throws IOException {

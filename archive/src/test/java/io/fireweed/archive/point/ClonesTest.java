@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.point.ModelMachine.Run;
 import io.fireweed.archive.point.ModelSite.Secrecy;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,6 +58,17 @@ class ClonesTest extends ModelScene {
     advance(c, 0);
     startChain(b);
     requireSound(c.save());
+  }
+
+  @Test
+  void aThirdMachineThatHasNotComparedTheRowsDoesNot() throws IOException {
+    ModelMachine staging =
+        advance(site.machine("staging", prod.cloned()).save(), 4).save(Run.WITH_BASE);
+    site.store.names("staging/.*segment").forEach(site.store::delete);
+    site.machine("third", staging.cluster).save();
+    a.clockError = Duration.ofHours(-3);
+    advance(a, 1);
+    assertThat(refusal(site.latest())).contains("the rows of revision 4");
   }
 
   @Test
