@@ -3,7 +3,6 @@ package io.fireweed.cli.fireweed;
 import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
-import io.fireweed.archive.capture.Inspection;
 import io.fireweed.archive.capture.Problem;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -133,7 +132,8 @@ final class BackupVerb {
                   settings.schedule(),
                   keep,
                   scope,
-                  Inspection.NONE),
+                  PeaceCheck.of(
+                      call, settings, cluster, machine, new Repository(store, settings.keys()))),
               InstantSource.system(),
               progress);
     }

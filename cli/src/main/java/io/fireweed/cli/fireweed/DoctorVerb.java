@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
@@ -19,7 +20,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 
-/// `fireweed doctor DIR`.
+/// `fireweed doctor DIR`, and the way to [ReadinessVerb].
 final class DoctorVerb implements Action {
   private static final String DETAILS =
       """
@@ -49,15 +50,29 @@ final class DoctorVerb implements Action {
   static Command command() {
     return new Command(
         "doctor",
-        "DIR",
-        "Says what is wrong with a data directory",
-        DETAILS,
-        List.of(Flag.string("wal-dir", "", "the WAL directory, if it is elsewhere")),
-        new Command.Body.Leaf(ArgumentCount.exactly(1), new DoctorVerb()));
+        "DIR | -c FILE",
+        "Says what is wrong with a data directory, or with the set-up for a recovery",
+        DETAILS + "\n" + ReadinessVerb.DETAILS,
+        RepositoryPoint.flags(
+            Flag.string("wal-dir", "", "the WAL directory, if it is elsewhere"),
+            ThisMachine.idFlag()),
+        new Command.Body.Leaf(new ArgumentCount.Between(0, 1), new DoctorVerb()));
   }
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
+    if (call.arguments().isEmpty()) {
+      if (call.isGiven("wal-dir")
+          || !(call.isGiven(Configuration.FLAG) || Configuration.isFilledIn(call))) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "expected a data directory, or a configuration with -c, found neither");
+      }
+      return ReadinessVerb.run(call);
+    }
+    if (call.isGiven(Configuration.FLAG)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "expected a data directory or a configuration with -c, found both");
+    }
     WriteOut format = WriteOut.of(call);
     MemberDir place =
         call.text("wal-dir").isEmpty()

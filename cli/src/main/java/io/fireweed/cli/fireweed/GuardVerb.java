@@ -32,8 +32,8 @@ final class GuardVerb {
       """
       Ends with 4 if etcd must not start here: a recovery has replaced its cluster or counts on its
       being stopped, or its directory is a copy of another member's. In every other case it ends with
-      0: without a configuration, without member: in it, and if the store does not answer within 5 s,
-      unless a recovery has stopped this very member.
+      0: without a configuration, without member: in it, and if the store does not answer within 5 s, unless this machine remembers a
+      recovery that forbids the start.
       """;
 
   private GuardVerb() {}
@@ -60,9 +60,11 @@ final class GuardVerb {
         if (objection.isEmpty()) {
           guard.tidy(plans, Instant.now());
         }
+        guard.remember(plans, Instant.now());
       }
     } catch (IOException | RuntimeException failure) {
-      PastPoint.note(call, "etcd may start: " + Failures.message(failure));
+      PastPoint.note(
+          call, (objection.isEmpty() ? "etcd may start: " : "") + Failures.message(failure));
     }
     if (objection.isPresent()) {
       throw objection.get();

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 /// `fireweed node recover|restore|join|wait`: this machine's part in a recovery.
 final class NodeVerbs {
   private static final String TIMEOUT = "timeout";
+  private static final String OTHER_HISTORY = "accept-other-history";
   private static final String SHARED =
       """
 
@@ -65,11 +66,13 @@ final class NodeVerbs {
       promoted when it has caught up. A former member of this name is removed first. During a plan the
       data comes from the repository, else from the leader. The flags of etcd need no change.
       With --directory ignore, a stopped member whose directory is damaged is replaced too.
+      A cluster that the backups do not continue is refused.
       """;
   private static final String WAIT =
       """
       Returns when this machine's member votes and has caught up; with --all, when every member of
       the cluster and of its plan does, and their HashKV is equal. Run it before whatever lets clients in.
+      A cluster that the backups do not continue does not count.
 
       Exit codes: 0 they are in; 3 members differ; 6 --timeout is over.
       """;
@@ -97,8 +100,9 @@ final class NodeVerbs {
                 "[--all]",
                 "Waits until members are in and equal",
                 WAIT,
-                RepositoryAccess.flags(
+                RepositoryPoint.flags(
                     Flag.onOff("all", "wait for every member"),
+                    otherHistoryFlag(),
                     timeoutFlag(),
                     ThisMachine.idFlag()),
                 new Command.Body.Leaf(ArgumentCount.exactly(0), NodeVerbs::await)),
@@ -134,8 +138,24 @@ final class NodeVerbs {
         "[-c FILE]",
         summary,
         details + SHARED,
-        RepositoryPoint.flags(Stream.concat(RecoverVerb.decisionFlags(), own).toArray(Flag[]::new)),
+        RepositoryPoint.flags(
+            Stream.of(
+                    RecoverVerb.decisionFlags(),
+                    own,
+                    Stream.of(otherHistoryFlag()).filter(_ -> role == Orders.Role.JOIN))
+                .flatMap(flags -> flags)
+                .toArray(Flag[]::new)),
         new Command.Body.Leaf(ArgumentCount.exactly(0), call -> run(call, role)));
+  }
+
+  private static Flag otherHistoryFlag() {
+    return Flag.onOff(
+        OTHER_HISTORY,
+        "take a cluster that the backups do not continue, such as one that started empty");
+  }
+
+  private static Orders.Kin kin(Invocation call) {
+    return call.isOn(OTHER_HISTORY) ? Orders.Kin.ANY : Orders.Kin.OF_THE_BACKUPS;
   }
 
   private static Flag timeoutFlag() {
@@ -183,7 +203,8 @@ final class NodeVerbs {
             RecoverVerb.decisions(call),
             RecoverVerb.choice(call, "directory", List.of(Orders.Directory.values())),
             call.list("peer-urls").stream().map(url -> PeerUrl.parse(url).text()).toList(),
-            copy.isPresent() ? Orders.Access.COPY : Orders.Access.SHARED);
+            copy.isPresent() ? Orders.Access.COPY : Orders.Access.SHARED,
+            role == Orders.Role.JOIN ? kin(call) : Orders.Kin.OF_THE_BACKUPS);
     Outcome outcome;
     try (RepositoryAccess access =
             RepositoryAccess.open(call, copy, Optional.of(Configuration.read(call)));
@@ -258,12 +279,14 @@ final class NodeVerbs {
             "going by the members and this directory alone: " + Failures.message(unreachable));
       }
       Agreement agreement =
-          Door.await(
-              machine,
-              plans,
-              call.isOn("all") ? Door.Scope.ALL : Door.Scope.THIS_MEMBER,
-              patience(call),
-              InstantSource.system());
+          new Door(
+                  machine,
+                  new Door.Wish(
+                      call.isOn("all") ? Door.Scope.ALL : Door.Scope.THIS_MEMBER,
+                      kin(call),
+                      RecoverVerb.given(call, "history")),
+                  patience(call))
+              .await(plans, InstantSource.system());
       call.terminal()
           .out()
           .println(

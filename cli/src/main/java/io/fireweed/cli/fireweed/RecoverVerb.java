@@ -83,7 +83,8 @@ final class RecoverVerb {
 
   static Stream<Flag> decisionFlags() {
     return Stream.of(
-        Flag.strings("lost", "", "`names` of old members that do not run, and never will"),
+        Flag.strings(
+            "lost", "", "`names` or addresses of old members that do not run, and never will"),
         Flag.strings(
             "without",
             "",
@@ -218,7 +219,7 @@ final class RecoverVerb {
       }
       if (plan.isEmpty()) {
         Drafting.Draft draft = draft(call, catalog, plans);
-        decisions.requireFit(draft.opening(), Peer.names(draft.opening().members()));
+        decisions.requireFit(draft.opening(), List.of());
         if (call.isOn("plan")) {
           printer.print(draft);
           return ExitCode.DONE;

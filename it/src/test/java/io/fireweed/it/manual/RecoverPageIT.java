@@ -45,7 +45,8 @@ class RecoverPageIT {
   void everythingComesBackBehindAClosedPort() throws Exception {
     operator.isolate();
     backUp();
-    assertThat(operator.follow(page, "Set up each machine")).contains("m1, m2, m3", "not written");
+    assertThat(operator.follow(page, "Check the set-up"))
+        .contains("the identity opens", "verdict  ready");
     crash();
     operator.type("rm -r m?.data");
     operator.follow(runbook, "Shut clients out");

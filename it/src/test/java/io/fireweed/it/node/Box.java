@@ -43,6 +43,12 @@ final class Box {
   Optional<Path> wal = Optional.empty();
   Kind kind;
   String configuredName;
+  Optional<Path> configuredData = Optional.empty();
+
+  /// Its `--initial-cluster` and its `cluster.endpoints`, if not those that were added with it.
+  Optional<List<Box>> founding = Optional.empty();
+
+  Optional<List<Box>> listed = Optional.empty();
 
   /// More of the part `member:`, each setting with a comma before it.
   String memberSettings = "";
@@ -148,7 +154,7 @@ final class Box {
                 site.clusterSettings,
                 site.every,
                 configuredName,
-                data,
+                configuredData.orElse(data),
                 home,
                 wal.map(path -> ", wal-dir: '" + path + "'").orElse(""),
                 memberSettings,

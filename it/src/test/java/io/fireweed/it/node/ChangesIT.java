@@ -123,9 +123,8 @@ class ChangesIT extends Scenarios {
     site.write("newer");
     site.lose(m2, moved);
     List<Box> members = List.of(m1, m2, moved);
-    assertThat(site.onEach(members, "recover", 4)).contains(moved.peerUrl);
-    m1.fireweed("recover cancel").ends(0);
     site.onEach(members, "recover", 0);
+    assertThat(site.plans().all()).hasSize(1);
     site.requireRecovered(members);
     assertThat(m1.ask(EtcdClient::members).toString()).contains(moved.peerUrl);
   }
@@ -160,7 +159,7 @@ class ChangesIT extends Scenarios {
     site.forgetAllBut(saved);
     site.backup();
     site.lose(m1, m2);
-    site.onEach(List.of(m1, m2), "recover", 0);
+    site.onEach(List.of(m1, m2), "recover --lost " + m3.clientUrl, 0);
     m3.node("join").ends(3, "fireweed salvage");
     site.requireRecovered();
   }

@@ -152,7 +152,8 @@ class DyingIT extends Scenarios {
                   new Decisions(List.of(), List.of(), UncommittedTail.KEEP),
                   Orders.Directory.ASK,
                   List.of(),
-                  Orders.Access.SHARED),
+                  Orders.Access.SHARED,
+                  Orders.Kin.OF_THE_BACKUPS),
               new Backups(
                   Catalog.read(
                       new Repository(HookedStore.calling(this::step).apply(store), Keys.NONE), ""),

@@ -40,6 +40,8 @@ class MachinesIT {
           SettingsIT::new,
           MistakesIT::new,
           ChangesIT::new,
+          WrongSettingsIT::new,
+          WrongClusterIT::new,
           DyingIT::new);
 
   @ParameterizedTest

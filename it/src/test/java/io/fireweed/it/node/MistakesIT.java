@@ -30,7 +30,7 @@ class MistakesIT extends Scenarios {
   void aDiskThatIsMountedAfterItsReportIsNotPassedOver() throws IOException {
     loseAllButTheFirst();
     m1.kill();
-    Path unmounted = Files.move(m1.data, m1.data.resolveSibling("unmounted"));
+    Path unmounted = Files.move(m1.data, m1.home.resolve("unmounted"));
     site.awaitStaleBackup();
     m1.node("recover --lost m2,m3").says("reports of").abandon();
     new LocalDisk().deleteTree(m1.data);
@@ -215,10 +215,10 @@ class MistakesIT extends Scenarios {
     site.write("unknown-to-m1");
     m3.kill();
     site.lose(m2);
-    assertThat(site.onEach(List.of(m1, m2), "recover", 4))
-        .contains("[m3]", "fireweed recover cancel");
-    m1.fireweed("recover cancel").ends(0);
-    site.recover();
+    List<Call> calls = List.of(m1.node("recover"), m2.node("recover"));
+    calls.forEach(call -> call.says("reports of [m3]"));
+    site.finish(List.of(calls.getFirst(), calls.getLast(), m3.node("recover")), 0);
+    assertThat(site.plans().all()).hasSize(1);
     site.requireRecovered();
   }
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Assumptions;
 final class Site {
   static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("node.patience", 240));
   static final String PASSWORD = "never-to-be-shown";
-  private static final int SIZE = 3;
+  private static final int LAST_CALLS = 3;
 
   enum Form {
     LOOPBACK,
@@ -52,6 +52,9 @@ final class Site {
   final Kind kind;
   final Form form;
   final Map<String, String> acknowledged = new ConcurrentSkipListMap<>();
+  /// How many machines found a cluster together.
+  int size = 3;
+
   String repository;
   String scheme = "http";
   String every = "1s";
@@ -94,15 +97,15 @@ final class Site {
     return folder.resolve("repo");
   }
 
-  /// Each three that are added know of each other.
+  /// Each [#size] that are added know of each other.
   Box add(String name) throws IOException {
     boxes.add(new Box(this, name, folder.resolve("box" + (boxes.size() + 1))));
     return boxes.getLast();
   }
 
-  /// {@return the first three}
+  /// {@return those of the first cluster}
   List<Box> all() {
-    return boxes.stream().limit(SIZE).toList();
+    return boxes.stream().limit(size).toList();
   }
 
   Box[] others(Box one) {
@@ -114,7 +117,7 @@ final class Site {
   }
 
   private Stream<Box> around(Box box) {
-    return boxes.stream().skip(boxes.indexOf(box) / SIZE * SIZE).limit(SIZE);
+    return boxes.stream().skip(boxes.indexOf(box) / size * size).limit(size);
   }
 
   String url(String plain) {
@@ -122,13 +125,19 @@ final class Site {
   }
 
   String initialCluster(Box of) {
-    return around(of)
+    return of.founding
+        .map(List::stream)
+        .orElseGet(() -> around(of))
         .map(box -> box.name + "=" + url(box.peerUrl))
         .collect(Collectors.joining(","));
   }
 
   String endpoints(Box of) {
-    return around(of).map(box -> url(box.clientUrl)).collect(Collectors.joining(","));
+    return of.listed
+        .map(List::stream)
+        .orElseGet(() -> around(of))
+        .map(box -> url(box.clientUrl))
+        .collect(Collectors.joining(","));
   }
 
   Call call(String name, Call.Work work) {
@@ -139,7 +148,7 @@ final class Site {
 
   String lastWords() {
     return Stream.concat(
-            calls.reversed().stream().limit(SIZE).map(Call::toString),
+            calls.reversed().stream().limit(LAST_CALLS).map(Call::toString),
             boxes.stream()
                 .map(
                     box ->
@@ -161,8 +170,11 @@ final class Site {
   }
 
   void backup() {
-    Eventually.within(
-        PATIENCE, this::lastWords, () -> running().getFirst().fireweed("backup").exitCode() != 6);
+    backup(running().getFirst());
+  }
+
+  void backup(Box box) {
+    Eventually.within(PATIENCE, this::lastWords, () -> box.fireweed("backup").exitCode() != 6);
     calls.getLast().ends(0);
   }
 

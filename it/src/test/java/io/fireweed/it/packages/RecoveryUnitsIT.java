@@ -83,6 +83,20 @@ class RecoveryUnitsIT {
     assertThat(etcdMayStart()).isTrue();
   }
 
+  /// systemd ends a guard that takes too long, shell and all.
+  @Test
+  void aGuardThatIsEndedLetsNoEmptyMemberStartAfterARecovery() throws IOException {
+    run("mkdir -p var/lib/fireweed snap; printf %s \"$PWD/snap\" >var/lib/fireweed/node-0.needs");
+    program("kill -9 $PPID");
+    assertThat(etcdMayStart()).isTrue();
+    run("rmdir snap");
+    assertThat(etcdMayStart()).isFalse();
+    program("kill -9 $$");
+    assertThat(etcdMayStart()).isFalse();
+    program("exit 0");
+    assertThat(etcdMayStart()).isTrue();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"recover", "restore", "join"})
   void aUnitNeitherWaitsForEtcdNorEndsIt(String verb) throws IOException {

@@ -32,7 +32,7 @@ public record Unit(Path file) {
   }
 
   private static String below(String root, String text) {
-    return text.replaceAll("/(etc|opt|run|usr/local)/", root + "$0");
+    return text.replaceAll("/(etc|opt|run|usr/local|var/lib)/", root + "$0");
   }
 
   /// {@return a script that runs the service once, with its files below `root` and no other

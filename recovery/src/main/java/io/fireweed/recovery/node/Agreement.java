@@ -55,7 +55,7 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
     SortedMap<String, RollCall.Voice> in = new TreeMap<>();
     for (Member member : listed) {
       // A linearizable read returns when the member has applied the leader's commit index.
-      call.find(member.getID())
+      call.find(serving.orElseThrow().clusterId(), member.getID())
           .filter(voice -> !member.getIsLearner() && voice.findRevision().isPresent())
           .ifPresent(voice -> in.put(nameOf(member), voice));
     }
@@ -102,9 +102,8 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
             RollCall.tried(
                 () ->
                     voice
-                        .client()
-                        .askOnce(
-                            voice.endpoint(),
+                        .line()
+                        .ask(
                             Rpc.HASH_KV,
                             HashKVRequest.newBuilder().setRevision(asked).build(),
                             HASH_LIMIT));

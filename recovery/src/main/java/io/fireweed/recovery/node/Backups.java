@@ -7,12 +7,10 @@ import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Reach;
-import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.OpenObject;
-import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
@@ -28,9 +26,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -38,7 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One cluster's backups, as a recovery uses them. The last point that was built is kept.
-public final class Backups {
+public final class Backups implements BackupView {
 
   private final String cluster;
   private final Scratch scratch;
@@ -54,12 +50,9 @@ public final class Backups {
     this.progress = progress;
   }
 
-  Catalog catalog() {
+  @Override
+  public Catalog catalog() {
     return catalog;
-  }
-
-  Repository repository() {
-    return catalog.repository();
   }
 
   Scratch scratch() {
@@ -70,25 +63,29 @@ public final class Backups {
     return progress;
   }
 
-  void refresh() throws IOException {
+  @Override
+  public void refresh() throws IOException {
     catalog = Catalog.read(repository(), "").ofCluster(Optional.of(cluster));
   }
 
-  /// {@return the heads as they are now, by their paths}
-  Map<String, Head> heads() throws IOException {
-    Map<String, Head> heads = new HashMap<>();
-    for (Folder folder : catalog.folders()) {
-      if (folder.head().isPresent()) {
-        repository()
-            .findLabel(folder.headPath(), Head.NAME)
-            .ifPresent(label -> heads.put(folder.headPath(), Head.of(label)));
-      }
-    }
-    return heads;
+  @Override
+  public Saved read(Moment moment, Optional<String> history) throws IOException {
+    return saved(build(catalog, moment, history));
   }
 
-  BuiltPoint build(Moment moment, Optional<String> history) throws IOException {
-    return build(catalog, moment, history);
+  @Override
+  public Saved read(Opening opening) throws IOException {
+    return saved(build(opening));
+  }
+
+  private static Saved saved(BuiltPoint point) {
+    return new Saved(
+        point.revision(),
+        point.contents().status().sizeBytes(),
+        point.route().folder().id(),
+        point.line().folders().stream().map(Folder::id).toList(),
+        point.surroundings().members(),
+        point.losses());
   }
 
   private BuiltPoint build(Catalog from, Moment moment, Optional<String> history)
@@ -125,7 +122,7 @@ public final class Backups {
                         .data()
                         .collect(Collectors.toSet())
                         .equals(line.data().collect(Collectors.toSet())));
-    return kept.isPresent() ? kept.get() : build(moment, Optional.of(opening.history()));
+    return kept.isPresent() ? kept.get() : build(catalog, moment, Optional.of(opening.history()));
   }
 
   /// {@return the fixed point of a plan, from exactly its objects}
@@ -172,8 +169,8 @@ public final class Backups {
     return point;
   }
 
-  /// {@return the objects of an offer, from its base on}
-  List<ObjectName> objects(Offer offer) {
+  @Override
+  public List<ObjectName> objects(Offer offer) {
     Reach reach =
         new Reach(
             folderOf(offer)

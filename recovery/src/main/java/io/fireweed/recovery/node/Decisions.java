@@ -2,18 +2,21 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// What only an operator can say of a plan.
 ///
-/// @param lost old members that do not run, and will not
+/// @param lost names or addresses of old members that do not run, and will not
 /// @param without machines that are not waited for
 public record Decisions(List<String> lost, List<String> without, UncommittedTail uncommitted) {
   public Decisions {
@@ -25,19 +28,55 @@ public record Decisions(List<String> lost, List<String> without, UncommittedTail
     return lost.isEmpty() && without.isEmpty() && uncommitted != UncommittedTail.DROP;
   }
 
-  /// Refuses names that the plan does not have, and a cluster of nobody.
-  public void requireFit(Opening opening, List<String> expected) {
-    Stream.concat(lost.stream(), without.stream())
-        .filter(name -> !opening.names().contains(name))
-        .findFirst()
+  List<Address> lostAddresses() {
+    return Address.all(lost);
+  }
+
+  boolean callsLost(Peer voter) {
+    return lost.contains(voter.name()) || lostAddresses().stream().anyMatch(voter::isAt);
+  }
+
+  boolean fits(Plan plan) {
+    return findUnknown(names(plan)).isEmpty();
+  }
+
+  private static List<String> names(Plan plan) {
+    return Stream.concat(plan.opening().names().stream(), plan.first().names().stream())
+        .distinct()
+        .toList();
+  }
+
+  private Optional<String> findUnknown(List<String> names) {
+    return Stream.concat(
+            lost.stream().filter(word -> Address.find(word).isEmpty()), without.stream())
+        .filter(name -> !names.contains(name))
+        .findFirst();
+  }
+
+  void requireFit(Plan plan) {
+    requireFit(names(plan), plan.opening(), plan.expected());
+  }
+
+  /// Refuses names that a plan would not have, and a cluster of nobody.
+  ///
+  /// @param more names that it had before it was amended
+  public void requireFit(Opening opening, List<String> more) {
+    requireFit(
+        Stream.concat(opening.names().stream(), more.stream()).distinct().toList(),
+        opening,
+        Peer.names(opening.members()));
+  }
+
+  private void requireFit(List<String> names, Opening opening, List<String> expected) {
+    findUnknown(names)
         .ifPresent(
             name -> {
               throw new RefusedException(
                   "--lost and --without expected names of "
-                      + opening.names()
+                      + names
                       + ", found "
                       + Bytes.ofUtf8(name),
-                  "correct the name, and run the command again");
+                  "correct the name, and run the command again; --lost also takes an address, as HOST:PORT");
             });
     if (without.containsAll(opening.founder().map(List::of).orElse(expected))) {
       throw new RefusedException(
@@ -47,7 +86,7 @@ public record Decisions(List<String> lost, List<String> without, UncommittedTail
   }
 
   public void record(Plan plan) throws IOException {
-    requireFit(plan.opening(), plan.expected());
+    requireFit(plan);
     List<String> voters = plan.findVerdict().map(Verdict::voters).orElse(List.of());
     long leftCount =
         voters.stream()
@@ -61,7 +100,7 @@ public record Decisions(List<String> lost, List<String> without, UncommittedTail
           "--without expected to leave a quorum of "
               + voters
               + ", for which the point is fixed, found none",
-          "fireweed recover cancel REPO; then fireweed node recover with --lost and --without");
+          "end it: fireweed recover cancel REPO; then on each machine, with --lost and --without: fireweed node recover");
     }
     if (uncommitted == UncommittedTail.DROP && !plan.has(Step.DROP, "")) {
       if (plan.findVerdict()
@@ -75,8 +114,13 @@ public record Decisions(List<String> lost, List<String> without, UncommittedTail
       }
       plan.note(Step.DROP, "");
     }
-    for (String name : lost) {
-      plan.note(Step.LOST, name);
+    for (String word : lost) {
+      plan.note(
+          Step.LOST,
+          names(plan).contains(word) ? word : Address.find(word).orElseThrow().toString());
+    }
+    for (Peer voter : plan.opening().oldVoters().stream().filter(this::callsLost).toList()) {
+      plan.note(Step.LOST, voter.name());
     }
     for (String name : without) {
       plan.note(Step.WITHOUT, name);

@@ -1,7 +1,7 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.format.datadir.RecoveryMark;
-import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.recovery.plan.Plan;
@@ -12,85 +12,145 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /// `fireweed node wait`: returns when clients may come in.
 public final class Door {
+  private final Machine machine;
+  private final Directories directories;
+  private final Network network;
+  private final Wish wish;
+  private final Patience patience;
+
   /// Who must be in.
   public enum Scope {
     THIS_MEMBER,
     ALL
   }
 
-  private Door() {}
+  /// What is waited for.
+  ///
+  /// @param history of the backups, where they have several
+  public record Wish(Scope scope, Orders.Kin kin, Optional<String> history) {}
+
+  public Door(Machine machine, Wish wish, Patience patience) {
+    this(
+        machine,
+        new DiskDirectories(new LocalDisk(), machine.place()),
+        new SocketNetwork(),
+        wish,
+        patience);
+  }
+
+  Door(Machine machine, Directories directories, Network network, Wish wish, Patience patience) {
+    this.machine = machine;
+    this.directories = directories;
+    this.network = network;
+    this.wish = wish;
+    this.patience = patience;
+  }
 
   /// @param plans nothing if the store is out of reach: then the directory's mark tells whom to
   ///     expect
-  public static Agreement await(
-      Machine machine, Optional<Plans> plans, Scope scope, Patience patience, InstantSource clock)
-      throws IOException {
-    Disk disk = new LocalDisk();
+  public Agreement await(Optional<Plans> plans, InstantSource clock) throws IOException {
     while (true) {
-      if (plans.isPresent()) {
-        try {
-          plans.get().refresh();
-        } catch (UnavailableException passing) {
-          patience.pause("for the store: " + passing.getMessage());
-          continue;
-        }
+      Agreement.Look look;
+      try {
+        look = look(plans, clock);
+      } catch (UnavailableException passing) {
+        look = new Agreement.Look.Pending("for the store: " + passing.getMessage());
       }
-      Optional<Plan> open = plans.flatMap(all -> all.findOpen(clock.instant()));
-      Optional<Long> made = open.isPresent() ? open.get().findClusterId() : Optional.empty();
-      Optional<RecoveryMark> mark = RecoveryMark.find(disk, machine.place());
-      Optional<Plan> plan =
-          open.or(
-              () ->
-                  plans.stream()
-                      .flatMap(all -> all.all().stream())
-                      .filter(one -> mark.map(RecoveryMark::plan).equals(Optional.of(one.id())))
-                      .findFirst());
-      List<String> expected =
-          plan.map(Plan::expected).or(() -> mark.map(RecoveryMark::awaited)).orElse(List.of());
-      List<String> leftOut = plan.map(one -> one.having(Step.WITHOUT)).orElse(List.of());
-      Map<Long, Plan> replaced = plans.isPresent() ? plans.get().replaced() : Map.of();
-      try (RollCall call =
-          new RollCall(machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
-        Agreement.Look look =
-            Agreement.look(
-                call,
-                id -> open.isEmpty() ? !replaced.containsKey(id) : made.equals(Optional.of(id)),
-                listed ->
-                    scope == Scope.THIS_MEMBER
-                        ? List.of(machine.name())
-                        : Stream.concat(
-                                expected.stream(),
-                                listed.stream()
-                                    .filter(member -> !member.getIsLearner())
-                                    .map(Agreement::nameOf)
-                                    .filter(name -> !leftOut.contains(name)))
-                            .toList());
-        switch (look) {
-          case Agreement.Look.Pending(String what) ->
-              patience.pause(
-                  open.isPresent() && made.isEmpty()
-                      ? "for plan "
-                          + open.get().id()
-                          + " to make its cluster; if it is not wanted: fireweed recover cancel REPO"
-                      : what + passedOver(call, replaced));
-          case Agreement.Look.Agreed(Agreement agreement) -> {
-            if (scope == Scope.ALL
-                && mark.filter(
-                        found ->
-                            found.member().equals(machine.name())
-                                && found.machine().equals(machine.id()))
-                    .isPresent()) {
-              RecoveryMark.delete(disk, machine.place());
-            }
-            return agreement;
+      switch (look) {
+        case Agreement.Look.Pending(String what) -> patience.pause(what);
+        case Agreement.Look.Agreed(Agreement agreement) -> {
+          if (wish.scope() == Scope.ALL
+              && directories
+                  .findMark()
+                  .filter(
+                      found ->
+                          found.member().equals(machine.name())
+                              && found.machine().equals(machine.id()))
+                  .isPresent()) {
+            directories.deleteMark();
           }
+          return agreement;
         }
       }
     }
+  }
+
+  private Agreement.Look look(Optional<Plans> plans, InstantSource clock) throws IOException {
+    if (plans.isPresent()) {
+      plans.get().refresh();
+    }
+    Optional<Plan> open = plans.flatMap(all -> all.findOpen(clock.instant()));
+    Optional<Long> made = open.isPresent() ? open.get().findClusterId() : Optional.empty();
+    if (open.isPresent() && made.isEmpty()) {
+      return new Agreement.Look.Pending(
+          "for plan "
+              + open.get().id()
+              + " to make its cluster; if it is not wanted: fireweed recover cancel REPO");
+    }
+    Map<Long, Plan> replaced = plans.isPresent() ? plans.get().replaced() : Map.of();
+    Agreement.Demand demand = demand(plans, open);
+    try (RollCall call =
+        new RollCall(network, machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
+      LongPredicate wanted =
+          id -> open.isEmpty() ? !replaced.containsKey(id) : made.equals(Optional.of(id));
+      if (open.isEmpty()
+          && plans.isPresent()
+          && wish.kin() == Orders.Kin.OF_THE_BACKUPS
+          && !call.voices().isEmpty()) {
+        Descent descent =
+            new Descent(
+                Catalog.read(plans.get().repository(), machine.cluster().name() + "/"),
+                plans.get().all(),
+                wish.history());
+        Optional<RollCall.Voice> serving = descent.findServing(call, wanted);
+        Descent.Finding finding =
+            serving.isPresent() ? descent.of(serving.get()) : new Descent.Finding.Unknown();
+        if (finding instanceof Descent.Finding.Breaks(String found, String hint)) {
+          return new Agreement.Look.Pending(
+              "for the cluster of the backups; found "
+                  + found
+                  + ". If that one is wanted, add --accept-other-history. Else, "
+                  + hint);
+        }
+        wanted =
+            id ->
+                finding instanceof Descent.Finding.Continues
+                    && id == serving.orElseThrow().clusterId();
+      }
+      Agreement.Look look = Agreement.look(call, wanted, demand);
+      return look instanceof Agreement.Look.Pending(String what)
+          ? new Agreement.Look.Pending(what + passedOver(call, replaced))
+          : look;
+    }
+  }
+
+  private Agreement.Demand demand(Optional<Plans> plans, Optional<Plan> open) throws IOException {
+    Optional<RecoveryMark> mark = directories.findMark();
+    Optional<Plan> plan =
+        open.or(
+            () ->
+                plans.stream()
+                    .flatMap(all -> all.all().stream())
+                    .filter(one -> mark.map(RecoveryMark::plan).equals(Optional.of(one.id())))
+                    .findFirst());
+    List<String> expected =
+        plan.map(Plan::expected).or(() -> mark.map(RecoveryMark::awaited)).orElse(List.of());
+    List<String> leftOut = plan.map(one -> one.having(Step.WITHOUT)).orElse(List.of());
+    return listed ->
+        wish.scope() == Scope.THIS_MEMBER
+            ? List.of(machine.name())
+            : Stream.concat(
+                    expected.stream(),
+                    listed.stream()
+                        .filter(member -> !member.getIsLearner())
+                        .map(Agreement::nameOf)
+                        .filter(name -> !leftOut.contains(name)))
+                .toList();
   }
 
   private static String passedOver(RollCall call, Map<Long, Plan> replaced) {

@@ -2,7 +2,6 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.HistoryRecord;
-import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.schema.MemberId;
@@ -11,12 +10,12 @@ import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Roster;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,11 +26,11 @@ import java.util.Set;
 
 /// Makes the opening of a plan from what the backups saw. The point is built on the way, so that no
 /// plan is written for a repository that does not restore.
-public record Drafting(Backups backups, Plans plans) {
+public record Drafting(BackupView backups, Plans plans) {
   /// A plan that is not written yet.
   ///
   /// @param revision that the repository alone gives
-  public record Draft(Opening opening, long revision) {}
+  public record Draft(Opening opening, long revision, long dbBytes, List<String> losses) {}
 
   /// @param members nothing for those of the lost cluster
   public Draft draft(
@@ -42,12 +41,11 @@ public record Drafting(Backups backups, Plans plans) {
       Instant now)
       throws IOException {
     requireNoneUnderWay(now);
-    BuiltPoint newest = backups.build(new Moment.Latest(), history);
-    BuiltPoint point = moment instanceof Moment.Latest ? newest : backups.build(moment, history);
+    BackupView.Saved newest = backups.read(new Moment.Latest(), history);
+    BackupView.Saved point =
+        moment instanceof Moment.Latest ? newest : backups.read(moment, history);
     List<MemberRow> voters =
-        newest.surroundings().members().stream()
-            .filter(row -> row.role() == MemberRow.Role.VOTER)
-            .toList();
+        newest.members().stream().filter(row -> row.role() == MemberRow.Role.VOTER).toList();
     List<Peer> old = voters.stream().map(Peer::of).toList();
     // After a restore by 3.4, a base lists each member under its former id too.
     Set<Map.Entry<String, List<String>>> seen = new HashSet<>();
@@ -56,10 +54,10 @@ public record Drafting(Backups backups, Plans plans) {
             .filter(row -> !row.name().isEmpty() && seen.add(Map.entry(row.name(), row.peerUrls())))
             .map(Peer::of)
             .toList();
-    List<String> learners =
-        newest.surroundings().members().stream()
+    List<Peer> learners =
+        newest.members().stream()
             .filter(row -> row.role() != MemberRow.Role.VOTER && !row.name().isEmpty())
-            .map(MemberRow::name)
+            .map(Peer::of)
             .toList();
     SequencedSet<Long> saved = new LinkedHashSet<>();
     backups.catalog().folders().forEach(folder -> folder.findClusterId().ifPresent(saved::add));
@@ -68,12 +66,10 @@ public record Drafting(Backups backups, Plans plans) {
     for (Plan earlier : plans.all()) {
       Optional<Long> made = earlier.findClusterId();
       made.ifPresent(clusters::add);
-      boolean isOfThisLine =
-          newest.line().folders().stream()
-              .anyMatch(folder -> folder.id().equals(earlier.opening().history()));
+      boolean isOfThisLine = newest.line().contains(earlier.opening().history());
       if (!earlier.hasReplaced()) {
         Optional<List<Peer>> later =
-            isOfThisLine ? earlier.findLaterVoters(newest.revision()) : Optional.empty();
+            isOfThisLine ? findLaterVoters(earlier, newest.revision()) : Optional.empty();
         old = later.orElse(old);
         usual = later.orElse(usual);
       } else if (saved.contains(made.orElseThrow())
@@ -84,26 +80,31 @@ public record Drafting(Backups backups, Plans plans) {
         usual = earlier.opening().members();
       }
     }
-    List<Peer> wanted =
-        members.orElse(usual).stream()
-            .map(member -> new Peer(member.name(), 0, member.peerUrls(), member.clientUrls()))
-            .sorted(Comparator.comparing(Peer::name))
-            .toList();
+
     Opening opening =
         new Opening(
             HistoryRecord.newId(),
             plans.cluster(),
             plans.nextNumber(),
             now,
-            point.route().folder().id(),
+            point.history(),
             moment instanceof Moment.Latest ? Optional.empty() : Optional.of(point.revision()),
             List.copyOf(clusters),
             old,
-            learners,
-            wanted,
+            Peer.names(learners),
+            learners.stream().flatMap(learner -> learner.clientUrls().stream()).toList(),
+            Peer.toBeMade(members.orElse(usual)),
+            members.isPresent() ? Opening.Choice.GIVEN : Opening.Choice.AS_THEY_WERE,
             founder);
     require(opening);
-    return new Draft(opening, point.revision());
+    return new Draft(opening, point.revision(), point.dbBytes(), point.losses());
+  }
+
+  /// {@return the voters that an earlier plan has learnt from a member with that revision}
+  private static Optional<List<Peer>> findLaterVoters(Plan earlier, long revision)
+      throws IOException {
+    Optional<Roster> told = earlier.findRoster().filter(roster -> roster.revision() >= revision);
+    return earlier.findLaterVoters(revision).or(() -> told.map(Roster::voters));
   }
 
   /// A new plan ends the last one for every machine, which one clock alone must not bring about. A

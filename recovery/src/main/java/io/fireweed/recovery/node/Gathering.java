@@ -1,61 +1,62 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.object.Label;
-import io.fireweed.archive.point.BuiltPoint;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.recovery.plan.Offer;
+import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.plan.Roster;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /// The first half of a plan on one machine: nothing is stopped while a quorum may live, then the
 /// disk reports, and when all have, the point is fixed.
 final class Gathering {
-  /// Machines that are told together, right after a crash, get so long to hear of each other.
-  private static final Duration RECENT_GRACE = Duration.ofSeconds(15);
 
   /// More names would not fit into a label; base and last segment say the same.
   private static final int MAX_NAMED_OBJECTS = 5000;
 
   private static final String WITHOUT_STORE =
-      "If no first member reaches the store: name the copy as repository: on one machine, and there run fireweed recover cancel, then fireweed node restore --lost NAMES; on the others fireweed node join --from a copy of that";
+      "If no first member reaches the store: name the copy as repository: on one machine, and there run: fireweed recover cancel; then: fireweed node restore --lost NAMES; on the others, with a copy of that: fireweed node join --from DIR";
 
   private final Node node;
   private final Plan plan;
-  private final String name;
-  private final Optional<Peer> own;
-  private final OldQuorum quorum;
-  private final Pulse pulse;
-  private final OldDirectory old;
+  private final Census census;
+  private final DownSteps down;
+  private final Vigil vigil;
 
-  Gathering(Node node, Plan plan, Seat seat) {
+  /// The last that was taken, and for which voters.
+  private Optional<Map.Entry<Opening, Seat>> taken = Optional.empty();
+
+  Gathering(Node node, Plan plan) {
     this.node = node;
     this.plan = plan;
-    this.name = seat.name();
-    this.own = seat.voter();
-    this.pulse = new Pulse(node.backups());
-    this.old = new OldDirectory(node, plan, name);
-    this.quorum = new OldQuorum(plan.opening().oldVoters(), node.machine().cluster().client());
+    this.census = new Census(node);
+    this.down = new DownSteps(node, plan);
+    this.vigil = new Vigil(node, plan, census, down);
   }
 
-  /// Returns when the point is fixed, with this machine's report or without.
-  void carryOut() throws IOException {
+  /// {@return who this machine is, when the point is fixed with its report or without}
+  Seat carryOut() throws IOException {
+    boolean isUnnamed = true;
+    while (isUnnamed && !isFixed()) {
+      isUnnamed = vigil.awaitsOwnName();
+    }
+    requirePlace(node, Census.Subject.of(plan));
+    node.orders().decisions().requireFit(plan);
+    Seat seat = seat();
     if (isFixed()) {
       requireNoOldCluster();
-    } else if (plan.has(Step.REPORT, name)) {
-      old.requireAsReported();
+    } else if (plan.has(Step.REPORT, seat.name())) {
+      new OldDirectory(node, plan, seat.name()).requireAsReported();
     } else {
       report();
     }
@@ -70,19 +71,43 @@ final class Gathering {
                 + WITHOUT_STORE);
       }
       List<String> unreported = plan.unreported();
+      Opening counted = plan.opening();
       if (!unreported.isEmpty()) {
         node.patience()
             .pause(
                 "for the reports of "
                     + unreported
-                    + ": run this command there too, or go on with: --without "
-                    + String.join(",", unreported));
-      } else if (isGone(quorum, plan.stoppedBy(Step.REPORT), 0)
-          && isGoneAsDisksKnowIt()
-          && !isFixed()) {
+                    + ": run this command there too. Or go on with --without "
+                    + String.join(",", unreported)
+                    + ", which loses the writes after the last backup that only their disks hold"
+                    + Sharing.doubt(node, plan));
+      } else if (vigil.mayFix(seat().name()) && !isFixed() && counted.equals(plan.opening())) {
         fix();
       }
     }
+    // The point holds the voters that it was fixed for.
+    Verdict _ = plan.confirmVerdict();
+    return seat();
+  }
+
+  /// Refuses a machine whose name the plan does not have.
+  static void requirePlace(Node node, Census.Subject subject) {
+    if (!subject.has(node.machine().name())) {
+      throw new RefusedException(
+          "member.name expected one of "
+              + subject.opening().names()
+              + ", found "
+              + node.machine().name(),
+          "correct it. If it became a member after the last backup, first run this command on a machine whose disk knows that. For other members: fireweed recover REPO --members members.yaml");
+    }
+  }
+
+  /// A name may pass to another machine while the plan learns of its voters.
+  private Seat seat() throws IOException {
+    if (taken.filter(last -> last.getKey().equals(plan.opening())).isEmpty()) {
+      taken = Optional.of(Map.entry(plan.opening(), Seat.take(node, plan)));
+    }
+    return taken.orElseThrow().getValue();
   }
 
   private boolean isFixed() throws IOException {
@@ -93,8 +118,11 @@ final class Gathering {
   /// Hours may have passed since the point was fixed.
   private void requireNoOldCluster() throws IOException {
     try (RollCall call =
-        new RollCall(
-            node.machine().cluster().client(), plan.opening().oldVoters(), RollCall.Haste.QUICK)) {
+        node.rollCall(
+            plan.opening().oldVoters().stream()
+                .flatMap(voter -> voter.clientUrls().stream())
+                .toList(),
+            RollCall.Haste.QUICK)) {
       Optional<RollCall.Voice> serving = call.findServing(plan.opening().oldClusters()::contains);
       if (serving.isPresent()) {
         throw new RefusedException(
@@ -108,143 +136,73 @@ final class Gathering {
     }
   }
 
-  private void report() throws IOException {
-    long beganNanos = System.nanoTime();
-    Set<String> stopped;
-    do {
-      if (isFixed()) {
-        return;
-      }
-      if (own.isPresent() && !node.directories().isInUse() && !RollCall.listens(own.get())) {
-        Label _ = plan.write(Step.DOWN, name, Plan.blank().with("stopped", own.get().name()));
-      }
-      stopped = plan.stoppedBy(Step.DOWN);
-      stopped.addAll(plan.stoppedBy(Step.REPORT));
-    } while (!isGone(quorum, stopped, System.nanoTime() - beganNanos));
-    node.backups().refresh();
-    BuiltPoint point = node.backups().build(plan.opening());
-    node.requireRoom(point.contents().status().sizeBytes());
-    node.patience().say("no quorum can live; stopping " + name);
-    node.directories().keepStopped(plan.id());
-    node.process().stop();
-    old.requireNoFurtherStranger(point.revision());
-    Report report =
-        new Remains(node, plan, point)
-            .report(
-                old.find(),
-                node.directories().logEnd(),
-                own.map(Peer::name),
-                release(point),
-                node.now());
-    node.patience()
-        .say("the backups reach revision " + point.revision() + "; " + name + ": " + report.disk());
-    // Others may fix the point as soon as the report is there.
-    node.orders().decisions().record(plan);
-    Label _ =
-        plan.write(
-            Step.REPORT,
-            name,
-            report
-                .label()
-                .with("machine", node.machine().id())
-                .with("access", node.orders().access().name().toLowerCase(Locale.ROOT)));
-  }
-
-  /// Members that were removed since the last backup leave a smaller quorum behind.
-  private boolean isGoneAsDisksKnowIt() throws IOException {
-    Optional<List<Peer>> fewer =
-        plan.findDiskVoters(0)
-            .filter(
-                voters ->
-                    voters.size() < plan.opening().oldVoters().size()
-                        && plan.opening().unknown(voters).isEmpty());
-    return fewer.isEmpty()
-        || isGone(
-            new OldQuorum(fewer.get(), node.machine().cluster().client()),
-            plan.stoppedBy(Step.REPORT),
-            0);
-  }
-
-  /// {@return whether no old quorum can live} If that is not known yet, a moment has passed.
-  private boolean isGone(OldQuorum counted, Set<String> stopped, long waitedNanos)
-      throws IOException {
-    List<String> lost =
-        Stream.concat(plan.having(Step.LOST).stream(), node.orders().decisions().lost().stream())
-            .toList();
-    switch (counted.look(stopped, lost, pulse.findFresh(node.now()))) {
-      case OldQuorum.Finding.Gone _ -> {
+  /// {@return false if the point was fixed meanwhile}
+  private boolean awaitNoQuorum() throws IOException {
+    while (!isFixed()) {
+      down.tell(seat());
+      if (vigil.mayStop(seat().name())) {
         return true;
-      }
-      case OldQuorum.Finding.CalledLost _ -> {
-        // Whoever has reported has watched already, and a copy never changes.
-        if (pulse.hasWatchedEnough()
-            || !plan.having(Step.REPORT).isEmpty()
-            || node.orders().access() == Orders.Access.COPY) {
-          return true;
-        }
-        node.patience()
-            .pause(
-                "for the time of one backup, which would show a quorum of those that --lost names");
-      }
-      case OldQuorum.Finding.Alive(String evidence, String hint) -> {
-        // What answers may be the new cluster, which the others have made meanwhile.
-        if (!isFixed()) {
-          throw retreat(evidence, hint);
-        }
-      }
-      case OldQuorum.Finding.Recent(String evidence, String hint) -> {
-        if (waitedNanos > RECENT_GRACE.toNanos() || node.patience().isOver()) {
-          throw retreat(evidence, hint);
-        }
-        node.patience()
-            .pause(
-                "for other machines to report that the quorum, which a backup has just seen, is gone");
-      }
-      case OldQuorum.Finding.Unknown(List<String> silent) -> {
-        String next =
-            "run this command on their machines too; name those that are gone for good: --lost "
-                + String.join(",", silent);
-        if (node.patience().isOver()) {
-          // That its own member is down stays written, for machines that come later.
-          throw new RefusedException(
-              "expected no quorum, found " + silent + " silent, which counts as alive",
-              next + ". To start the old members instead, first: fireweed recover cancel REPO");
-        }
-        node.patience()
-            .pause("for " + silent + ", which do not answer and count as alive: " + next);
       }
     }
     return false;
   }
 
-  /// Takes back what can be taken back, since a quorum lives. {@return the refusal}
-  private RefusedException retreat(String evidence, String hint) throws IOException {
-    plan.withdraw(name);
-    return new RefusedException(
-        evidence + (plan.has(Step.REPORT, name) ? "" : OldQuorum.UNTOUCHED),
-        hint
-            + (plan.has(Step.CANCELLED, "")
-                ? ""
-                : ". Before you heal it, end the open plan: fireweed recover cancel REPO"));
-  }
-
-  /// {@return the configured release, else the one that the backups saw}
-  private EtcdRelease release(BuiltPoint point) {
-    Surroundings around = point.surroundings();
-    String seen =
-        around.members().stream()
-            .filter(row -> row.name().equals(name))
-            .findFirst()
-            .map(row -> around.versions().get(row.id().value()))
-            .orElse(point.version());
-    return node.machine()
-        .member()
-        .release()
-        .or(() -> EtcdRelease.find(seen))
-        .orElse(EtcdRelease.V3_7);
+  private void report() throws IOException {
+    if (!awaitNoQuorum()) {
+      return;
+    }
+    node.backups().refresh();
+    BackupView.Saved saved = node.backups().read(plan.opening());
+    node.workshop().requireRoom(saved.dbBytes());
+    new OldDirectory(node, plan, seat().name()).requireNoneElsewhere(saved.revision());
+    // Building the point may have taken minutes, in which members have come back.
+    if (node.directories().isInUse() && !awaitNoQuorum()) {
+      return;
+    }
+    Seat seat = seat();
+    node.patience().say("no quorum can live; stopping " + seat.name());
+    node.directories().keepStopped(plan.id());
+    node.process().stop();
+    Report report =
+        new OldDirectory(node, plan, seat.name())
+            .report(seat.voter().map(Peer::name), saved.revision());
+    node.patience()
+        .say(
+            "the backups reach revision "
+                + saved.revision()
+                + "; "
+                + seat.name()
+                + ": "
+                + report.disk());
+    // Others may fix the point as soon as the report is there.
+    node.orders().decisions().record(plan);
+    census.tell(
+        plan,
+        new Roster(
+            report.trace().cluster(),
+            report.committed().revision(),
+            report.committed().end().index(),
+            report.trace().voters()));
+    Label _ =
+        plan.write(
+            Step.REPORT,
+            seat.name(),
+            Plan.stopping(report.label(), seat().voter())
+                .with("machine", node.machine().id())
+                .with("access", node.orders().access().name().toLowerCase(Locale.ROOT)));
+    node.remember();
   }
 
   private void fix() throws IOException {
+    if (!plan.misreported().isEmpty()) {
+      throw new RefusedException(
+          "plan "
+              + plan.id()
+              + " expected the reports of "
+              + plan.misreported()
+              + " from where they ran last, found them from former addresses",
+          "the next plan knows the new ones: fireweed recover cancel REPO; then this command on each machine that has a member now");
+    }
     Optional<List<Peer>> later = plan.findLaterVoters(0);
     if (later.isPresent()) {
       List<Peer> unknown = plan.opening().unknown(later.get());

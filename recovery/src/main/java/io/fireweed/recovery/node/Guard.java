@@ -4,12 +4,14 @@ import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,12 +21,27 @@ public final class Guard {
   private static final String JOIN =
       "bring this machine in with: fireweed node join; its directory is kept";
 
+  /// What the plans have said, for a day without the store.
+  private static final String BANS = ".guard";
+
+  /// A path without which etcd must not start, for a unit whose program was too slow to answer.
+  private static final String NEEDS = ".needs";
+
   private final Machine machine;
   private final Directories directories;
+  private final WorkFiles files;
 
   public Guard(Machine machine) {
+    this(
+        machine,
+        new DiskDirectories(new LocalDisk(), machine.place()),
+        new WorkFiles.OnDisk(new LocalDisk(), machine));
+  }
+
+  Guard(Machine machine, Directories directories, WorkFiles files) {
     this.machine = machine;
-    this.directories = new Directories(new LocalDisk(), machine.place());
+    this.directories = directories;
+    this.files = files;
   }
 
   /// {@return the plans, with all read that the guard will ask them}
@@ -54,13 +71,11 @@ public final class Guard {
               .findNote()
               .filter(note -> note.isOfStop() && note.plan().equals(plan.id()))
               .isPresent()) {
-        directories.disk().delete(directories.notePath());
+        directories.deleteNote();
       }
     }
-    if (RecoveryMark.find(directories.disk(), machine.place())
-        .filter(mark -> isOver(mark, plans, now))
-        .isPresent()) {
-      RecoveryMark.delete(directories.disk(), machine.place());
+    if (directories.findMark().filter(mark -> isOver(mark, plans, now)).isPresent()) {
+      directories.deleteMark();
     }
   }
 
@@ -101,49 +116,115 @@ public final class Guard {
   /// {@return the mark of a directory that was built elsewhere} Once its plan is over, a machine
   /// may change its id.
   Optional<RecoveryMark> findCopied(List<Plan> plans, Instant now) throws IOException {
-    return RecoveryMark.find(directories.disk(), machine.place())
+    return directories
+        .findMark()
         .filter(
             mark ->
                 !mark.member().equals(machine.name())
                     || !(mark.machine().equals(machine.id()) || isOver(mark, plans, now)));
   }
 
+  /// Keeps what the plans say in the work directory, where the loss of the data does not take it.
+  public void remember(List<Plan> plans, Instant now) throws IOException {
+    List<Ban> bans = bans(plans, now);
+    if (bans.isEmpty()) {
+      files.delete(BANS);
+      files.delete(NEEDS);
+      return;
+    }
+    files.keep(BANS, Ban.encode(bans));
+    Optional<Long> cluster = directories.findWholeIdentity().map(WalMetadata::clusterId);
+    if (bans.stream().anyMatch(ban -> ban.covers(cluster))) {
+      files.keep(NEEDS, Bytes.EMPTY);
+    } else if (bans.stream().anyMatch(ban -> ban.covers(Optional.empty()))) {
+      files.keep(NEEDS, Bytes.ofUtf8(machine.place().snapDir().toString()));
+    } else {
+      files.delete(NEEDS);
+    }
+  }
+
+  /// {@return those of the plans, the newest first; then what is remembered of other plans}
+  private List<Ban> bans(List<Plan> plans, Instant now) throws IOException {
+    List<Ban> bans = new ArrayList<>();
+    String name = machine.name();
+    for (Plan plan : plans.reversed()) {
+      Ban.Empty empty =
+          plan.opening().names().contains(name) || plan.first().names().contains(name)
+              ? Ban.Empty.BANNED
+              : Ban.Empty.ALLOWED;
+      List<Long> old = plan.opening().oldClusters();
+      if (plan.has(Step.ABANDONED, "") && plan.findClusterId().isPresent()) {
+        bans.add(
+            new Ban(
+                plan.id(),
+                Ban.Cause.ABANDONED,
+                plan.findClusterId().stream().toList(),
+                Ban.Empty.ALLOWED));
+      } else if (plan.hasReplaced()) {
+        boolean isAlone =
+            plan.having(Step.BUILT).equals(List.of(name))
+                && List.of(name).containsAll(plan.having(Step.IN))
+                && machine.cluster().client().endpoints().size() == 1;
+        bans.add(
+            new Ban(
+                plan.id(), isAlone ? Ban.Cause.REPLACED_BY_ONE : Ban.Cause.REPLACED, old, empty));
+      } else if ((plan.state(now) == Plan.State.OPEN || plan.isAheadOf(now))
+          && plan.opening().number() == plans.getLast().opening().number()
+          && (plan.isLost(name)
+              || Stream.of(Step.DOWN, Step.REPORT, Step.WITHOUT)
+                  .anyMatch(
+                      step -> plan.has(step, name) || plan.has(step, Opening.formerSeat(name))))) {
+        bans.add(new Ban(plan.id(), Ban.Cause.STOPPED, old, empty));
+      }
+    }
+    files.find(BANS).map(Ban::decode).orElse(List.of()).stream()
+        .filter(ban -> find(plans, ban).isEmpty())
+        .forEach(bans::add);
+    return bans;
+  }
+
+  private static Optional<Plan> find(List<Plan> plans, Ban ban) {
+    return plans.stream().filter(plan -> plan.id().equals(ban.plan())).findFirst();
+  }
+
   private Optional<RefusedException> findPlannedObjection(List<Plan> plans, Instant now)
       throws IOException {
     Optional<Long> cluster = directories.findWholeIdentity().map(WalMetadata::clusterId);
-    String name = machine.name();
-    for (Plan plan : plans.reversed()) {
-      if (plan.has(Step.ABANDONED, "")
-          && cluster.isPresent()
-          && cluster.equals(plan.findClusterId())) {
-        return objection(
-            "a member of the cluster of plan " + plan.id() + ", which was given up", JOIN);
-      }
-      // Without a directory etcd would found the old cluster again, from its flags.
-      if (!cluster
-          .map(plan.opening().oldClusters()::contains)
-          .orElse(plan.opening().names().contains(name))) {
-        continue;
-      }
-      if (plan.hasReplaced()) {
-        return objection(
-            (cluster.isPresent()
-                    ? "a member of the cluster that plan %s has replaced"
-                    : "no member of the cluster with which plan %s has replaced the old one")
-                .formatted(plan.id()),
-            JOIN + ". Or, " + plan.howToAbandon());
-      }
-      if ((plan.state(now) == Plan.State.OPEN || plan.isAheadOf(now))
-          && plan.opening().number() == plans.getLast().opening().number()
-          && Stream.of(Step.DOWN, Step.REPORT, Step.LOST, Step.WITHOUT)
-              .anyMatch(step -> plan.has(step, name) || plan.has(step, Opening.formerSeat(name)))) {
-        return objection(
-            "that plan " + plan.id() + " counts on its member being stopped",
-            "go on with: fireweed node recover; or give the plan up: fireweed recover cancel REPO --id "
-                + plan.id());
-      }
-    }
-    return Optional.empty();
+    return bans(plans, now).stream()
+        .filter(ban -> ban.covers(cluster))
+        .findFirst()
+        .flatMap(ban -> objection(ban, cluster, find(plans, ban)));
+  }
+
+  /// @param plan nothing if the ban is only remembered
+  private Optional<RefusedException> objection(
+      Ban ban, Optional<Long> cluster, Optional<Plan> plan) {
+    String forget =
+        "the store tells nothing of that plan; if it no longer counts, delete "
+            + machine.workFile(BANS);
+    return switch (ban.cause()) {
+      case ABANDONED ->
+          objection("a member of the cluster of plan " + ban.plan() + ", which was given up", JOIN);
+      case STOPPED ->
+          objection(
+              "that plan " + ban.plan() + " counts on its member being stopped",
+              "go on with: fireweed node recover; or "
+                  + plan.map(
+                          open ->
+                              "give the plan up: fireweed recover cancel REPO --id " + open.id())
+                      .orElse(forget));
+      case REPLACED, REPLACED_BY_ONE ->
+          objection(
+              (cluster.isPresent()
+                      ? "a member of the cluster that plan %s has replaced"
+                      : "no member of the cluster with which plan %s has replaced the old one")
+                  .formatted(ban.plan()),
+              (ban.cause() == Ban.Cause.REPLACED
+                      ? JOIN
+                      : "it was the only member; bring it back from the backups: fireweed node recover")
+                  + ". Or, "
+                  + plan.map(Plan::howToAbandon).orElse(forget));
+    };
   }
 
   private Optional<RefusedException> objection(String found, String hint) {

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 /// The directory gets a log with the new id before etcd starts. So etcd takes it for a restart, and
 /// its `--initial-cluster` flags need no change.
 final class Joining {
+  private final Node node;
   private final Machine machine;
 
   private final MemberProcess process;
@@ -39,17 +40,11 @@ final class Joining {
     void install(long member) throws IOException;
   }
 
-  Joining(
-      Machine machine,
-      MemberProcess process,
-      Patience patience,
-      Wait waiting,
-      long cluster,
-      List<String> peerUrls) {
-    this.machine = machine;
-
-    this.process = process;
-    this.patience = patience;
+  Joining(Node node, Wait waiting, long cluster, List<String> peerUrls) {
+    this.node = node;
+    this.machine = node.machine();
+    this.process = node.process();
+    this.patience = node.patience();
     this.waiting = waiting;
     this.cluster = cluster;
     this.peerUrls = peerUrls;
@@ -70,12 +65,11 @@ final class Joining {
     boolean isStopped = false;
     while (true) {
       String awaited =
-          "for a quorum of the other members; if they cannot have one, see fireweed recover cancel";
-      try (RollCall call =
-          new RollCall(machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
+          "for a quorum of the other members; if they cannot have one, end an open plan before a new recovery: fireweed recover cancel REPO";
+      try (RollCall call = node.rollCall(List.of(), RollCall.Haste.THOROUGH)) {
         Optional<RollCall.Voice> serving = call.findServing(id -> id == cluster);
         List<Member> listed = serving.map(RollCall.Voice::members).orElse(List.of());
-        Optional<Member> former = listed.stream().filter(this::isOfThisMachine).findFirst();
+        Optional<Member> former = findFormer(listed);
         if (own.isPresent() && (listed.isEmpty() || own.equals(former.map(Member::getID)))) {
           return own.get();
         }
@@ -113,6 +107,27 @@ final class Joining {
                     + " is gone for good: etcdctl member remove "
                     + Long.toHexString(member.getID()))
         .collect(Collectors.joining());
+  }
+
+  /// {@return the member that has this machine's name or address, which must not be two}
+  private Optional<Member> findFormer(List<Member> listed) {
+    List<Member> own = listed.stream().filter(this::isOfThisMachine).toList();
+    Optional<Member> other =
+        own.stream()
+            .filter(member -> !List.of("", machine.name()).contains(member.getName()))
+            .findFirst();
+    if (own.size() > 1 && other.isPresent()) {
+      throw new Flaw(
+              "member.name and "
+                  + peerUrls
+                  + " expected of one member, found the name "
+                  + machine.name()
+                  + " and the address of "
+                  + other.get().getName(),
+              "correct member.name or --peer-urls")
+          .refusal();
+    }
+    return own.stream().findFirst();
   }
 
   private boolean isOfThisMachine(Member member) {

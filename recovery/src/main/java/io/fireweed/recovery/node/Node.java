@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
@@ -9,19 +10,71 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// What the parts of one command on one machine share.
+///
+/// @param works makes the [Workshop], which needs the rest
 record Node(
     Machine machine,
     Orders orders,
-    Backups backups,
+    BackupView backups,
     Plans plans,
     Directories directories,
+    WorkFiles files,
     MemberProcess process,
+    Network network,
+    Function<Node, Workshop> works,
     Patience patience,
     InstantSource clock) {
+  /// {@return this machine as it is}
+  static Node of(
+      Disk disk,
+      Machine machine,
+      Orders orders,
+      Backups backups,
+      Patience patience,
+      InstantSource clock)
+      throws IOException {
+    DiskDirectories directories = new DiskDirectories(disk, machine.place());
+    return new Node(
+        machine,
+        orders,
+        backups,
+        new Plans(backups.repository(), machine.cluster().name()),
+        directories,
+        new WorkFiles.OnDisk(disk, machine),
+        new ShellProcess(machine, disk, directories, patience),
+        new SocketNetwork(),
+        node -> new DiskWorkshop(node, backups, disk, directories),
+        patience,
+        clock);
+  }
+
   Instant now() {
     return clock.instant();
+  }
+
+  Workshop workshop() {
+    return works.apply(this);
+  }
+
+  Guard guard() {
+    return new Guard(machine, directories, files);
+  }
+
+  Descent descent() {
+    return new Descent(backups.catalog(), plans.all(), orders.history());
+  }
+
+  /// Lets the guard know what the plans say now, for a start without the store.
+  void remember() {
+    try {
+      guard().remember(plans.all(), now());
+    } catch (IOException unwritten) {
+      patience.say(
+          "warning: without the store, the guard will not know of this recovery: " + unwritten);
+    }
   }
 
   /// Reads the plans again, waiting out a store that fails, and refuses a plan that has ended. One
@@ -35,6 +88,7 @@ record Node(
         patience.pause("for the store: " + passing.getMessage());
       }
     }
+    remember();
     if (plan.state(now()) != Plan.State.FINISHED) {
       plans.requireOpen(plan, now());
     }
@@ -52,11 +106,8 @@ record Node(
                     .allMatch(plan.opening().oldClusters()::contains));
   }
 
-  void requireRoom(long dbBytes) throws IOException {
-    directories.requireRoom(dbBytes, backups.scratch().fresh("room"));
-  }
-
-  RollCall rollCall(RollCall.Haste haste) throws IOException {
-    return new RollCall(machine.cluster().client(), List.of(), haste);
+  /// @param urls beside the configured endpoints
+  RollCall rollCall(List<String> urls, RollCall.Haste haste) throws IOException {
+    return new RollCall(network, machine.cluster().client(), urls, haste);
   }
 }

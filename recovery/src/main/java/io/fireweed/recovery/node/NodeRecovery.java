@@ -1,13 +1,9 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.api.rpc.Member;
-import io.fireweed.archive.Waiting;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.format.disk.Disk;
-import io.fireweed.format.disk.DiskFile;
-import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.plan.ConditionalWrite;
@@ -15,15 +11,13 @@ import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// `fireweed node recover`, `restore` and `join`: finds or opens the plan, and goes through it.
 public final class NodeRecovery {
@@ -43,34 +37,19 @@ public final class NodeRecovery {
       Patience patience,
       InstantSource clock)
       throws IOException {
-    Directories directories = new Directories(disk, machine.place());
-    this.machine = machine;
-    this.orders = orders;
-    this.plans = new Plans(backups.repository(), machine.cluster().name());
-    this.node =
-        new Node(
-            machine,
-            orders,
-            backups,
-            plans,
-            directories,
-            new MemberProcess(machine, directories, patience),
-            patience,
-            clock);
+    this(Node.of(disk, machine, orders, backups, patience, clock));
+  }
+
+  NodeRecovery(Node node) {
+    this.node = node;
+    this.machine = node.machine();
+    this.orders = node.orders();
+    this.plans = node.plans();
   }
 
   public Outcome carryOut() throws IOException {
-    Disk disk = node.directories().disk();
-    disk.createDirectories(machine.workDir());
-    Path file = machine.workFile(".lock");
-    try (DiskFile lock = disk.exists(file) ? disk.openWrite(file) : disk.create(file)) {
-      try {
-        lock.lock(LockMode.EXCLUSIVE);
-      } catch (RefusedException held) {
-        throw new RefusedException(
-            "expected one fireweed node command on this machine, found another at work",
-            "let it go on; to tell it more: fireweed recover REPO --lost NAME --without NAME");
-      }
+    try (Closeable _ = node.files().lock()) {
+      node.remember();
       return locked();
     }
   }
@@ -78,11 +57,13 @@ public final class NodeRecovery {
   private Outcome locked() throws IOException {
     Optional<Plan> plan = findPlan();
     while (plan.isEmpty() && orders.role() == Orders.Role.JOIN) {
-      Optional<Outcome> joined = joinWithoutPlan();
+      Optional<Outcome> joined = new Entering(node).findJoined();
       if (joined.isPresent()) {
         return joined.get();
       }
-      node.patience().pause("for a cluster to join, or for fireweed node restore on its founder");
+      node.patience()
+          .pause(
+              "for a cluster to join, or for its founder to be restored; if the quorum is lost and no machine is a founder, run instead: fireweed node recover");
       plans.refresh();
       plan = plans.findOpen(node.now());
     }
@@ -134,7 +115,7 @@ public final class NodeRecovery {
     if (orders.access() == Orders.Access.COPY) {
       throw new RefusedException(
           node.backups().repository().store().location() + ": expected an open plan, found none",
-          "name its file with --plan FILE; if the cluster runs again: fireweed node join --from DIR");
+          "name its file with --plan; if the cluster runs again: fireweed node join --from DIR");
     }
     Optional<String> founder =
         orders.role() == Orders.Role.RESTORE
@@ -143,13 +124,14 @@ public final class NodeRecovery {
     requireRole(founder);
     Opening opening;
     try {
-      new OldQuorum(List.of(), machine.cluster().client()).requireNotAlive();
+      try (RollCall call = node.rollCall(List.of(), RollCall.Haste.THOROUGH)) {
+        new OldQuorum(node, call).requireNotAlive(List.of());
+      }
       opening =
           new Drafting(node.backups(), plans)
               .draft(new Moment.Latest(), orders.history(), Optional.empty(), founder, node.now())
               .opening();
-      requirePlace(opening, Peer.names(opening.members()));
-      new OldQuorum(opening.oldVoters(), machine.cluster().client()).requireNotAlive();
+      requireWorthOpening(opening);
     } catch (RefusedException refusal) {
       // Faster machines may have begun meanwhile.
       plans.refresh();
@@ -160,9 +142,13 @@ public final class NodeRecovery {
       node.patience()
           .say(
               "this store lets two writers have one name; if two plans are opened, you will be asked to name one");
-      Waiting.pause(
-          HEAD_START.multipliedBy(
-              founder.isPresent() ? 0 : opening.names().indexOf(machine.name())));
+      node.patience()
+          .rest(
+              HEAD_START.multipliedBy(
+                  founder.isPresent()
+                      ? 0
+                      : Math.floorMod(
+                          opening.names().indexOf(machine.name()), opening.names().size() + 1)));
     }
     plans.refresh();
     return plans.nextNumber() > opening.number()
@@ -181,13 +167,23 @@ public final class NodeRecovery {
     }
   }
 
-  private void requirePlace(Opening opening, List<String> expected) {
-    if (!opening.names().contains(machine.name())) {
-      throw new RefusedException(
-          "member.name expected one of " + opening.names() + ", found " + machine.name(),
-          "correct it; for other members: fireweed recover REPO --members members.yaml");
+  /// A command that will be refused leaves no plan behind.
+  private void requireWorthOpening(Opening first) throws IOException {
+    Census census = new Census(node);
+    Census.Subject drafted = new Census.Subject(first, first, List.of());
+    try (RollCall call = census.call(drafted)) {
+      Opening opening =
+          census
+              .findRoster(drafted, call)
+              .map(roster -> first.withVoters(roster.voters()))
+              .orElse(first);
+      Census.Subject subject = new Census.Subject(first, opening, List.of());
+      if (!census.mayBeNew(opening, census.silent(subject, call))) {
+        Gathering.requirePlace(node, subject);
+      }
+      orders.decisions().requireFit(opening, first.names());
+      new OldQuorum(node, call).requireNotAlive(opening.oldVoters());
     }
-    orders.decisions().requireFit(opening, expected);
   }
 
   private void requireHistory(Opening opening) throws IOException {
@@ -209,7 +205,7 @@ public final class NodeRecovery {
 
   private Outcome follow(Plan plan) throws IOException {
     requireRole(plan.opening().founder());
-    requirePlace(plan.opening(), plan.expected());
+
     requireHistory(plan.opening());
     Keys keys = node.backups().repository().keys();
     if (keys.hasLinkKey() && !keys.hasRecipient()) {
@@ -224,8 +220,7 @@ public final class NodeRecovery {
                 + " for "
                 + Peer.names(plan.opening().members())
                 + plan.opening().founder().map(name -> ", founded by " + name).orElse(""));
-    Seat seat = Seat.take(node, plan);
-    new Gathering(node, plan, seat).carryOut();
+    Seat seat = new Gathering(node, plan).carryOut();
     return new Rebuilding(
             node,
             what -> {
@@ -233,62 +228,5 @@ public final class NodeRecovery {
               node.refresh(plan);
             })
         .by(plan, seat.name());
-  }
-
-  /// {@return nothing if no cluster has a quorum}
-  private Optional<Outcome> joinWithoutPlan() throws IOException {
-    Map<Long, Plan> replaced = plans.replaced();
-    Optional<RollCall.Voice> serving;
-    List<Member> listed;
-    try (RollCall call = node.rollCall(RollCall.Haste.THOROUGH)) {
-      serving = call.findServing(id -> !replaced.containsKey(id));
-      Optional<Plan> passedOver =
-          serving.isPresent()
-              ? Optional.empty()
-              : call.findServing(replaced::containsKey)
-                  .map(voice -> replaced.get(voice.clusterId()));
-      if (passedOver.isPresent()) {
-        throw new RefusedException(
-            "expected a cluster to join, found only the one that plan "
-                + passedOver.get().id()
-                + " has replaced",
-            "stop its members, and start the new ones; or, " + passedOver.get().howToAbandon());
-      }
-      listed = serving.map(RollCall.Voice::members).orElse(List.of());
-      if (serving.isPresent()) {
-        OldDirectory.requireNotAhead(node, serving.get());
-      }
-    }
-    plans.refresh();
-    if (listed.isEmpty() || plans.findOpen(node.now()).isPresent()) {
-      return Optional.empty();
-    }
-    List<String> urls =
-        Stream.of(
-                Stream.of(orders.peerUrls()),
-                listed.stream()
-                    .filter(member -> member.getName().equals(machine.name()))
-                    .map(member -> List.copyOf(member.getPeerURLsList())),
-                node.directories().findNote().stream().map(Directories.Note::peerUrls),
-                plans.all().reversed().stream()
-                    .flatMap(plan -> plan.opening().findMember(machine.name()).stream())
-                    .map(Peer::peerUrls))
-            .flatMap(known -> known)
-            .filter(known -> !known.isEmpty())
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        "expected the peer URLs of "
-                            + machine.name()
-                            + " in the cluster or in a plan, found none",
-                        "name them: fireweed node join --peer-urls URL"));
-    return Optional.of(
-        new Rebuilding(node, node.patience()::pause)
-            .into(
-                serving.orElseThrow().clusterId(),
-                listed,
-                urls,
-                serving.get().status().getDbSize()));
   }
 }

@@ -1,26 +1,19 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.point.Scratch;
-import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
-import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
-import io.fireweed.format.schema.SnapshotImage;
-import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
-import io.fireweed.recovery.salvage.Inquest;
-import io.fireweed.recovery.salvage.Salvage;
-import io.fireweed.recovery.salvage.SalvagePlan;
-import io.fireweed.recovery.salvage.SalvageReport;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -52,7 +45,8 @@ record OldDirectory(Node node, Plan plan, String seat) {
   private boolean isInVain(Plan earlier, MemberDir built) throws IOException {
     return !earlier.hasReplaced()
         || (earlier.has(Step.CANCELLED, "")
-            && findRevision(node, built, UncommittedTail.KEEP)
+            && node.workshop()
+                .findRevision(built, UncommittedTail.KEEP)
                 .equals(earlier.findVerdict().map(Verdict::startRevision)));
   }
 
@@ -69,14 +63,110 @@ record OldDirectory(Node node, Plan plan, String seat) {
                 + " as reported, found "
                 + end
                 + ": the old member has run since, or its disk was not there",
-            "to get those writes too: fireweed recover cancel REPO; stop every member; then this command on each machine. To go on without them: --directory ignore");
+            "to get those writes too: fireweed recover cancel REPO; stop every member; then this command on each machine. To go on, and lose them: --directory ignore");
       }
     }
   }
 
-  /// Refuses to pass over a cluster that has gone further than the repository knows.
-  void requireNoFurtherStranger(long savedRevision) throws IOException {
+  /// Refuses an empty directory beside one of this member that has more than the backups.
+  void requireNoneElsewhere(long savedRevision) throws IOException {
+    if (findCluster(find()).isEmpty()) {
+      for (MemberDir other : neighbours().stream().filter(one -> !isOfJoin(one)).toList()) {
+        requireNotFurther(other, savedRevision);
+      }
+    }
+  }
+
+  private void requireNotFurther(MemberDir other, long reached) throws IOException {
+    if (node.orders().directory() != Orders.Directory.ASK) {
+      return;
+    }
+    long revision = node.workshop().findRevision(other, UncommittedTail.KEEP).orElse(0L);
+    if (revision > reached) {
+      throw new RefusedException(
+          "member.data-dir expected the newest directory of "
+              + seat
+              + ", found that "
+              + other.dataDir()
+              + " is at revision "
+              + revision
+              + ", and "
+              + node.machine().place().dataDir()
+              + " and the backups give only "
+              + reached,
+          "if that is this member's, set member.data-dir as etcd's --data-dir, or move it back. Else run the command again with --directory use, which loses the writes that only it holds");
+    }
+  }
+
+  /// {@return the report on this machine's best directory}
+  ///
+  /// A join may have put the member aside for a cluster that had started empty.
+  Report report(Optional<String> stopped, long savedRevision) throws IOException {
     Optional<MemberDir> place = find();
+    Report own = node.workshop().report(plan, place, stopped);
+    Report best = own;
+    for (MemberDir other : own.witness().isPresent() ? List.<MemberDir>of() : neighbours()) {
+      long reached = best.whole().revision();
+      if (!isOfJoin(other)) {
+        if (findCluster(place).isPresent()) {
+          requireNotFurther(other, reached);
+        }
+      } else if (node.workshop().findRevision(other, UncommittedTail.KEEP).orElse(0L) > reached) {
+        Report kept = node.workshop().report(plan, Optional.of(other), stopped);
+        best =
+            kept.whole().revision() > reached
+                ? kept.told("kept as " + other.dataDir() + ", " + kept.disk(), own.doubts())
+                : best.told(
+                    best.disk(),
+                    List.of(other.dataDir() + " has later revisions, and is not used"));
+      }
+    }
+    if (best.whole().equals(own.whole())) {
+      requireNoFurtherStranger(place, savedRevision);
+    }
+    return best;
+  }
+
+  private static boolean isOfJoin(MemberDir other) {
+    return String.valueOf(other.dataDir().getFileName())
+        .matches("(.*\\.)?" + Directories.BEFORE + Directories.JOIN_TAG + "(-\\d+)?");
+  }
+
+  /// {@return the other directories here that may be this member's}
+  private List<MemberDir> neighbours() throws IOException {
+    List<MemberDir> found = new ArrayList<>();
+    if (plan.opening().at().isPresent()) {
+      return found;
+    }
+    Directories directories = node.directories();
+    Map<Long, Plan> replaced = node.plans().replaced();
+    for (MemberDir other : directories.neighbours()) {
+      boolean isOwn =
+          directories
+              .findIdentity(other)
+              .filter(
+                  identity ->
+                      plan.opening().oldClusters().contains(identity.clusterId())
+                          && replaced
+                              .getOrDefault(identity.clusterId(), plan)
+                              .id()
+                              .equals(plan.id())
+                          && plan.opening().oldVoters().stream()
+                              .noneMatch(
+                                  voter ->
+                                      voter.id() == identity.nodeId()
+                                          && !voter.name().equals(node.machine().name())))
+              .isPresent();
+      if (isOwn && !directories.isInUse(other)) {
+        found.add(other);
+      }
+    }
+    return found;
+  }
+
+  /// Refuses to pass over a cluster that has gone further than the repository knows.
+  private void requireNoFurtherStranger(Optional<MemberDir> place, long savedRevision)
+      throws IOException {
     Optional<Long> stranger =
         findCluster(place).filter(id -> !plan.opening().oldClusters().contains(id));
     if (stranger.isEmpty()
@@ -84,7 +174,8 @@ record OldDirectory(Node node, Plan plan, String seat) {
         || node.orders().directory() != Orders.Directory.ASK) {
       return;
     }
-    long revision = findRevision(node, place.orElseThrow(), UncommittedTail.KEEP).orElse(0L);
+    long revision =
+        node.workshop().findRevision(place.orElseThrow(), UncommittedTail.KEEP).orElse(0L);
     if (revision > savedRevision) {
       throw new RefusedException(
           place.orElseThrow().dataDir()
@@ -94,7 +185,7 @@ record OldDirectory(Node node, Plan plan, String seat) {
               + new ClusterId(stranger.get())
               + " at revision "
               + revision,
-          "correct repository: if it names an old copy. If that cluster was restored from this data, run the command again with --directory use, else with --directory ignore");
+          "correct repository: if it names an old copy. If that cluster was restored from this data, run the command again with --directory use; else with --directory ignore, which leaves its writes out");
     }
   }
 
@@ -110,7 +201,8 @@ record OldDirectory(Node node, Plan plan, String seat) {
         || directories.logEnd() <= serving.status().getRaftIndex()) {
       return;
     }
-    long here = findRevision(node, node.machine().place(), UncommittedTail.DROP).orElse(0L);
+    long here =
+        node.workshop().findRevision(node.machine().place(), UncommittedTail.DROP).orElse(0L);
     long there = serving.findRevision().orElse(serving.status().getHeader().getRevision());
     if (here > there) {
       throw new RefusedException(
@@ -119,7 +211,7 @@ record OldDirectory(Node node, Plan plan, String seat) {
               + " as this disk does, found it at "
               + there
               + ": it has started empty, or from old copies",
-          "to get this disk's writes, stop etcd on every machine, then on each: fireweed node recover. To join without them: --directory ignore");
+          "to get this disk's writes, stop etcd on every machine, then on each: fireweed node recover. To join, and lose them: --directory ignore");
     }
   }
 
@@ -139,6 +231,16 @@ record OldDirectory(Node node, Plan plan, String seat) {
   ///
   /// @param isLate whether this plan's point was fixed without it
   List<String> missing(Optional<MemberDir> place, boolean isLate) throws IOException {
+    List<String> missing = new ArrayList<>(beyond(place, isLate));
+    for (MemberDir other : isLate ? neighbours() : List.<MemberDir>of()) {
+      if (!place.equals(Optional.of(other))) {
+        missing.addAll(beyond(Optional.of(other), isLate));
+      }
+    }
+    return missing;
+  }
+
+  private List<String> beyond(Optional<MemberDir> place, boolean isLate) throws IOException {
     Plan first = successor(place);
     Optional<Verdict> verdict = first.findVerdict();
     if (verdict.isEmpty()
@@ -155,7 +257,9 @@ record OldDirectory(Node node, Plan plan, String seat) {
             .filter(revision -> revision < verdict.get().startRevision())
             .max()
             .orElseThrow();
-    return findRevision(node, old, UncommittedTail.KEEP)
+    return node
+        .workshop()
+        .findRevision(old, UncommittedTail.KEEP)
         .filter(revision -> revision > reached)
         .map(
             revision ->
@@ -164,8 +268,10 @@ record OldDirectory(Node node, Plan plan, String seat) {
                     + ", and came too late for the point "
                     + reached
                     + "; get its writes with: fireweed salvage "
-                    + old.dataDir()
-                    + (old.equals(MemberDir.of(old.dataDir())) ? "" : " --wal-dir " + old.walDir())
+                    + ShellWord.of(old.dataDir())
+                    + (old.equals(MemberDir.of(old.dataDir()))
+                        ? ""
+                        : " --wal-dir " + ShellWord.of(old.walDir()))
                     + " --uncommitted keep --output FILE")
         .stream()
         .toList();
@@ -180,33 +286,6 @@ record OldDirectory(Node node, Plan plan, String seat) {
   private Optional<Long> findCluster(Optional<MemberDir> place) throws IOException {
     return place.isEmpty()
         ? Optional.empty()
-        : Directories.findIdentity(node.directories().disk(), place.get())
-            .map(WalMetadata::clusterId);
-  }
-
-  private static Optional<Long> findRevision(Node node, MemberDir place, UncommittedTail tail)
-      throws IOException {
-    Scratch scratch = node.backups().scratch();
-    Path file = scratch.fresh("old.db");
-    try {
-      Salvage salvage = Remains.salvage(node.backups());
-      Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
-      SalvageReport _ =
-          salvage.carryOut(inquest, SalvagePlan.decide(inquest.evidence(), tail), file);
-      try (SnapshotImage image = SnapshotImage.open(scratch.disk(), file);
-          ReadTx tx = image.db().read()) {
-        return Optional.of(HashKv.currentRevision(tx));
-      }
-    } catch (Fault unreadable) {
-      node.patience()
-          .say(
-              "warning: what "
-                  + place.dataDir()
-                  + " holds is not known: "
-                  + unreadable.getMessage());
-      return Optional.empty();
-    } finally {
-      scratch.disk().delete(file);
-    }
+        : node.directories().findIdentity(place.get()).map(WalMetadata::clusterId);
   }
 }

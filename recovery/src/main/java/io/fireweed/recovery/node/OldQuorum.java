@@ -1,32 +1,35 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Whether a quorum of the old cluster may live.
 ///
-/// | a member that | counts as |
+/// | a member or a stranger of the [Census] that | counts as |
 /// |---|---|
-/// | answers, or takes connections from peers | alive, whatever anybody says |
+/// | answers, or takes connections | alive, whatever anybody says |
 /// | its own machine has reported stopped | stopped |
+/// | its own machine has found down | stopped while that machine says so, or refuses connections |
 /// | the operator calls lost | stopped, unless a backup has just read from a quorum |
 /// | is silent | alive |
-final class OldQuorum {
+record OldQuorum(Node node, RollCall call) {
   static final String UNTOUCHED = "; nothing was touched";
-  private static final String HEAL =
-      "heal the cluster instead: start the members that are down, or replace one by fireweed node join on its machine. If you want it gone (it started empty, or you go back in time), stop etcd on every machine first";
 
-  private final List<Peer> voters;
-  private final ClientOptions client;
+  private static final String HEAL =
+      "heal the cluster instead: start the members that are down, or replace one on its machine: fireweed node join. If you want it gone (you go back in time), stop etcd on every machine first";
 
   /// What may be done.
   sealed interface Finding {
@@ -37,7 +40,12 @@ final class OldQuorum {
     record CalledLost() implements Finding {}
 
     /// So many are silent that one could.
+    ///
+    /// @param silent names of members, and addresses of strangers
     record Unknown(List<String> silent) implements Finding {}
+
+    /// Something runs that may belong to one, and no word of the operator helps.
+    record Stirring(String awaited) implements Finding {}
 
     /// A backup has read from one a moment ago; other machines may yet report that it has died.
     record Recent(String evidence, String hint) implements Finding {}
@@ -45,58 +53,73 @@ final class OldQuorum {
     record Alive(String evidence, String hint) implements Finding {}
   }
 
-  OldQuorum(List<Peer> voters, ClientOptions client) {
-    this.voters = voters.stream().sorted(Comparator.comparing(Peer::name)).toList();
-    this.client = client;
+  /// One set of voters that the cluster may have.
+  ///
+  /// @param stopped the names that count as stopped
+  /// @param downBefore those whose machines once found them down, and have been silent since
+  record Electorate(List<Peer> voters, Set<String> stopped, Set<String> downBefore) {
+    static Electorate of(List<Peer> voters) {
+      return new Electorate(voters, Set.of(), Set.of());
+    }
+
+    boolean hasQuorumOf(List<Peer> some) {
+      return some.size() > voters.size() / 2;
+    }
   }
 
+  /// What the operator says.
+  record Lost(Predicate<Peer> member, Predicate<Address> stranger) {}
+
   /// Refuses a cluster that is seen to live.
-  void requireNotAlive() throws IOException {
-    if (look(Set.of(), Set.of(), Optional.empty())
-        instanceof Finding.Alive(String evidence, String hint)) {
-      throw new RefusedException(evidence + UNTOUCHED, hint);
+  void requireNotAlive(List<Peer> voters) throws IOException {
+    Optional<Finding.Alive> alive =
+        findAlive(List.of(Electorate.of(voters)), node.network().probePeers(voters));
+    if (alive.isPresent()) {
+      throw new RefusedException(alive.get().evidence() + UNTOUCHED, alive.get().hint());
     }
   }
 
   /// @param fresh how long the last read of a backup will still count
-  Finding look(Set<String> stopped, Collection<String> lost, Optional<Duration> fresh)
+  Finding look(
+      List<Electorate> electorates, List<Address> strangers, Lost lost, Optional<Duration> fresh)
       throws IOException {
-    List<Peer> answering;
-    try (RollCall call = new RollCall(client, voters, RollCall.Haste.THOROUGH)) {
-      Optional<RollCall.Voice> serving = call.findServing(_ -> true);
-      if (serving.isPresent()) {
-        return alive(
-            "cluster "
-                + new ClusterId(serving.get().clusterId())
-                + " answers at "
-                + serving.get().endpoint()
-                + ", at revision "
-                + serving.get().status().getHeader().getRevision());
+    Map<Peer, Network.Port> ports =
+        node.network()
+            .probePeers(electorates.stream().flatMap(one -> one.voters().stream()).toList());
+    Optional<? extends Finding> seen = findAlive(electorates, ports);
+    if (seen.isEmpty()) {
+      seen = findStirring(strangers);
+    }
+    if (seen.isPresent()) {
+      return seen.get();
+    }
+    boolean isDoubtful = !strangers.isEmpty();
+    SortedSet<String> silent = new TreeSet<>();
+    for (Electorate electorate : electorates) {
+      List<Peer> unreported =
+          electorate.voters().stream()
+              .filter(
+                  voter ->
+                      runs(voter, ports)
+                          || !(electorate.stopped().contains(voter.name())
+                              || (electorate.downBefore().contains(voter.name())
+                                  && ports.get(voter) == Network.Port.CLOSED)))
+              .toList();
+      isDoubtful |= electorate.hasQuorumOf(unreported);
+      List<Peer> counted =
+          unreported.stream()
+              .filter(voter -> runs(voter, ports) || !lost.member().test(voter))
+              .toList();
+      if (electorate.hasQuorumOf(counted)) {
+        silent.addAll(Peer.names(counted.stream().filter(voter -> !runs(voter, ports)).toList()));
       }
-      answering = voters.stream().filter(voter -> call.find(voter.id()).isPresent()).toList();
     }
-    List<Peer> running =
-        voters.stream()
-            .filter(voter -> answering.contains(voter) || RollCall.listens(voter))
-            .toList();
-    if (isQuorum(running)) {
-      return alive(
-          Peer.names(running)
-              + " take connections at "
-              + running.stream().flatMap(voter -> voter.peerUrls().stream()).toList()
-              + ", and may only be slow");
-    }
-    List<Peer> unreported =
-        voters.stream()
-            .filter(voter -> running.contains(voter) || !stopped.contains(voter.name()))
-            .toList();
-    if (!isQuorum(unreported)) {
+    strangers.stream()
+        .filter(lost.stranger().negate())
+        .forEach(address -> silent.add(address.toString()));
+    if (!isDoubtful) {
       return new Finding.Gone();
     }
-    List<Peer> counted =
-        unreported.stream()
-            .filter(voter -> running.contains(voter) || !lost.contains(voter.name()))
-            .toList();
     if (fresh.isPresent()) {
       return new Finding.Recent(
           "expected no quorum, found that a backup has just read from one",
@@ -105,17 +128,98 @@ final class OldQuorum {
               + " s. Else "
               + HEAL);
     }
-    return isQuorum(counted)
-        ? new Finding.Unknown(
-            Peer.names(counted.stream().filter(voter -> !running.contains(voter)).toList()))
-        : new Finding.CalledLost();
+    return silent.isEmpty() ? new Finding.CalledLost() : new Finding.Unknown(List.copyOf(silent));
   }
 
-  private boolean isQuorum(List<Peer> some) {
-    return some.size() > voters.size() / 2;
+  private boolean runs(Peer voter, Map<Peer, Network.Port> ports) {
+    return call.find(voter.id()).isPresent() || ports.get(voter) == Network.Port.OPEN;
   }
 
-  private static Finding alive(String evidence) {
-    return new Finding.Alive("expected no quorum, found that " + evidence, HEAL);
+  private Optional<Finding.Alive> findAlive(
+      List<Electorate> electorates, Map<Peer, Network.Port> ports) throws IOException {
+    Optional<RollCall.Voice> serving = call.findServing(_ -> true);
+    if (serving.isPresent()) {
+      return Optional.of(alive(serving.get()));
+    }
+    Optional<Finding.Alive> slow = findSlow(electorates, ports);
+    if (slow.isPresent()) {
+      return slow;
+    }
+    // A member that started empty, or was forced, goes by voters of its own.
+    List<List<Peer>> lists = new ArrayList<>();
+    call.voices().forEach(voice -> lists.add(voice.voters()));
+    if (node.directories().isInUse()) {
+      node.directories().findRoster().ifPresent(roster -> lists.add(roster.voters()));
+    }
+    lists.removeIf(
+        list ->
+            electorates.stream()
+                .anyMatch(one -> Set.copyOf(one.voters()).equals(Set.copyOf(list))));
+    return findSlow(
+        lists.stream().map(Electorate::of).toList(),
+        node.network().probePeers(lists.stream().flatMap(List::stream).toList()));
+  }
+
+  private Optional<Finding.Alive> findSlow(
+      List<Electorate> electorates, Map<Peer, Network.Port> ports) {
+    for (Electorate electorate : electorates) {
+      List<Peer> running =
+          electorate.voters().stream()
+              .filter(voter -> runs(voter, ports))
+              .sorted(Comparator.comparing(Peer::name))
+              .toList();
+      if (electorate.hasQuorumOf(running)) {
+        return Optional.of(
+            new Finding.Alive(
+                "expected no quorum, found that "
+                    + Peer.names(running)
+                    + " take connections at "
+                    + running.stream().flatMap(voter -> voter.peerUrls().stream()).toList()
+                    + ", and may only be slow",
+                "see whether their cluster comes back: fireweed node wait. If it does not, or has started empty, stop etcd on every machine first"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Only the cluster of the backups is worth healing.
+  private Finding.Alive alive(RollCall.Voice serving) throws IOException {
+    String evidence =
+        "expected no quorum, found that cluster "
+            + new ClusterId(serving.clusterId())
+            + " answers at "
+            + serving.endpoint()
+            + ", at revision "
+            + serving.status().getHeader().getRevision();
+    return switch (node.descent().of(serving)) {
+      case Descent.Finding.Continues _ -> new Finding.Alive(evidence, HEAL);
+      case Descent.Finding.Unknown _ ->
+          new Finding.Alive(evidence, "it has stopped answering since; run the command again");
+      case Descent.Finding.Breaks(String found, String hint) ->
+          new Finding.Alive("expected no quorum, found " + found, hint);
+    };
+  }
+
+  private Optional<Finding.Stirring> findStirring(List<Address> strangers) throws IOException {
+    Map<Address, Network.Port> ports = node.network().probe(strangers);
+    List<Address> open =
+        strangers.stream().filter(address -> ports.get(address) == Network.Port.OPEN).toList();
+    if (!open.isEmpty()) {
+      return Optional.of(
+          new Finding.Stirring(
+              "for "
+                  + open
+                  + ", which no backup saw as members, and which take connections but do not answer: run this command on their machines too, or stop what runs there"));
+    }
+    // A voter forgets its leader within an election's time. A learner never does.
+    return call.voices().stream()
+        .filter(voice -> voice.status().getLeader() != 0 && !voice.status().getIsLearner())
+        .findFirst()
+        .map(
+            voice ->
+                new Finding.Stirring(
+                    "for the member at "
+                        + voice.endpoint()
+                        + " to lose its leader or to answer a read; if it hangs, stop it"));
   }
 }

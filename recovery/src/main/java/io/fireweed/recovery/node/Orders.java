@@ -14,7 +14,8 @@ public record Orders(
     Decisions decisions,
     Directory directory,
     List<String> peerUrls,
-    Access access) {
+    Access access,
+    Kin kin) {
   public Orders {
     peerUrls = List.copyOf(peerUrls);
   }
@@ -32,6 +33,12 @@ public record Orders(
     ASK,
     USE,
     IGNORE
+  }
+
+  /// Which cluster may be joined, or waited for.
+  public enum Kin {
+    OF_THE_BACKUPS,
+    ANY
   }
 
   /// Whether other machines see what this one writes.

@@ -13,15 +13,51 @@ public final class Patience {
 
   private final Duration limit;
   private final Consumer<String> say;
-  private final long beganNanos = System.nanoTime();
+  private final Time time;
+  private final long beganNanos;
   private String awaited = "";
   private long awaitedNanos;
+
+  /// Time that never jumps.
+  interface Time {
+    long nanos();
+
+    void pause(Duration length) throws IOException;
+  }
+
+  private record SystemTime() implements Time {
+    @Override
+    public long nanos() {
+      return System.nanoTime();
+    }
+
+    @Override
+    public void pause(Duration length) throws IOException {
+      Waiting.pause(length);
+    }
+  }
 
   /// @param limit for the whole command
   /// @param say takes a line for the operator
   public Patience(Duration limit, Consumer<String> say) {
+    this(limit, say, new SystemTime());
+  }
+
+  Patience(Duration limit, Consumer<String> say, Time time) {
     this.limit = limit;
     this.say = say;
+    this.time = time;
+    this.beganNanos = time.nanos();
+  }
+
+  /// {@return how long the command has run}
+  Duration elapsed() {
+    return Duration.ofNanos(time.nanos() - beganNanos);
+  }
+
+  /// Lets some time pass, whatever the limit.
+  void rest(Duration length) throws IOException {
+    time.pause(length);
   }
 
   void say(String line) {
@@ -29,7 +65,7 @@ public final class Patience {
   }
 
   boolean isOver() {
-    return Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(limit) >= 0;
+    return elapsed().compareTo(limit) >= 0;
   }
 
   /// Lets a moment pass before the next look.
@@ -43,13 +79,13 @@ public final class Patience {
     }
     if (!what.equals(awaited)) {
       awaited = what;
-      awaitedNanos = System.nanoTime();
+      awaitedNanos = time.nanos();
       say("waiting " + what);
     }
-    Waiting.pause(
+    time.pause(
         Duration.ofNanos(
             Math.clamp(
-                (System.nanoTime() - awaitedNanos) / 8,
+                (time.nanos() - awaitedNanos) / 8,
                 SHORTEST_PAUSE.toNanos(),
                 LONGEST_PAUSE.toNanos())));
   }

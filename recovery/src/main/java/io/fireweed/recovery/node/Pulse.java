@@ -19,19 +19,22 @@ final class Pulse {
   private static final Duration SLACK = Duration.ofSeconds(2);
   private static final Duration LONGEST_WATCH = Duration.ofMinutes(1);
 
-  private final Backups backups;
-  private final long beganNanos = System.nanoTime();
+  private final BackupView backups;
+  private final Patience patience;
+  private final Duration began;
   private final Map<String, Head> heads = new HashMap<>();
   private final Map<String, Instant> appeared = new HashMap<>();
   private Duration watched = Duration.ZERO;
 
-  Pulse(Backups backups) {
+  Pulse(BackupView backups, Patience patience) {
     this.backups = backups;
+    this.patience = patience;
+    this.began = patience.elapsed();
   }
 
   /// {@return how long the newest read still counts: until two runs are missed}
   Optional<Duration> findFresh(Instant now) throws IOException {
-    watched = Duration.ofNanos(System.nanoTime() - beganNanos);
+    watched = patience.elapsed().minus(began);
     List<Duration> left = new ArrayList<>();
     backups
         .heads()

@@ -3,12 +3,8 @@ package io.fireweed.recovery.node;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
-import io.fireweed.archive.point.BuiltPoint;
-import io.fireweed.format.bbolt.DbFile;
-import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
-import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewCluster;
@@ -16,20 +12,11 @@ import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
-import io.fireweed.format.schema.hash.HashKv;
-import io.fireweed.format.wal.RestoreRelease;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.format.wal.WalWriter;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
-import io.fireweed.recovery.restore.Bump;
-import io.fireweed.recovery.restore.Placement;
-import io.fireweed.recovery.restore.Proof;
-import io.fireweed.recovery.restore.Restore;
-import io.fireweed.recovery.restore.RestoreOutcome;
-import io.fireweed.recovery.restore.RestorePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +29,7 @@ final class Rebuilding {
   private final Node node;
   private final Machine machine;
   private final Directories directories;
-  private final Disk disk;
+  private final Workshop workshop;
   private final Joining.Wait waiting;
   private final List<Path> kept = new ArrayList<>();
 
@@ -52,18 +39,18 @@ final class Rebuilding {
     this.node = node;
     this.machine = node.machine();
     this.directories = node.directories();
-    this.disk = directories.disk();
+    this.workshop = node.workshop();
   }
 
   /// Takes the place that a plan with a fixed point has for this machine.
   Outcome by(Plan plan, String seat) throws IOException {
-    Verdict verdict = plan.confirmVerdict();
+    Verdict verdict = plan.findVerdict().orElseThrow();
     OldDirectory old = new OldDirectory(node, plan, seat);
     old.requireAsReported();
     boolean isLate =
         !plan.has(Step.REPORT, seat)
             || (!verdict.voters().contains(seat)
-                && (plan.has(Step.WITHOUT, seat) || plan.has(Step.LOST, machine.name())));
+                && (plan.has(Step.WITHOUT, seat) || plan.isLost(machine.name())));
     Optional<Peer> member = plan.opening().findMember(seat);
     if (member.isEmpty()) {
       directories.keepStopped(plan.id());
@@ -94,8 +81,7 @@ final class Rebuilding {
       // The cluster has room for one learner at a time, so the slow part comes before.
       if (own.isEmpty()) {
         requireOthers(plan, verdict);
-        node.requireRoom(
-            node.backups().build(plan, verdict.offer()).contents().status().sizeBytes());
+        workshop.requireRoom(workshop.prepare(plan, verdict));
       }
       id =
           joining(cluster.id().value(), urls)
@@ -104,13 +90,14 @@ final class Rebuilding {
                   added -> {
                     MemberDir stage =
                         stage(
-                            plan,
-                            verdict,
-                            cluster,
-                            new NewMember(
-                                machine.name(),
-                                urls.stream().map(PeerUrl::parse).toList(),
-                                new MemberId(added)));
+                                plan,
+                                verdict,
+                                cluster,
+                                new NewMember(
+                                    machine.name(),
+                                    urls.stream().map(PeerUrl::parse).toList(),
+                                    new MemberId(added)))
+                            .place();
                     old.requireAsReported();
                     install(stage, plan.id(), plan.id(), urls);
                   });
@@ -128,7 +115,7 @@ final class Rebuilding {
                 .with("revision", agreement.revision())
                 .with("hash", agreement.hash()));
     if (agreement.names().containsAll(plan.expected())) {
-      RecoveryMark.delete(disk, machine.place());
+      directories.deleteMark();
     }
     if (node.orders().access() == Orders.Access.COPY) {
       node.patience()
@@ -138,6 +125,7 @@ final class Rebuilding {
     }
     List<String> missing = old.missing(directories.findKept(plan.id()), isLate);
     directories.finish();
+    node.remember();
     return new Outcome(
         Optional.of(plan.id()), Optional.of(verdict), Optional.of(agreement), kept, missing);
   }
@@ -156,7 +144,7 @@ final class Rebuilding {
     Optional<Plan> missed = findMissed(cluster);
     boolean isAtWork = own.isEmpty() || directories.findNote().isPresent();
     if (own.isEmpty()) {
-      node.requireRoom(dbBytes);
+      workshop.requireRoom(dbBytes);
     }
     if (directories.findNote().filter(note -> !note.isOfStop()).isEmpty()) {
       directories.keep(new Directories.Note("", "", urls));
@@ -165,17 +153,12 @@ final class Rebuilding {
         joining(cluster, urls)
             .carryOut(
                 own,
-                added -> {
-                  MemberDir stage = directories.clearStage();
-                  disk.createDirectories(stage.snapDir());
-                  WalWriter.create(
-                          disk,
-                          stage.walDir(),
-                          new WalMetadata(added, cluster),
-                          RestoreRelease.V3_4.dialect())
-                      .close();
-                  install(stage, "", missed.map(Plan::id).orElse("join"), urls);
-                });
+                added ->
+                    install(
+                        workshop.stageEmpty(new WalMetadata(added, cluster)),
+                        "",
+                        missed.map(Plan::id).orElse(Directories.JOIN_TAG),
+                        urls));
     directories.keep(new Directories.Note("", "", urls));
     Agreement agreement = startAndAwait(cluster, id);
     List<String> missing =
@@ -184,6 +167,7 @@ final class Rebuilding {
                 .missing(directories.findKept(missed.get().id()), true)
             : List.of();
     directories.finish();
+    node.remember();
     return new Outcome(Optional.empty(), Optional.empty(), Optional.of(agreement), kept, missing);
   }
 
@@ -216,7 +200,7 @@ final class Rebuilding {
   }
 
   private Joining joining(long cluster, List<String> urls) {
-    return new Joining(machine, node.process(), node.patience(), waiting, cluster, urls);
+    return new Joining(node, waiting, cluster, urls);
   }
 
   /// {@return the id of the member of that cluster that this machine has}
@@ -228,7 +212,7 @@ final class Rebuilding {
             .findWholeIdentity()
             .filter(identity -> identity.clusterId() == cluster)
             .map(WalMetadata::nodeId);
-    Optional<RecoveryMark> copied = new Guard(machine).findCopied(node.plans().all(), node.now());
+    Optional<RecoveryMark> copied = node.guard().findCopied(node.plans().all(), node.now());
     if (copied.isEmpty() && id.filter(others::contains).isEmpty()) {
       boolean isGivenUp =
           node.orders().role() == Orders.Role.JOIN
@@ -282,10 +266,8 @@ final class Rebuilding {
   /// Builds a member of the first hour. {@return whether the plan has recorded this build}
   private boolean found(Plan plan, Verdict verdict, NewCluster cluster) throws IOException {
     NewMember member = cluster.requireMember(machine.name());
-    MemberDir stage = stage(plan, verdict, cluster, member);
-    BuiltPoint point = node.backups().build(plan, verdict.offer());
-    node.backups()
-        .recordRestore(point, cluster.id(), verdict.startRevision(), plan.opening().time());
+    Workshop.Staged stage = stage(plan, verdict, cluster, member);
+    workshop.recordRestore(plan, verdict, cluster.id());
     node.process().stop();
     node.refresh(plan);
     new OldDirectory(node, plan, machine.name()).requireAsReported();
@@ -305,63 +287,19 @@ final class Rebuilding {
                 .with("build", build)
                 .with("machine", machine.id())
                 .with("cluster-id", cluster.id().value())
-                .with("content", point.contents().status().unsignedHash())
-                .with("hash", startHash(stage)));
+                .with("content", stage.content())
+                .with("hash", stage.hash()));
     if (!recorded.text("build").equals(build)) {
       return false;
     }
-    replace(stage, plan.id());
+    replace(stage.place(), plan.id());
     return true;
   }
 
-  private long startHash(MemberDir stage) throws IOException {
-    try (DbFile file = DbFile.open(disk, stage.db());
-        ReadTx tx = file.read()) {
-      return HashKv.computeCurrent(tx).unsignedHash();
-    }
-  }
-
-  /// {@return the directories as the cluster's first members have them, for any member}
-  private MemberDir stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member)
+  private Workshop.Staged stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member)
       throws IOException {
-    BuiltPoint point = node.backups().build(plan, verdict.offer());
-    point.warnings().forEach(text -> node.patience().say("warning: " + text));
-    requireEqual(
-        plan,
-        "content",
-        point.contents().status().unsignedHash(),
-        "the db that this machine built");
-    node.patience()
-        .say(
-            "building "
-                + machine.name()
-                + " at revision "
-                + point.revision()
-                + (point.provenRevision() > 0
-                    ? " (proven up to " + point.provenRevision() + ")"
-                    : "")
-                + ", moved up to "
-                + verdict.startRevision()
-                + ", for etcd "
-                + verdict.release().label());
-    MemberDir stage = directories.clearStage();
-    RestorePlan restore =
-        new RestorePlan(
-            point.file(),
-            cluster,
-            List.of(new Placement(member, stage)),
-            Proof.DIGEST,
-            new Bump.To(verdict.startRevision()),
-            verdict.release(),
-            Optional.of(verdict.release()));
-    if (!(new Restore(disk, node.backups().progress())
-            .execute(restore, Optional.of(point.examination()))
-        instanceof RestoreOutcome.Restored)) {
-      throw new CorruptException(
-          point.file() + ": expected as it was built, found changed",
-          "that disk may be failing; name another: TMPDIR=DIR fireweed ...");
-    }
-    new RecoveryMark(plan.id(), machine.name(), machine.id(), plan.expected()).write(disk, stage);
+    Workshop.Staged stage = workshop.stage(plan, verdict, cluster, member);
+    requireEqual(plan, "content", stage.content(), "the db that this machine built");
     return stage;
   }
 
@@ -391,10 +329,13 @@ final class Rebuilding {
   }
 
   private Agreement startAndAwait(long cluster, long id) throws IOException {
+    // The unit of the guard goes by what is remembered, if its program is too slow.
+    node.remember();
     node.process().start();
     for (int round = 0; ; round++) {
       try (RollCall call =
-          node.rollCall(round % 4 == 3 ? RollCall.Haste.THOROUGH : RollCall.Haste.QUICK)) {
+          node.rollCall(
+              List.of(), round % 4 == 3 ? RollCall.Haste.THOROUGH : RollCall.Haste.QUICK)) {
         Optional<String> lacking = Joining.promote(call, cluster, id);
         switch (lacking.isPresent()
             ? new Agreement.Look.Pending(lacking.get())

@@ -14,6 +14,7 @@ import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Peer;
@@ -45,6 +46,8 @@ final class Remains {
   private static final int MAX_LISTED = 1000;
 
   private final Backups backups;
+  private final Directories directories;
+  private final Workshop workshop;
   private final Plan plan;
   private final BuiltPoint point;
   private final Orders.Directory trust;
@@ -60,14 +63,17 @@ final class Remains {
   private Offer committed;
   private Offer whole;
   private Optional<String> witness = Optional.empty();
+  private Path examined = Path.of("");
   private long cluster;
   private long highestRevision;
   private List<Peer> voters = List.of();
   private final Map<Long, String> digests = new HashMap<>();
 
   /// @param point what the repository alone has
-  Remains(Node node, Plan plan, BuiltPoint point) throws IOException {
-    this.backups = node.backups();
+  Remains(Node node, Backups backups, Plan plan, BuiltPoint point) throws IOException {
+    this.backups = backups;
+    this.directories = node.directories();
+    this.workshop = node.workshop();
     this.plan = plan;
     this.point = point;
     this.trust = node.orders().directory();
@@ -96,7 +102,7 @@ final class Remains {
       throws IOException {
 
     Optional<WalMetadata> identity =
-        place.isPresent() ? Directories.findIdentity(disk, place.get()) : Optional.empty();
+        place.isPresent() ? directories.findIdentity(place.get()) : Optional.empty();
     cluster = identity.map(WalMetadata::clusterId).orElse(0L);
     if (place.isPresent()
         && (trust == Orders.Directory.IGNORE || plan.opening().at().isPresent())) {
@@ -105,15 +111,23 @@ final class Remains {
             .filter(found -> !plan.opening().oldClusters().contains(found.clusterId()))
             .isPresent()
         && trust != Orders.Directory.USE) {
-      unused(
+      String other =
           "its directory is of another cluster, "
-              + new ClusterId(identity.orElseThrow().clusterId()));
+              + new ClusterId(identity.orElseThrow().clusterId());
+      if (workshop
+          .findRevision(place.orElseThrow(), UncommittedTail.KEEP)
+          .equals(Optional.of(1L))) {
+        told = other + ", which never had a key";
+      } else {
+        unused(other);
+      }
     } else if (place.isPresent()) {
       try {
+        examined = place.get().dataDir();
         examine(place.get(), identity.map(WalMetadata::nodeId).orElse(0L), now);
       } catch (CorruptException | UnsupportedException damaged) {
         patience.say(String.valueOf(damaged.getMessage()));
-        unused("its directory is too damaged to be read alone; see fireweed salvage");
+        unused("its directory is too damaged to be read alone, though a salvage beside others may");
       }
     }
     return new Report(
@@ -257,7 +271,9 @@ final class Remains {
               + ", the backups at "
               + point.revision()
               + "; expected a row that both have, found all compacted",
-          "look at it with fireweed ls DIR. If it is the cluster that you want, run the command again with --directory use, else with --directory ignore");
+          "look at it: fireweed ls "
+              + ShellWord.of(examined)
+              + ". If it is the cluster that you want, run the command again with --directory use; else with --directory ignore, which leaves its writes out");
     }
     return relation == Tail.Relation.UNCOMPARED ? Tail.Relation.CONTINUES : relation;
   }

@@ -6,21 +6,14 @@ import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.StatusResponse;
-import io.fireweed.archive.Waiting;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
-import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,28 +21,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionService;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Who answers at this moment, of whatever cluster. Connections are new, so none waits out a
-/// failure.
+/// Who answers at this moment, of whatever cluster.
 final class RollCall implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
-  /// How long others are waited for after the first answer, by a caller that will ask again.
-  private static final Duration STRAGGLER_LIMIT = Duration.ofSeconds(1);
-
-  private final List<EtcdClient> clients = new ArrayList<>();
+  private final Network.Session session;
+  private final List<Voice> answers = new ArrayList<>();
   private final List<Voice> voices = new ArrayList<>();
   private final Set<Endpoint> asked = new HashSet<>();
 
   /// One member that answered.
-  record Voice(EtcdClient client, Endpoint endpoint, StatusResponse status) {
+  record Voice(Network.Line line, Endpoint endpoint, StatusResponse status) {
     long id() {
       return status.getHeader().getMemberId();
     }
@@ -59,7 +45,7 @@ final class RollCall implements AutoCloseable {
     }
 
     <Q, A> A ask(Rpc<Q, A> rpc, Q request) {
-      return client.askOnce(endpoint, rpc, request, LIMIT.multipliedBy(2));
+      return line.ask(rpc, request, LIMIT.multipliedBy(2));
     }
 
     /// {@return the revision by a linearizable read, which takes a quorum; it is then applied here}
@@ -68,9 +54,7 @@ final class RollCall implements AutoCloseable {
           ? Optional.empty()
           : tried(
               () ->
-                  client
-                      .askOnce(
-                          endpoint,
+                  line.ask(
                           Rpc.RANGE,
                           RangeRequest.newBuilder()
                               .setKey(ByteString.copyFromUtf8("health"))
@@ -82,11 +66,30 @@ final class RollCall implements AutoCloseable {
     }
 
     /// {@return the members as it knows them; none if it does not tell}
+    ///
+    /// A gRPC proxy lists only itself, without an id.
     List<Member> members() {
       return tried(
               () -> ask(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance()).getMembersList())
+          .filter(listed -> listed.stream().noneMatch(member -> member.getID() == 0))
           .orElse(List.of());
     }
+
+    /// {@return the same without the learners}
+    List<Peer> voters() {
+      return members().stream()
+          .filter(member -> !member.getIsLearner())
+          .map(RollCall::peerOf)
+          .toList();
+    }
+  }
+
+  static Peer peerOf(Member member) {
+    return new Peer(
+        Agreement.nameOf(member),
+        member.getID(),
+        member.getPeerURLsList(),
+        member.getClientURLsList());
   }
 
   /// Whether every member is given its full time.
@@ -95,15 +98,12 @@ final class RollCall implements AutoCloseable {
     QUICK
   }
 
-  /// Asks at the configured endpoints, at those of some members, and at those that these know of.
-  RollCall(ClientOptions options, List<Peer> known, Haste haste) throws IOException {
+  /// Asks at the configured endpoints, at some more URLs, and at those that these know of.
+  RollCall(Network network, ClientOptions options, List<String> urls, Haste haste)
+      throws IOException {
+    this.session = network.connect(options.withCallLimit(LIMIT));
     try {
-      clients.add(EtcdClient.open(options.withCallLimit(LIMIT)));
-      ask(
-          Stream.concat(
-              options.endpoints().stream(),
-              endpoints(known.stream().flatMap(peer -> peer.clientUrls().stream()))),
-          haste);
+      ask(Stream.concat(options.endpoints().stream(), endpoints(urls.stream())), haste);
       ask(
           endpoints(
               voices.stream()
@@ -130,30 +130,14 @@ final class RollCall implements AutoCloseable {
   }
 
   private void ask(Stream<Endpoint> wanted, Haste haste) throws IOException {
-    List<Endpoint> endpoints = wanted.filter(asked::add).toList();
-    CompletionService<Optional<Voice>> calls =
-        new ExecutorCompletionService<>(task -> Thread.ofPlatform().daemon().start(task));
-    for (Endpoint endpoint : endpoints) {
-      // A client each: a token of one cluster is worth nothing in another.
-      EtcdClient client = clients.getFirst().to(List.of(endpoint));
-      clients.add(client);
-      Future<?> _ =
-          calls.submit(() -> tried(() -> new Voice(client, endpoint, client.status(endpoint))));
-    }
-    try {
-      for (int i = 0; i < endpoints.size(); i++) {
-        Future<Optional<Voice>> call =
-            haste == Haste.THOROUGH || voices.isEmpty()
-                ? calls.take()
-                : calls.poll(STRAGGLER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-        if (call == null) {
-          return;
-        }
-        Waiting.on(call).filter(voice -> find(voice.id()).isEmpty()).ifPresent(voices::add);
+    for (Voice voice : session.greet(wanted.filter(asked::add).toList(), haste)) {
+      answers.add(voice);
+      // A member that started empty may have the id of one in another cluster.
+      Optional<Voice> known = find(voice.clusterId(), voice.id());
+      if (known.isEmpty() || known.get().members().isEmpty()) {
+        known.ifPresent(voices::remove);
+        voices.add(voice);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while asking the members");
     }
   }
 
@@ -184,6 +168,17 @@ final class RollCall implements AutoCloseable {
     return List.copyOf(voices);
   }
 
+  /// {@return one for each address that answered}
+  List<Voice> answers() {
+    return List.copyOf(answers);
+  }
+
+  Optional<Voice> find(long cluster, long member) {
+    return voices.stream()
+        .filter(voice -> voice.clusterId() == cluster && voice.id() == member)
+        .findFirst();
+  }
+
   Optional<Voice> find(long member) {
     return voices.stream().filter(voice -> voice.id() == member).findFirst();
   }
@@ -197,46 +192,8 @@ final class RollCall implements AutoCloseable {
         .findFirst();
   }
 
-  /// {@return whether something takes connections where a member's peers reach it, as a frozen
-  /// process does}
-  static boolean listens(Peer peer) {
-    return endpoints(peer.peerUrls().stream())
-        .filter(endpoint -> endpoint.port() > 0)
-        .anyMatch(
-            endpoint -> {
-              try (Socket socket = new Socket()) {
-                socket.connect(
-                    new InetSocketAddress(
-                        InetAddress.getAllByName(endpoint.host())[0], endpoint.port()),
-                    (int) STRAGGLER_LIMIT.toMillis());
-                return true;
-              } catch (IOException silent) {
-                return false;
-              }
-            });
-  }
-
-  /// {@return whether this machine has an address at which a member's peers reach it}
-  static boolean isLocal(Peer peer) {
-    return endpoints(peer.peerUrls().stream())
-        .anyMatch(
-            endpoint -> {
-              try {
-                for (InetAddress address : InetAddress.getAllByName(endpoint.host())) {
-                  if (address.isLoopbackAddress()
-                      || NetworkInterface.getByInetAddress(address) != null) {
-                    return true;
-                  }
-                }
-                return false;
-              } catch (IOException unknown) {
-                return false;
-              }
-            });
-  }
-
   @Override
   public void close() {
-    clients.forEach(EtcdClient::close);
+    session.close();
   }
 }

@@ -8,10 +8,6 @@ import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /// Who a machine is in a plan.
@@ -19,12 +15,13 @@ import java.util.Optional;
 /// @param name under which it writes its steps
 /// @param voter of the old cluster, for which it may say that it is stopped
 record Seat(String name, Optional<Peer> voter) {
+  private static final String FILE = ".seat";
+
   /// Refuses a machine that is known to be another than its configuration says.
   static Seat take(Node node, Plan plan) throws IOException {
     String name = node.machine().name();
     Opening opening = plan.opening();
-    Optional<Peer> named =
-        opening.oldVoters().stream().filter(voter -> voter.name().equals(name)).findFirst();
+    Optional<Peer> named = opening.findVoter(name);
     long id = node.directories().findIdentity().map(WalMetadata::nodeId).orElse(0L);
     Optional<Peer> held =
         opening.oldVoters().stream().filter(voter -> voter.id() == id).findFirst();
@@ -44,21 +41,22 @@ record Seat(String name, Optional<Peer> voter) {
         opening.moved().contains(name)
             ? ofMoved(node, named.orElseThrow(), opening.findMember(name).orElseThrow(), held)
             : new Seat(name, named);
-    seat.requireOwnAddress(node, opening);
+    seat.requireOwn(new Selfcheck(node), opening, held);
     seat.requireOnlyOne(node, plan);
     return seat;
   }
 
   /// A name with a new address may be on two machines. The new one cannot speak for the old.
   private static Seat ofMoved(Node node, Peer old, Peer fresh, Optional<Peer> held) {
+    Selfcheck check = new Selfcheck(node);
     boolean wasHere =
         held.equals(Optional.of(old))
             || node.backups().catalog().folders().stream()
                 .anyMatch(folder -> folder.machine().equals(node.machine().id()));
-    if (isHere(node, fresh) || (!wasHere && !isHere(node, old))) {
+    if (check.isHere(fresh) || (!wasHere && !check.isHere(old))) {
       return new Seat(fresh.name(), Optional.of(old).filter(_ -> wasHere));
     }
-    if (isHere(node, old)) {
+    if (check.isHere(old)) {
       return new Seat(Opening.formerSeat(old.name()), Optional.of(old));
     }
     throw new RefusedException(
@@ -71,37 +69,27 @@ record Seat(String name, Optional<Peer> voter) {
         "say which is this machine's: run the command again with --peer-urls URL");
   }
 
-  private static boolean isHere(Node node, Peer peer) {
-    List<String> told = node.orders().peerUrls();
-    return told.isEmpty()
-        ? RollCall.isLocal(peer)
-        : peer.peerUrls().equals(told.stream().sorted().toList());
-  }
-
-  /// On an empty disk only the address tells that names were mixed up.
-  private void requireOwnAddress(Node node, Opening opening) {
-    Optional<Peer> away = opening.findMember(name).filter(own -> !isHere(node, own));
-    Optional<Peer> other =
-        away.flatMap(
-            _ -> opening.members().stream().filter(member -> isHere(node, member)).findFirst());
-    if (other.isPresent()) {
-      throw new RefusedException(
-          "expected the address of "
-              + name
-              + " on this machine, found that of "
-              + other.get().name()
-              + ", "
-              + other.get().peerUrls(),
-          "correct member.name; if that is right, run the command again with --peer-urls "
-              + String.join(",", away.orElseThrow().peerUrls()));
+  /// A disk that is rescued may be read on any machine, as long as no member is built there.
+  private void requireOwn(Selfcheck check, Opening opening, Optional<Peer> held)
+      throws IOException {
+    Optional<Peer> member = opening.findMember(name);
+    if (member.isPresent()) {
+      check.requireNoOther(member.get(), opening.members());
+    }
+    if (voter.isPresent()
+        && !opening.moved().contains(Opening.memberOf(name))
+        && !(member.isEmpty() && held.equals(voter))) {
+      check.requireOwn(voter.get(), opening.oldVoters());
+    }
+    Optional<Peer> own = voter.filter(check::isHere).or(() -> member).or(() -> voter);
+    if (own.isPresent()) {
+      check.requireDirectories(own.get());
     }
   }
 
   /// One machine that has spoken for two members would make a quorum seem gone.
   private void requireOnlyOne(Node node, Plan plan) throws IOException {
-    Path file = node.machine().workFile(".seat");
-    String before =
-        Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+    String before = node.files().find(FILE).flatMap(Bytes::findUtf8).orElse("");
     for (String other : plan.opening().names()) {
       if (!other.equals(name)
           && before.equals(plan.path(Step.DOWN, other))
@@ -115,6 +103,6 @@ record Seat(String name, Optional<Peer> voter) {
             "begin anew: fireweed recover cancel REPO; then this command on each machine");
       }
     }
-    node.directories().overwrite(file, Bytes.ofUtf8(plan.path(Step.DOWN, name)));
+    node.files().keep(FILE, Bytes.ofUtf8(plan.path(Step.DOWN, name)));
   }
 }

@@ -1,15 +1,30 @@
 /// One machine's part in bringing a cluster back; `docs/recover.md` is the manual.
 ///
 /// [NodeRecovery] goes through a plan on a [Machine], as its [Orders] say. [Drafting] makes the
-/// plan from the [Backups]. [OldQuorum] decides by a [RollCall] whether anything may be stopped,
-/// [Remains] reports what the disk holds, [Directories] puts a new member in its place,
-/// [MemberProcess] stops and starts it. [Joining] enters a cluster that runs. [Agreement] finds out
-/// whether all are in and equal, [Guard] keeps an old member from starting. [Patience] is how all
-/// of them wait.
+/// plan. [Gathering] is the half before the point is fixed, [Rebuilding] the half after. [Entering]
+/// and [Joining] enter a cluster that runs, [Door] waits until all are in and in [Agreement], and
+/// [Guard] keeps an old member from starting.
 ///
-/// [Gathering] is the half before the point is fixed, [Rebuilding] the half after. [Seat] says who
-/// this machine is in a plan, [Pulse] whether backups still see a quorum, and [OldDirectory] that
-/// no write on its disk is passed over. [Door] waits until clients may come in.
+/// | question | answered by |
+/// |---|---|
+/// | who is this machine, and are these its directories? | [Seat], [Selfcheck], [Whereabouts] |
+/// | who else may be a member? | [Census] |
+/// | may a quorum live? | [Vigil], by [OldQuorum], [DownSteps] and [Pulse] |
+/// | is this cluster the one of the backups? | [Descent] |
+/// | is a write on this disk passed over? | [OldDirectory] |
+/// | would all that work tonight? | [Checkup] in each backup, [Readiness] when asked |
+///
+/// These decide, and touch the world only through the interfaces of a [Node], so that a model can
+/// stand in for it:
+///
+/// | interface | on a real machine |
+/// |---|---|
+/// | [Network], asked by a [RollCall] | [SocketNetwork] |
+/// | [Directories], [WorkFiles] | [DiskDirectories] |
+/// | [MemberProcess] | [ShellProcess] |
+/// | [BackupView] | [Backups] |
+/// | [Workshop] | [DiskWorkshop], with [Remains] |
+/// | the time of [Patience] | the system's |
 @NullMarked
 package io.fireweed.recovery.node;
 

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 /// @param oldClusters the ids of those that must not run again
 /// @param oldVoters of which no quorum may live
 /// @param oldLearners their names; they have no vote, but a disk
+/// @param learnerUrls where clients reach those
 /// @param founder who starts alone; nothing if all start together
 public record Opening(
     String id,
@@ -31,11 +32,23 @@ public record Opening(
     List<Long> oldClusters,
     List<Peer> oldVoters,
     List<String> oldLearners,
+    List<String> learnerUrls,
     List<Peer> members,
+    Choice choice,
     Optional<String> founder) {
   private static final String FORMER = "@old";
+  private static final String AS_THEY_WERE = "as-they-were";
+
+  /// Where the members come from.
+  public enum Choice {
+    /// The operator has named them.
+    GIVEN,
+    /// They are the old voters, whoever those turn out to be.
+    AS_THEY_WERE
+  }
 
   public Opening {
+    learnerUrls = List.copyOf(learnerUrls);
     oldClusters = List.copyOf(oldClusters);
     oldVoters = List.copyOf(oldVoters);
     oldLearners = List.copyOf(oldLearners);
@@ -58,7 +71,9 @@ public record Opening(
         label.all("old-cluster").stream().map(id -> Long.parseUnsignedLong(id, 16)).toList(),
         label.all("old").stream().map(Peer::parse).toList(),
         label.all("learner"),
+        label.all("learner-url"),
         label.all("member").stream().map(Peer::parse).toList(),
+        label.all("members").contains(AS_THEY_WERE) ? Choice.AS_THEY_WERE : Choice.GIVEN,
         label.find("founder"));
   }
 
@@ -73,8 +88,34 @@ public record Opening(
         .withAll("old-cluster", oldClusters.stream().map(Long::toHexString).toList())
         .withAll("old", oldVoters.stream().map(Peer::text).toList())
         .withAll("learner", oldLearners)
+        .withAll("learner-url", learnerUrls)
+        .withAll("members", choice == Choice.GIVEN ? List.of() : List.of(AS_THEY_WERE))
         .withAll("member", members.stream().map(Peer::text).toList())
         .withAll("founder", founder.stream().toList());
+  }
+
+  /// {@return this with the voters that the cluster had after its last backup}
+  public Opening withVoters(List<Peer> voters) {
+    List<String> names = Peer.names(voters);
+    boolean follows = choice == Choice.AS_THEY_WERE && names.containsAll(founder.stream().toList());
+    return new Opening(
+        id,
+        cluster,
+        number,
+        time,
+        history,
+        at,
+        oldClusters,
+        voters,
+        oldLearners.stream().filter(name -> !names.contains(name)).toList(),
+        learnerUrls,
+        follows ? Peer.toBeMade(voters) : members,
+        choice,
+        founder);
+  }
+
+  public Optional<Peer> findVoter(String name) {
+    return oldVoters.stream().filter(voter -> voter.name().equals(name)).findFirst();
   }
 
   public Optional<Peer> findMember(String name) {

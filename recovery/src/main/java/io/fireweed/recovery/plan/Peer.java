@@ -3,6 +3,7 @@ package io.fireweed.recovery.plan;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wire.Bytes;
+import java.util.Comparator;
 import java.util.List;
 
 /// A member, as a plan names it.
@@ -21,6 +22,19 @@ public record Peer(String name, long id, List<String> peerUrls, List<String> cli
         row.id().value(),
         row.peerUrls(),
         row.clientUrls());
+  }
+
+  /// {@return whether clients or peers reach it there}
+  public boolean isAt(Address address) {
+    return Address.all(clientUrls).contains(address) || Address.all(peerUrls).contains(address);
+  }
+
+  /// {@return the members of a cluster that is to be made of these}
+  public static List<Peer> toBeMade(List<Peer> peers) {
+    return peers.stream()
+        .map(peer -> new Peer(peer.name, 0, peer.peerUrls, peer.clientUrls))
+        .sorted(Comparator.comparing(Peer::name))
+        .toList();
   }
 
   /// {@return `id|peer URLs|client URLs|name`}

@@ -1,7 +1,9 @@
 package io.fireweed.recovery.plan;
 
+import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +26,7 @@ public final class Plan {
   private static final Duration LIFE = Duration.ofHours(24);
 
   private final Plans files;
-  private final Opening opening;
+  private final Opening first;
 
   /// Whether machines may still act on it.
   public enum State {
@@ -38,9 +40,9 @@ public final class Plan {
     }
   }
 
-  Plan(Plans files, Opening opening) {
+  Plan(Plans files, Opening first) {
     this.files = files;
-    this.opening = opening;
+    this.first = first;
   }
 
   /// {@return the label of a step that has nothing more to say}
@@ -48,12 +50,52 @@ public final class Plan {
     return Label.of(KIND);
   }
 
+  /// {@return what it is about, with the voters that machines have found since it was opened}
   public Opening opening() {
-    return opening;
+    return files.findAmended(id()).orElse(first);
+  }
+
+  /// {@return what it was about when it was opened}
+  public Opening first() {
+    return first;
+  }
+
+  /// {@return the opening by its steps, if that may be another than the first}
+  ///
+  /// The point ends all amendments, and holds the opening that it was fixed for.
+  Optional<Opening> readAmended() throws IOException {
+    Optional<Roster> roster = findRoster();
+    if (has(Step.POINT, "") && (roster.isPresent() || files.hasRead(path(Step.POINT, "")))) {
+      return find(Step.POINT, "").map(Opening::of);
+    }
+    return roster.map(found -> first.withVoters(found.voters()));
+  }
+
+  /// {@return the voters by the furthest member that has told of others than the backups saw}
+  public Optional<Roster> findRoster() throws IOException {
+    return every(Step.VOTERS).stream().map(Roster::of).max(Roster.ORDER);
+  }
+
+  /// {@return the URLs that machines know, and that belonged to no member when they told them}
+  public List<String> addresses() throws IOException {
+    return every(Step.ADDRESSES).stream().flatMap(label -> label.all("url").stream()).toList();
+  }
+
+  /// Also the steps of machines that the plan has no name for.
+  private List<Label> every(Step step) throws IOException {
+    return files.findAll(Plans.FOLDER + "plan-" + id() + "-" + step.word() + ".");
+  }
+
+  /// {@return whether the operator has called an old member lost, by its name or an address}
+  public boolean isLost(String name) {
+    return has(Step.LOST, name)
+        || opening().findVoter(name).stream()
+            .flatMap(voter -> Address.all(voter.clientUrls()).stream())
+            .anyMatch(address -> has(Step.LOST, address.toString()));
   }
 
   public String id() {
-    return opening.id();
+    return first.id();
   }
 
   public State state(Instant now) {
@@ -63,14 +105,16 @@ public final class Plan {
     if (!having(Step.IN).isEmpty() && having(Step.IN).containsAll(expected())) {
       return State.FINISHED;
     }
-    return Duration.between(opening.time(), now).abs().compareTo(LIFE) < 0
+    return Duration.between(opening().time(), now).abs().compareTo(LIFE) < 0
         ? State.OPEN
         : State.EXPIRED;
   }
 
   /// {@return the members that were not left out}
   public List<String> expected() {
-    return Peer.names(opening.members()).stream().filter(name -> !has(Step.WITHOUT, name)).toList();
+    return Peer.names(opening().members()).stream()
+        .filter(name -> !has(Step.WITHOUT, name))
+        .toList();
   }
 
   /// {@return the machines whose reports the point waits for}
@@ -78,13 +122,13 @@ public final class Plan {
   /// One that is lost is waited for only if the cluster is to start with it.
   public List<String> unreported() throws IOException {
     List<String> starters = starters();
-    Set<String> stopped = stoppedBy(Step.REPORT);
-    return opening.names().stream()
+    Set<String> stopped = stoppedBy(Step.REPORT, opening().oldVoters());
+    return opening().names().stream()
         .filter(name -> !has(Step.REPORT, name) && !has(Step.WITHOUT, name))
         .filter(
             name ->
                 starters.contains(name)
-                    || !(has(Step.LOST, Opening.memberOf(name))
+                    || !(isLost(Opening.memberOf(name))
                         || stopped.contains(Opening.memberOf(name))))
         .toList();
   }
@@ -94,7 +138,7 @@ public final class Plan {
   /// A machine that works from a copy cannot record that it was built, so it joins afterwards.
   public List<String> starters() throws IOException {
     List<String> starters = new ArrayList<>();
-    for (String name : opening.founder().map(List::of).orElseGet(this::expected)) {
+    for (String name : opening().founder().map(List::of).orElseGet(this::expected)) {
       if (find(Step.REPORT, name)
           .flatMap(label -> label.find("access"))
           .filter("copy"::equals)
@@ -117,7 +161,7 @@ public final class Plan {
 
   /// {@return whether it seems expired only because it was opened after `now`}
   public boolean isAheadOf(Instant now) {
-    return state(now) == State.EXPIRED && opening.time().isAfter(now);
+    return state(now) == State.EXPIRED && opening().time().isAfter(now);
   }
 
   /// Gives its cluster up.
@@ -146,7 +190,7 @@ public final class Plan {
   }
 
   private List<String> made() {
-    return opening.names().stream()
+    return opening().names().stream()
         .filter(name -> has(Step.BUILT, name) || has(Step.IN, name))
         .toList();
   }
@@ -154,7 +198,7 @@ public final class Plan {
   /// {@return the voters of the furthest disk, if the plan lacks one of them and it has that
   /// revision}
   public Optional<List<Peer>> findLaterVoters(long revision) throws IOException {
-    return findDiskVoters(revision).filter(voters -> !opening.unknown(voters).isEmpty());
+    return findDiskVoters(revision).filter(voters -> !opening().unknown(voters).isEmpty());
   }
 
   /// {@return the voters of the furthest disk, if it has that revision}
@@ -178,7 +222,7 @@ public final class Plan {
   }
 
   public List<String> having(Step step) {
-    return opening.names().stream().filter(name -> has(step, name)).toList();
+    return opening().names().stream().filter(name -> has(step, name)).toList();
   }
 
   public Optional<Label> find(Step step, String about) throws IOException {
@@ -195,9 +239,25 @@ public final class Plan {
     Label _ = write(step, about, blank());
   }
 
+  /// Writes a step in place of what it held.
+  public void renew(Step step, String about, Label content) throws IOException {
+    files.replace(path(step, about), content);
+  }
+
+  /// {@return a step that is renewed, as it is now}
+  public Optional<Label> findRenewed(Step step, String about) throws IOException {
+    files.forget(path(step, about));
+    return find(step, about);
+  }
+
+  /// Takes back that a member is down.
+  public void retract(String member) throws IOException {
+    files.delete(path(Step.DOWN, member));
+  }
+
   /// Takes back that a member is down, and ends a plan that nothing else has been written to.
   public void withdraw(String member) throws IOException {
-    files.delete(path(Step.DOWN, member));
+    retract(member);
     if (having(Step.DOWN).isEmpty()
         && having(Step.REPORT).isEmpty()
         && find(Step.OPEN, "").filter(label -> label.find("by").isPresent()).isPresent()) {
@@ -205,13 +265,48 @@ public final class Plan {
     }
   }
 
-  /// {@return the old voters that a kind of step tells to be stopped}
-  public Set<String> stoppedBy(Step step) throws IOException {
+  /// {@return those of some voters that a kind of step tells to be stopped}
+  public Set<String> stoppedBy(Step step, List<Peer> voters) throws IOException {
     Set<String> stopped = new TreeSet<>();
-    for (String name : having(step)) {
-      find(step, name).ifPresent(label -> stopped.addAll(label.all("stopped")));
+    for (Label label : every(step)) {
+      stopped.addAll(stoppedBy(label, voters));
     }
     return stopped;
+  }
+
+  /// {@return the same by one step} A name may have been another machine's when it was written.
+  public static List<String> stoppedBy(Label step, List<Peer> voters) {
+    List<String> urls = step.all("stopped-at");
+    return Peer.names(
+        voters.stream()
+            .filter(
+                voter ->
+                    step.all("stopped").contains(voter.name())
+                        && (urls.isEmpty() || urls.equals(voter.peerUrls())))
+            .toList());
+  }
+
+  /// {@return a step that tells a voter to be stopped}
+  public static Label stopping(Label step, Optional<Peer> voter) {
+    return step.withAll("stopped", voter.map(Peer::name).stream().toList())
+        .withAll("stopped-at", voter.map(Peer::peerUrls).orElse(List.of()));
+  }
+
+  /// {@return the names under which another machine has reported than the one that has them now}
+  public List<String> misreported() throws IOException {
+    List<String> names = new ArrayList<>();
+    for (String name : having(Step.REPORT)) {
+      if (find(Step.REPORT, name)
+          .filter(
+              label ->
+                  label.all("stopped").stream()
+                          .anyMatch(Peer.names(opening().oldVoters())::contains)
+                      && stoppedBy(label, opening().oldVoters()).isEmpty())
+          .isPresent()) {
+        names.add(name);
+      }
+    }
+    return names;
   }
 
   public SortedMap<String, Report> reports() throws IOException {
@@ -233,7 +328,7 @@ public final class Plan {
             Step.POINT,
             "",
             verdict
-                .into(opening.label())
+                .into(opening().label())
                 .withAll("object", objects.stream().map(ObjectName::text).toList()));
   }
 
@@ -244,7 +339,15 @@ public final class Plan {
   /// {@return the verdict, once it is certain that no machine acts on another}
   public Verdict confirmVerdict() throws IOException {
     Verdict verdict = findVerdict().orElseThrow();
-    note(Step.POINT, verdict.digest());
+    Opening fixed = Opening.of(find(Step.POINT, "").orElseThrow());
+    note(
+        Step.POINT,
+        verdict.digest()
+            + (fixed.members().equals(first.members())
+                ? ""
+                : Sha256Trailer.of(fixed.label().encode(Keys.NONE).segment())
+                    .slice(0, Integer.BYTES)
+                    .toHex()));
     files.refresh();
     if (files.count(Plans.FOLDER + "plan-" + id() + "-point.") > 2) {
       throw new RefusedException(

@@ -37,13 +37,14 @@ public final class Plans {
   private final String cluster;
   private final Set<String> listed = new TreeSet<>();
 
-  /// Files never change, so what was read once is kept.
+  /// Only `down` ever changes, so what was read once is kept.
   private final Map<String, Label> labels = new HashMap<>();
 
   /// What this process wrote is there, whatever a list says.
   private final Set<String> written = new HashSet<>();
 
   private final List<Plan> plans = new ArrayList<>();
+  private final Map<String, Opening> amended = new HashMap<>();
 
   public Plans(Repository repository, String cluster) throws IOException {
     this.repository = repository;
@@ -68,6 +69,13 @@ public final class Plans {
     openings.values().stream()
         .sorted(Comparator.comparingLong(Opening::number))
         .forEach(opening -> plans.add(new Plan(this, opening)));
+    for (Plan plan : plans) {
+      plan.readAmended().ifPresent(opening -> amended.put(plan.id(), opening));
+    }
+  }
+
+  public Repository repository() {
+    return repository;
   }
 
   public String cluster() {
@@ -127,7 +135,7 @@ public final class Plans {
             + plan.opening().time()
             + " expected open, found "
             + (plan.state(now) == Plan.State.OPEN ? "a later one" : plan.state(now).word()),
-        "if the cluster runs: fireweed node join; if not, go by a new plan: fireweed node recover, without --plan");
+        "if the cluster runs: fireweed node join; if not, go by a new plan, without --plan: fireweed node recover");
   }
 
   public Plan require(String id) {
@@ -229,6 +237,34 @@ public final class Plans {
     Label _ = plan.write(Step.OPEN, "", label);
     refresh();
     return plan;
+  }
+
+  Optional<Opening> findAmended(String id) {
+    return Optional.ofNullable(amended.get(id));
+  }
+
+  boolean hasRead(String path) {
+    return labels.containsKey(path);
+  }
+
+  void forget(String path) {
+    labels.remove(path);
+  }
+
+  List<Label> findAll(String prefix) throws IOException {
+    List<Label> found = new ArrayList<>();
+    for (String path : List.copyOf(listed)) {
+      if (path.startsWith(prefix) && path.endsWith(".txt")) {
+        find(path).ifPresent(found::add);
+      }
+    }
+    return found;
+  }
+
+  void replace(String path, Label content) throws IOException {
+    Label label = content.with("step", path.substring(FOLDER.length()));
+    repository.store().put(path, label.encode(repository.keys()));
+    remember(path, label);
   }
 
   boolean has(String path) {

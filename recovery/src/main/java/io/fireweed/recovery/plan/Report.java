@@ -6,6 +6,7 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wire.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What a machine tells when it has stopped its member.
 ///
@@ -55,6 +56,21 @@ public record Report(
                     "a plan expected a release from 3.4 to 3.7, found "
                         + Bytes.ofUtf8(label.text("release")),
                     "upgrade fireweed"));
+  }
+
+  /// {@return this in other words, and with more doubts}
+  public Report told(String words, List<String> more) {
+    return new Report(
+        stopped,
+        words,
+        logEnd,
+        committed,
+        whole,
+        witness,
+        Stream.concat(doubts.stream(), more.stream()).toList(),
+        release,
+        startRevision,
+        trace);
   }
 
   public Label label() {

@@ -5,7 +5,11 @@ import java.util.Locale;
 /// The files of a plan, in the order in which they come. Most are about one member.
 public enum Step {
   OPEN,
-  /// Its machine has found that it does not run, and has touched nothing.
+  /// Its machine knows addresses that belong to no member of the plan.
+  ADDRESSES,
+  /// Its machine has found other voters than the backups saw.
+  VOTERS,
+  /// Its machine has found that it does not run, and has touched nothing. Renewed while it waits.
   DOWN,
   /// The operator says that it does not run.
   LOST,

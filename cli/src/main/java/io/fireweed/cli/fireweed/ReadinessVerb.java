@@ -1,0 +1,95 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.command.ProgressLine;
+import io.fireweed.cli.print.Json;
+import io.fireweed.recovery.node.Machine;
+import io.fireweed.recovery.node.Readiness;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+
+/// `fireweed doctor -c FILE`.
+final class ReadinessVerb {
+  static final String DETAILS =
+      """
+      Without DIR it answers whether a recovery would work tonight. It holds member: against the
+      member that runs, tries the store, builds the newest point, and looks at room, the guard,
+      and what the other machines have found in their backups. It never runs start or stop.
+      For encrypted backups, give --identity.
+
+      JSON, stable: verdict (ready, not-ready), checks[] {part, state (ok, warning, failed),
+      message, next}. Exit codes: 0 ready; 3 not ready; 2 a mistake in the configuration.
+      """;
+
+  private ReadinessVerb() {}
+
+  static ExitCode run(Invocation call) throws IOException {
+    WriteOut format = WriteOut.of(call);
+    Machine machine = NodeVerbs.machine(call, Configuration.read(call));
+    List<Readiness.Item> items;
+    try (RepositoryAccess access = RepositoryAccess.open(call);
+        Scratch scratch = RepositoryAccess.scratch(call);
+        ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
+      items =
+          new Readiness(machine, access.repository(), Instant.now())
+              .examine(
+                  () -> StoreProbe.run(access.repository().store(), call.terminal().err()),
+                  RecoverVerb.given(call, "history"),
+                  scratch,
+                  progress);
+    }
+    boolean isReady = items.stream().noneMatch(item -> item.state() == Readiness.State.FAILED);
+    PrintStream out = call.terminal().out();
+    switch (format) {
+      case TABLE -> {
+        for (Readiness.Item item : items) {
+          out.println(
+              "%-8s %-9s %s"
+                  .formatted(
+                      item.state() == Readiness.State.OK ? "ok" : item.state(),
+                      word(item.part()),
+                      PointsPrinter.shown(item.message().replaceAll("\\s*\n\\s*", "; "))));
+          item.next().ifPresent(next -> out.println("  next: " + next));
+        }
+        out.println(
+            isReady
+                ? "verdict  ready"
+                    + (items.stream().anyMatch(item -> item.state() != Readiness.State.OK)
+                        ? ", but see the warnings"
+                        : "")
+                : "verdict  not ready: a recovery would stumble over what has FAILED");
+      }
+      case JSON -> {
+        Json json =
+            new Json()
+                .beginObject()
+                .name("verdict")
+                .value(isReady ? "ready" : "not-ready")
+                .name("checks")
+                .beginArray();
+        for (Readiness.Item item : items) {
+          json.beginObject()
+              .name("part")
+              .value(word(item.part()))
+              .name("state")
+              .value(word(item.state()))
+              .name("message")
+              .value(item.message());
+          item.next().ifPresent(next -> json.name("next").value(next));
+          json.end();
+        }
+        out.println(json.end().end());
+      }
+    }
+    return isReady ? ExitCode.DONE : ExitCode.DAMAGED;
+  }
+
+  private static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+}

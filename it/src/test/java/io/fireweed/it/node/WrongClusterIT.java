@@ -1,0 +1,207 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.api.rpc.DefragmentRequest;
+import io.fireweed.api.rpc.MemberRemoveRequest;
+import io.fireweed.client.Rpc;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.it.manual.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Neither silence nor another cluster is taken for an answer.
+class WrongClusterIT extends Scenarios {
+  /// Backs up `m1` as a cluster of one, which then grows to three without a backup.
+  private void growUnseen() {
+    site.size = 1;
+    site.begin();
+    site.size = 3;
+    for (Box box : List.of(m2, m3)) {
+      box.node("join --peer-urls " + box.peerUrl).ends(0);
+    }
+    site.write("grown");
+  }
+
+  private static String address(Box box) {
+    return box.endpoint().host() + ":" + box.endpoint().port();
+  }
+
+  /// On loopback the two are dead for a while, which looks the same from `m1`.
+  @Test
+  @Slow
+  void aSilentAddressThatNoBackupSawCountsAsAlive() throws IOException {
+    growUnseen();
+    site.all().forEach(Box::kill);
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.node("recover --timeout 1s").ends(4, "counts as alive", address(m2), address(m3));
+    m1.node("recover --timeout 1s --lost " + m2.clientUrl).ends(4, "--lost " + address(m3));
+    assertThat(m1.findPid()).isEmpty();
+    site.recover();
+    assertThat(site.plans().all()).hasSize(1);
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void addressesCanBeCalledLostUnlessSomethingListensThere() throws IOException {
+    growUnseen();
+    site.lose(m1, m2);
+    m3.signal("STOP");
+    site.awaitStaleBackup();
+    Call call =
+        m1.node("recover --lost " + address(m2) + "," + m3.clientUrl)
+            .says("take connections but do not answer");
+    m3.wipe();
+    call.ends(0);
+    site.forgetAllBut(Map.of("base", "base", "segment", "segment", "last", "segment"));
+    site.requireRecovered(List.of(m1));
+  }
+
+  @Test
+  @Slow
+  void aMemberThatWasReplacedSinceTheBackupNeedsOnePlan() throws IOException {
+    site.begin();
+    long third = m3.header().getMemberId();
+    site.lose(m3);
+    m1.ask(
+        client ->
+            client.members().size() == 2
+                || client
+                    .ask(Rpc.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(third).build())
+                    .hasHeader());
+    Box m4 = site.add("m4");
+    List<Box> members = List.of(m1, m2, m4);
+    members.forEach(box -> box.listed = Optional.of(members));
+    m4.node("join --peer-urls " + m4.peerUrl).ends(0);
+    site.write("newer");
+    m2.kill();
+    site.lose(m1, m4);
+    site.awaitStaleBackup();
+    Call first = m4.node("recover").says("count as alive");
+    assertThat(site.finish(List.of(first, m1.node("recover"), m2.node("recover")), 0))
+        .contains("the plan now counts");
+    assertThat(site.plans().all()).hasSize(1);
+    site.requireRecovered(members);
+    site.requireBackupsGoOn();
+  }
+
+  /// Leaves `m1` stopped with all data, and `m3` running as an empty cluster of one.
+  private void startTheThirdEmpty() throws IOException {
+    loseAllButTheFirst();
+    m1.kill();
+    m3.founding = Optional.of(List.of(m3));
+    m3.start();
+    assertThat(m3.keys()).isEmpty();
+  }
+
+  @Test
+  void anEmptyClusterIsNeitherAdvisedNorJoinedNorCalledHealed() throws IOException {
+    startTheThirdEmpty();
+    assertThat(m1.node("recover").ends(4, "do not continue", "[m3]").text())
+        .doesNotContain("node join", "heal");
+    m1.node("join --peer-urls " + m1.peerUrl).ends(4, "do not continue", "--accept-other-history");
+    assertThat(m1.kept()).isEmpty();
+    m3.node("wait --all --timeout 1s").ends(6, "do not continue");
+    m3.node("wait --all --accept-other-history").ends(0);
+    m3.kill();
+    site.recover();
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void whatAJoinHasPutAsideCountsInTheRecovery() throws IOException {
+    startTheThirdEmpty();
+    m1.node("join --accept-other-history --peer-urls " + m1.peerUrl).ends(0, "before-join");
+    site.all().forEach(Box::kill);
+    assertThat(site.recover()).contains("kept as " + m1.data + ".before-join");
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void anEmptyClusterWithTheOldIdsIsNotHealedOnceItIsBackedUp() throws IOException {
+    loseAllButTheFirst();
+    String old = "--history " + site.catalog().folders().getFirst().id();
+    m1.kill();
+    List.of(m2, m3).forEach(Box::start);
+    Map<String, String> acknowledged = Map.copyOf(site.acknowledged);
+    List.of("a", "b", "c", "d", "e").forEach(word -> site.write(word, List.of(m2, m3)));
+    site.forgetAllBut(acknowledged);
+    m1.node("join").ends(4, "reads differently");
+    m2.fireweed("backup").ends(3, "saved up to");
+    assertThat(m1.node("recover " + old).ends(4, "do not continue").text())
+        .doesNotContain("node join", "heal");
+    m1.node("join").ends(4, "--history");
+    site.lose(m2, m3);
+    site.onEach(site.all(), "recover " + old, 0);
+    assertThat(m1.keys()).isEqualTo(acknowledged);
+  }
+
+  /// A frozen member is as silent as one on a loaded machine, and may be a quorum by itself.
+  @Test
+  @Slow
+  void aSlowClusterOfOneIsNotStopped() throws IOException {
+    startTheThirdEmpty();
+    m3.ask(client -> client.ask(Rpc.DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
+    m3.signal("STOP");
+    site.awaitStaleBackup();
+    m3.node("recover --lost m1,m2").ends(4, "may only be slow");
+    assertThat(m3.findPid()).isPresent();
+  }
+
+  @Test
+  @Slow
+  void theGuardRemembersARecoveryWithoutTheStoreAndTheDataDirectory() throws IOException {
+    loseAllButTheFirst();
+    site.recover();
+    m2.otherRepository = Optional.of("file:" + site.folder.resolve("unmounted"));
+    m2.fireweed("node guard").ends(0);
+    Path needs =
+        new LocalDisk()
+            .list(m2.home.resolve("work")).stream()
+                .filter(file -> file.toString().endsWith(".needs"))
+                .findFirst()
+                .orElseThrow();
+    assertThat(Path.of(Files.readString(needs))).exists();
+    m2.wipe();
+    assertThat(Path.of(Files.readString(needs))).doesNotExist();
+    m2.fireweed("node guard").ends(4, "has replaced", "fireweed node join");
+    m2.otherRepository = Optional.empty();
+    m2.node("join").ends(0);
+    assertThat(Path.of(Files.readString(needs))).exists();
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void aWipedSingleMemberIsNotToldToJoin() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.wipe();
+    m1.node("join").ends(4, "only member", "fireweed node recover");
+    m1.node("recover").ends(0);
+    m1.wipe();
+    assertThat(m1.fireweed("node guard").ends(4, "fireweed node recover").text())
+        .doesNotContain("node join");
+    m1.node("recover").ends(0);
+    site.requireRecovered(List.of(m1));
+  }
+
+  @Test
+  @Slow
+  void theHintToLeaveAMachineOutSaysWhatIsLost() throws IOException {
+    loseAllButTheFirst();
+    m1.kill();
+    site.awaitStaleBackup();
+    m3.node("recover");
+    m2.node("recover").says("--without m1, which loses the writes");
+  }
+}

@@ -1,0 +1,188 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.FreePorts;
+import io.fireweed.it.manual.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// The configuration is checked where it can be: in peace, and before anything is stopped.
+class WrongSettingsIT extends Scenarios {
+  private void backUpEverywhere(List<Box> boxes) {
+    boxes.forEach(site::backup);
+  }
+
+  private Call monitor() {
+    return m1.fireweed("points --max-age 1h");
+  }
+
+  @Test
+  void aMistypedDataDirectoryShowsInPeaceAndStopsNothingAtNight() throws IOException {
+    site.begin();
+    backUpEverywhere(site.all());
+    monitor().ends(0);
+    m1.fireweed("doctor").ends(0, "verdict  ready", "[m1, m2, m3] save here");
+    m1.configuredData = Optional.of(m1.home.resolve("elsewhere/data"));
+    m1.fireweed("backup").ends(0, "member.data-dir", m1.data.toString(), "saved up to");
+    monitor().ends(3, "member.data-dir");
+    m1.fireweed("doctor").ends(3, "FAILED   settings  member.data-dir", "not ready");
+    m2.fireweed("doctor -w json").ends(3, "\"part\":\"machines\",\"state\":\"failed\"");
+
+    site.write("newer");
+    site.lose(m2, m3);
+    List<Call> others = List.of(m2.node("recover"), m3.node("recover"));
+    m1.node("recover").ends(4, "member.data-dir", m1.data.toString(), "nothing was touched");
+    assertThat(m1.findPid()).isPresent();
+    m1.kill();
+    m1.node("recover").ends(4, "as the backups saw", m1.data.toString());
+    m1.configuredData = Optional.empty();
+    site.finish(List.of(m1.node("recover"), others.getFirst(), others.getLast()), 0);
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void aDirectoryBesideTheMistypedOneCountsWithoutAnyBackupOfThatMachine() throws IOException {
+    site.begin();
+    site.write("newer");
+    m2.kill();
+    site.lose(m1, m3);
+    m2.configuredData = Optional.of(m2.data.resolveSibling("dtaa"));
+    List<Call> others = List.of(m1.node("recover"), m3.node("recover"));
+    m2.node("recover").ends(4, "member.data-dir", m2.data + " is at revision");
+    assertThat(m2.data.resolveSibling("dtaa")).doesNotExist();
+    m2.configuredData = Optional.empty();
+    site.finish(List.of(m2.node("recover"), others.getFirst(), others.getLast()), 0);
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void aLogThatTheConfigurationDoesNotNameIsFound() throws IOException {
+    m1.keepWalApart();
+    site.begin();
+    Path forgetful =
+        Files.writeString(
+            m1.home.resolve("forgetful.yaml"),
+            Files.readString(m1.configure()).replaceFirst(", wal-dir: '[^']*'", ""));
+    m1.fireweed("doctor -c " + forgetful).ends(3, "member.wal-dir", m1.walDir().toString());
+    site.write("newer");
+    site.lose(m2, m3);
+    m1.node("recover -c " + forgetful).ends(4, "member.wal-dir", "nothing was touched");
+    site.recover();
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void aCopiedNameRemovesNobody() throws IOException {
+    site.size = 5;
+    site.add("m4");
+    Box m5 = site.add("m5");
+    site.begin();
+    long first = m1.header().getMemberId();
+    m1.kill();
+    m5.wipe();
+    m5.configuredName = "m1";
+    m5.node("join").ends(4, "member.name", "nothing was touched");
+    m5.node("join --peer-urls " + m5.peerUrl).ends(4, "member.name", "m5");
+    m1.start();
+    assertThat(m1.header().getMemberId()).isEqualTo(first);
+    m5.configuredName = "m5";
+    m5.node("join").ends(0);
+    site.requireOneCluster(site.all());
+  }
+
+  @Test
+  @Slow
+  void aStopThatFailsIsShown() throws IOException {
+    site.begin();
+    site.lose(m3);
+    Path failing =
+        Files.writeString(
+            m3.home.resolve("failing.yaml"),
+            Files.readString(m3.configure())
+                .replaceFirst("stop: '[^']*'", "stop: 'echo no such unit; exit 1'"));
+    m3.node("join -c " + failing)
+        .ends(0, "warning: member.stop expected to end with 0, found 1", "no such unit");
+    site.requireOneCluster(site.all());
+  }
+
+  @Test
+  @Slow
+  void aRepositoryOnEachMachinesOwnDiskIsAnAlarm() throws IOException {
+    site.all()
+        .forEach(box -> box.otherRepository = Optional.of("file:" + box.home.resolve("repo")));
+    site.begin();
+    backUpEverywhere(site.all());
+    for (Box box : site.all()) {
+      box.fireweed("doctor").ends(3, "this machine's own disk");
+      box.fireweed("points --max-age 1h").ends(3, "this machine's own disk");
+    }
+    site.lose(m1, m2, m3);
+    m2.node("recover").says("this machine's own disk").abandon();
+  }
+
+  @Test
+  @Slow
+  void everySettingIsHeldAgainstTheMemberAndNoCommandIsRun() throws IOException {
+    site.begin();
+    backUpEverywhere(site.all());
+    String right = Files.readString(m1.configure());
+    Path ran = m1.home.resolve("ran");
+    Map<String, List<String>> mistakes =
+        Map.of(
+            "member.name expected m1", List.of("name: m1", "name: m2"),
+            "member.release expected", List.of("name: m1", "name: m1, release: 3.6"),
+            "member.founder expected one of", List.of("name: m1", "name: m1, founder: m9"),
+            "member.start expected a program",
+                List.of("start: '[^']*'", "start: 'sytsemctl start etcd'"),
+            "member.start expected a script", List.of("/start", "/strat"),
+            "member.stop expected a command for /bin/sh",
+                List.of("stop: '[^']*'", "stop: 'touch " + ran + "; if'"),
+            "member.stop expected a command, found none", List.of(", stop: '[^']*'", ""),
+            "expected every member, found none for [m3]", List.of("," + m3.clientUrl, ""),
+            "which a recovery would wait for",
+                List.of(
+                    m3.clientUrl,
+                    m3.clientUrl
+                        + ","
+                        + m3.clientUrl.replaceFirst(":\\d+$", ":" + FreePorts.one())));
+    Path wrong = m1.home.resolve("wrong.yaml");
+    for (Map.Entry<String, List<String>> mistake : mistakes.entrySet()) {
+      Files.writeString(
+          wrong, right.replaceFirst(mistake.getValue().getFirst(), mistake.getValue().getLast()));
+      m1.fireweed("doctor -c " + wrong).ends(3, mistake.getKey());
+      m1.fireweed("backup -c " + wrong).ends(0, mistake.getKey());
+      monitor().ends(3, mistake.getKey());
+    }
+    Files.writeString(
+        wrong,
+        right
+            .replaceFirst("start: '[^']*'", "start: 'touch " + ran + "'")
+            .replaceFirst("stop: '[^']*'", "stop: 'touch " + ran + " && true'"));
+    m1.fireweed("doctor -c " + wrong).ends(0);
+    m1.fireweed("backup -c " + wrong).ends(0);
+    monitor().ends(0);
+    assertThat(ran).doesNotExist();
+  }
+
+  @Test
+  @Slow
+  void aFlagThatWouldSplitTheClusterAtEachStartIsAnAlarm() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.fireweed("doctor").ends(0);
+    m1.kill();
+    site.etcdFlags = "--force-new-cluster";
+    m1.start();
+    m1.header();
+    m1.fireweed("doctor").ends(3, "--force-new-cluster");
+  }
+}

@@ -1,0 +1,69 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.format.schema.MemberRow;
+import io.fireweed.recovery.plan.Offer;
+import io.fireweed.recovery.plan.Opening;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// What the decisions of a recovery need to know of one cluster's backups.
+public interface BackupView {
+  /// What a point that restores holds.
+  ///
+  /// @param history of the folder that it is built from
+  /// @param line the ids of all folders with that history
+  /// @param losses what it is known to lack
+  record Saved(
+      long revision,
+      long dbBytes,
+      String history,
+      List<String> line,
+      List<MemberRow> members,
+      List<String> losses) {
+    public Saved {
+      losses = List.copyOf(losses);
+      line = List.copyOf(line);
+      members = List.copyOf(members);
+    }
+  }
+
+  /// {@return the list as of the last [#refresh]}
+  Catalog catalog();
+
+  void refresh() throws IOException;
+
+  /// Builds a point, and so refuses one that does not restore.
+  Saved read(Moment moment, Optional<String> history) throws IOException;
+
+  /// The same for what the repository alone has for a plan.
+  Saved read(Opening opening) throws IOException;
+
+  /// {@return the objects of an offer, from its base on}
+  List<ObjectName> objects(Offer offer);
+
+  default Repository repository() {
+    return catalog().repository();
+  }
+
+  /// {@return the heads as they are now, by their paths}
+  default Map<String, Head> heads() throws IOException {
+    Map<String, Head> heads = new HashMap<>();
+    for (Folder folder : catalog().folders()) {
+      if (folder.head().isPresent()) {
+        repository()
+            .findLabel(folder.headPath(), Head.NAME)
+            .ifPresent(label -> heads.put(folder.headPath(), Head.of(label)));
+      }
+    }
+    return heads;
+  }
+}

@@ -1,0 +1,242 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.recovery.plan.Address;
+import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Roster;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Who else may belong to the old cluster: it may have changed since its last backup.
+///
+/// A **stranger** is an address that some machine knows, and that belongs to no member of the plan.
+/// One that is silent may be a quorum by itself. It stops being a stranger when a member that is as
+/// far as the backups tells whose it is.
+final class Census {
+  /// A machine that stopped its backups long before the others knows nothing that they lack.
+  private static final Duration HEAD_LIFE = Duration.ofDays(1);
+
+  private static final Set<String> OWN_HOSTS = Set.of("localhost", "127.0.0.1", "[::1]");
+
+  private final Node node;
+  private final List<KnownEndpoint> known = new ArrayList<>();
+
+  Census(Node node) {
+    this.node = node;
+    node.machine()
+        .cluster()
+        .client()
+        .endpoints()
+        .forEach(endpoint -> known.add(new KnownEndpoint(endpoint.toString(), Optional.empty())));
+    List<Head> heads = heads().toList();
+    Instant newest =
+        heads.stream().map(Head::reached).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
+    heads.stream()
+        .filter(head -> head.reached().plus(HEAD_LIFE).isAfter(newest))
+        .forEach(head -> known.addAll(KnownEndpoint.all(head)));
+  }
+
+  private Stream<Head> heads() {
+    return node.backups().catalog().folders().stream().flatMap(folder -> folder.head().stream());
+  }
+
+  /// What is asked about: a plan as it was opened and as it is, and what other machines have told.
+  record Subject(Opening first, Opening opening, List<String> urls) {
+    static Subject of(Plan plan) throws IOException {
+      return new Subject(plan.first(), plan.opening(), plan.addresses());
+    }
+
+    List<Peer> peers() {
+      return Stream.of(opening.oldVoters(), opening.members(), first.oldVoters())
+          .flatMap(List::stream)
+          .distinct()
+          .toList();
+    }
+
+    boolean has(String name) {
+      return opening.names().contains(name) || first.names().contains(name);
+    }
+  }
+
+  /// {@return the answers at every address that is known}
+  RollCall call(Subject subject) throws IOException {
+    return node.rollCall(
+        Stream.concat(
+                Stream.concat(
+                        subject.opening().oldVoters().stream(),
+                        subject.first().oldVoters().stream())
+                    .flatMap(peer -> peer.clientUrls().stream()),
+                strangerUrls(subject).stream())
+            .toList(),
+        RollCall.Haste.THOROUGH);
+  }
+
+  private List<String> strangerUrls(Subject subject) {
+    List<Address> spokenFor =
+        Address.all(
+            Stream.concat(
+                    subject.first().learnerUrls().stream(),
+                    known.stream()
+                        .filter(one -> one.member().filter(subject::has).isPresent())
+                        .map(KnownEndpoint::url))
+                .toList());
+    return Stream.concat(known.stream().map(KnownEndpoint::url), subject.urls().stream())
+        .distinct()
+        .filter(
+            url ->
+                Address.find(url)
+                    .filter(
+                        address ->
+                            !spokenFor.contains(address)
+                                && subject.peers().stream()
+                                    .noneMatch(peer -> belongs(node.network(), address, peer)))
+                    .isPresent())
+        .toList();
+  }
+
+  /// Clients may know a member by another name than it advertises.
+  static boolean belongs(Network network, Address address, Peer peer) {
+    List<Address> clients = Address.all(peer.clientUrls());
+    if (!clients.isEmpty() && clients.stream().noneMatch(one -> one.port() == address.port())) {
+      return false;
+    }
+    List<String> hosts =
+        Stream.concat(clients.stream(), Address.all(peer.peerUrls()).stream())
+            .map(Address::host)
+            .toList();
+    return hosts.contains(address.host())
+        || (OWN_HOSTS.contains(address.host())
+            && hosts.stream().noneMatch(host -> host.startsWith("127.")))
+        || hosts.stream().anyMatch(host -> network.isSameHost(host, address.host()));
+  }
+
+  boolean hasStrangers(Subject subject) {
+    return !strangerUrls(subject).isEmpty();
+  }
+
+  /// {@return the strangers that have not answered}
+  List<Address> silent(Subject subject, RollCall call) {
+    List<Address> heard =
+        call.answers().stream().flatMap(voice -> Address.find(voice.endpoint()).stream()).toList();
+    return Address.all(strangerUrls(subject)).stream()
+        .filter(address -> !heard.contains(address))
+        .distinct()
+        .toList();
+  }
+
+  /// {@return whether this machine may be a member that the plan has still to learn of}
+  boolean mayBeNew(Opening opening, List<Address> strangers) throws IOException {
+    Optional<Peer> own = opening.findVoter(node.machine().name());
+    return strangers.stream().anyMatch(node.network()::isLocal)
+        && !(own.isPresent() && new Selfcheck(node).isKnownAs(own.get()));
+  }
+
+  /// Writes into the plan what this machine knows, or has just heard, and the plan lacks.
+  void tell(Plan plan, RollCall call) throws IOException {
+    Optional<Roster> roster = findRoster(Subject.of(plan), call);
+    if (roster.isPresent()) {
+      tell(plan, roster.get());
+    }
+    List<String> urls = strangerUrls(Subject.of(plan));
+    if (!plan.addresses().containsAll(urls)) {
+      Label _ =
+          plan.write(Step.ADDRESSES, node.machine().name(), Plan.blank().withAll("url", urls));
+    }
+  }
+
+  /// Amends the plan, if that member knows better.
+  void tell(Plan plan, Roster roster) throws IOException {
+    if (isNews(plan.opening(), roster)
+        && !plan.has(Step.POINT, "")
+        && !plan.has(Step.VOTERS, node.machine().name())
+        && plan.findRoster().filter(told -> Roster.ORDER.compare(told, roster) >= 0).isEmpty()) {
+      node.patience()
+          .say(
+              "the voters have changed since the last backup; the plan now counts "
+                  + Peer.names(roster.voters()));
+      Label _ = plan.write(Step.VOTERS, node.machine().name(), roster.label());
+      node.refresh(plan);
+    }
+  }
+
+  /// {@return other voters than the plan's, by the furthest member that answers or by this disk}
+  Optional<Roster> findRoster(Subject subject, RollCall call) throws IOException {
+    List<Roster> rosters = new ArrayList<>();
+    for (RollCall.Voice voice : call.voices()) {
+      rosters.add(
+          new Roster(
+              voice.clusterId(),
+              voice.status().getHeader().getRevision(),
+              voice.status().getRaftAppliedIndex(),
+              voice.members().stream()
+                  .filter(member -> !member.getIsLearner() && !member.getName().isEmpty())
+                  .map(RollCall::peerOf)
+                  .toList()));
+    }
+    if (node.orders().directory() != Orders.Directory.IGNORE) {
+      node.directories()
+          .findRoster()
+          .filter(roster -> isBorneOut(subject, roster))
+          .ifPresent(rosters::add);
+    }
+    List<Roster> current = new ArrayList<>();
+    for (Roster roster : rosters) {
+      if (isCurrent(subject.opening(), roster)) {
+        current.add(roster);
+      }
+    }
+    return current.stream()
+        .max(Roster.ORDER)
+        .filter(roster -> !subject.opening().unknown(roster.voters()).isEmpty());
+  }
+
+  /// A db may list members that are long gone, so each new one must be known from elsewhere too.
+  private boolean isBorneOut(Subject subject, Roster roster) {
+    List<Address> strangers = Address.all(strangerUrls(subject));
+    Decisions decisions = node.orders().decisions();
+    return Set.copyOf(Peer.names(roster.voters())).size() == roster.voters().size()
+        && subject.opening().unknown(roster.voters()).stream()
+            .allMatch(
+                voter ->
+                    voter.name().equals(node.machine().name())
+                        || decisions.lost().contains(voter.name())
+                        || decisions.without().contains(voter.name())
+                        || strangers.stream()
+                            .anyMatch(address -> belongs(node.network(), address, voter)));
+  }
+
+  private boolean isNews(Opening opening, Roster roster) throws IOException {
+    return !opening.unknown(roster.voters()).isEmpty() && isCurrent(opening, roster);
+  }
+
+  /// {@return whether it is of the cluster that is to be replaced, and not behind its backups}
+  private boolean isCurrent(Opening opening, Roster roster) throws IOException {
+    return !roster.voters().isEmpty()
+        && opening.oldClusters().contains(roster.cluster())
+        && !node.plans().replaced().containsKey(roster.cluster())
+        && node.backups().catalog().folders().stream()
+            .filter(folder -> folder.id().equals(opening.history()))
+            .allMatch(
+                folder ->
+                    roster.revision() >= folder.findNewest().map(ObjectName::to).orElse(0L)
+                        && folder
+                            .head()
+                            .filter(
+                                head ->
+                                    head.clusterId() == roster.cluster()
+                                        && head.appliedIndex() > roster.index())
+                            .isEmpty());
+  }
+}

@@ -1,0 +1,130 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.capture.Inspection;
+import io.fireweed.archive.capture.Sighting;
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.client.Endpoint;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.recovery.plan.Address;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plans;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// Holds every setting under `member:` against the cluster and the member that run. It stops,
+/// starts and writes nothing, and is cheap enough for every run of the backup.
+public final class Checkup implements Inspection {
+  /// The note of a head with the voters' names.
+  static final String VOTERS = "voter";
+
+  private final Settings.Cluster cluster;
+  private final Optional<Machine> machine;
+  private final Repository repository;
+  private final Network network = new SocketNetwork();
+
+  /// @param machine nothing if this one has no member
+  public Checkup(Settings.Cluster cluster, Optional<Machine> machine, Repository repository) {
+    this.cluster = cluster;
+    this.machine = machine;
+    this.repository = repository;
+  }
+
+  /// {@return this for one of several clusters, of which the member belongs to one at most}
+  public Inspection amongSeveral() {
+    return (head, seen) -> {
+      boolean isOwn =
+          machine.isPresent()
+              && new DiskDirectories(new LocalDisk(), machine.get().place())
+                  .findIdentity()
+                  .map(found -> found.clusterId() == seen.clusterId())
+                  .orElseGet(
+                      () ->
+                          seen.members().stream()
+                              .map(RollCall::peerOf)
+                              .anyMatch(
+                                  member ->
+                                      member.name().equals(machine.get().name())
+                                          && network.isLocal(member)));
+      return (isOwn ? this : new Checkup(cluster, Optional.empty(), repository))
+          .inspect(head, seen);
+    };
+  }
+
+  @Override
+  public Head inspect(Head before, Sighting seen) throws IOException {
+    Head head =
+        KnownEndpoint.into(before, endpoints(KnownEndpoint.all(before), seen))
+            .withNotes(VOTERS, Peer.names(voters(seen)));
+    List<Flaw> flaws = new ArrayList<>();
+    List<Flaw> unshared = new ArrayList<>();
+    if (machine.isPresent()) {
+      MemberCheck.Result result =
+          new MemberCheck(machine.get(), network).of(seen, KnownEndpoint.all(head));
+      flaws.addAll(result.flaws());
+      head = result.whereabouts().isPresent() ? result.whereabouts().get().into(head) : head;
+      if (voters(seen).size() > 1 && Sharing.isOnOwnDisk(repository)) {
+        unshared.add(Sharing.flaw(repository));
+      }
+      if (result.isLeftBehind()) {
+        // Its guard is to know of the recovery that it has missed.
+        new Guard(machine.get())
+            .remember(Guard.read(new Plans(repository, cluster.name())), before.reached());
+      }
+    }
+    return head.withNotes(
+            "founder", machine.flatMap(own -> own.member().founder()).stream().toList())
+        .withAlarms(Alarm.Kind.SETTING, flaws.stream().map(Flaw::message).toList())
+        .withAlarms(Alarm.Kind.UNSHARED, unshared.stream().map(Flaw::message).toList());
+  }
+
+  static List<Peer> voters(Sighting seen) {
+    return seen.members().stream()
+        .filter(member -> !member.getIsLearner())
+        .map(RollCall::peerOf)
+        .sorted(Comparator.comparing(Peer::name))
+        .toList();
+  }
+
+  /// {@return the configured ones} One that is silent keeps its member while that is listed.
+  List<KnownEndpoint> endpoints(List<KnownEndpoint> before, Sighting seen) {
+    List<Peer> members = seen.members().stream().map(RollCall::peerOf).toList();
+    List<KnownEndpoint> known = new ArrayList<>();
+    for (Endpoint endpoint : cluster.client().endpoints()) {
+      Optional<String> member =
+          members.stream()
+              .filter(
+                  one ->
+                      seen.answers().stream()
+                          .anyMatch(
+                              answer ->
+                                  answer.endpoint().equals(endpoint)
+                                      && answer.member() == one.id()))
+              .findFirst()
+              .or(
+                  () ->
+                      members.stream()
+                          .filter(
+                              one ->
+                                  Address.find(endpoint)
+                                      .filter(address -> Census.belongs(network, address, one))
+                                      .isPresent())
+                          .findFirst())
+              .map(Peer::name)
+              .or(
+                  () ->
+                      before.stream()
+                          .filter(one -> one.url().equals(endpoint.toString()))
+                          .flatMap(one -> one.member().stream())
+                          .filter(Peer.names(members)::contains)
+                          .findFirst());
+      known.add(new KnownEndpoint(endpoint.toString(), member));
+    }
+    return known;
+  }
+}

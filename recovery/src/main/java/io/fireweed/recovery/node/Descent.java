@@ -1,0 +1,152 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+
+/// Whether a cluster that answers is the one of the backups, or was restored from them.
+///
+/// Ids do not tell: members that start empty take theirs from their flags, as on their first day.
+///
+/// @param history the operator's choice, where the backups have several
+record Descent(Catalog catalog, List<Plan> plans, Optional<String> history) {
+  /// What a look has found.
+  sealed interface Finding {
+    record Continues() implements Finding {}
+
+    /// The member has stopped answering.
+    record Unknown() implements Finding {}
+
+    /// @param found names the cluster, and what speaks against it
+    /// @param hint how to get the cluster of the backups back
+    record Breaks(String found, String hint) implements Finding {}
+  }
+
+  /// {@return a member that shows a quorum: of the backups' cluster if several clusters answer}
+  Optional<RollCall.Voice> findServing(RollCall call, LongPredicate allowed) throws IOException {
+    List<RollCall.Voice> serving =
+        call.voices().stream()
+            .map(RollCall.Voice::clusterId)
+            .distinct()
+            .filter(allowed::test)
+            .flatMap(id -> call.findServing(one -> one == id).stream())
+            .toList();
+    for (RollCall.Voice voice : serving) {
+      if (serving.size() > 1 && of(voice) instanceof Finding.Continues) {
+        return Optional.of(voice);
+      }
+    }
+    return serving.stream().findFirst();
+  }
+
+  Finding of(RollCall.Voice serving) throws IOException {
+    Optional<Long> revision = serving.findRevision();
+    if (revision.isEmpty()) {
+      return new Finding.Unknown();
+    }
+    try {
+      return findBreak(serving, revision.get())
+          .<Finding>map(why -> breaks(serving, revision.get(), why))
+          .orElseGet(Finding.Continues::new);
+    } catch (UnavailableException silent) {
+      return new Finding.Unknown();
+    }
+  }
+
+  private static Finding breaks(RollCall.Voice serving, long revision, String why) {
+    return new Finding.Breaks(
+        "cluster "
+            + new ClusterId(serving.clusterId())
+            + " at "
+            + serving.endpoint()
+            + ", at revision "
+            + revision
+            + ", which the backups do not continue: "
+            + why,
+        "to get the cluster of the backups, stop etcd on every machine first, at least on those of "
+            + Peer.names(serving.voters())
+            + "; what it has written stays only in its directories. Then on each machine: fireweed node recover");
+  }
+
+  private Optional<String> findBreak(RollCall.Voice serving, long revision) throws IOException {
+    Lines lines = new Lines(catalog);
+    List<Line> all = lines.current();
+    long id = serving.clusterId();
+    if (isRestored(id, revision)) {
+      // The operator has chosen it, whatever else the repository holds.
+      all = all.stream().filter(line -> isOf(line, id)).toList();
+    }
+    if (all.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean hasRivals = all.size() > 1;
+    if (history.isEmpty() && hasRivals) {
+      return Optional.of(
+          "they have the histories "
+              + all.stream().map(Line::id).toList()
+              + ", since a cluster started empty or was replaced; name the right one with --history");
+    }
+    Line line = history.isPresent() ? lines.choose(new Moment.Latest(), history) : all.getFirst();
+    if (!isOf(line, id) && isGivenBack(id)) {
+      line =
+          lines.lineOf(
+              catalog.folders().stream()
+                  .filter(folder -> folder.findClusterId().equals(Optional.of(id)))
+                  .toList());
+    }
+    Optional<Head> head =
+        line.folders().stream()
+            .flatMap(folder -> folder.head().stream())
+            .max(Comparator.comparingLong(Head::revision));
+    Optional<String> why;
+    if (!isOf(line, id)) {
+      why = Optional.of("they are of another cluster id");
+    } else if (revision < line.knownRevision()) {
+      why = Optional.of("they reach revision " + line.knownRevision());
+    } else if (head.isPresent()) {
+      why = serving.line().findContradiction(head.get(), catalog.repository().keys());
+    } else {
+      // Every machine has left that history for another.
+      why =
+          Optional.of("they went on with another history than " + line.id()).filter(_ -> hasRivals);
+    }
+    return why.map(text -> text + "; it has started empty, or from old copies");
+  }
+
+  /// A copy without its records may not tell its cluster.
+  private static boolean isOf(Line line, long cluster) {
+    List<Long> ids =
+        line.folders().stream().flatMap(folder -> folder.findClusterId().stream()).toList();
+    return ids.contains(cluster) || (ids.isEmpty() && !line.folders().isEmpty());
+  }
+
+  /// {@return whether a plan or `fireweed restore` has made it}
+  private boolean isRestored(long cluster, long revision) throws IOException {
+    for (Plan plan : plans) {
+      if (plan.findClusterId().equals(Optional.of(cluster))) {
+        return !plan.has(Step.ABANDONED, "");
+      }
+    }
+    return catalog.restores().values().stream()
+        .anyMatch(record -> record.clusterId() == cluster && record.startRevision() <= revision);
+  }
+
+  /// {@return whether the operator has given up the cluster that was to replace it}
+  private boolean isGivenBack(long cluster) {
+    return plans.stream()
+        .anyMatch(
+            plan -> plan.has(Step.ABANDONED, "") && plan.opening().oldClusters().contains(cluster));
+  }
+}

@@ -1,0 +1,162 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.datadir.RecoveryMark;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.peers.NewCluster;
+import io.fireweed.format.peers.NewMember;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.format.wal.RestoreRelease;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.format.wal.WalWriter;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.plan.Verdict;
+import io.fireweed.recovery.restore.Bump;
+import io.fireweed.recovery.restore.Placement;
+import io.fireweed.recovery.restore.Proof;
+import io.fireweed.recovery.restore.Restore;
+import io.fireweed.recovery.restore.RestoreOutcome;
+import io.fireweed.recovery.restore.RestorePlan;
+import io.fireweed.recovery.salvage.Inquest;
+import io.fireweed.recovery.salvage.Salvage;
+import io.fireweed.recovery.salvage.SalvagePlan;
+import io.fireweed.recovery.salvage.SalvageReport;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// Does that work with the files of this machine.
+record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories directories)
+    implements Workshop {
+  @Override
+  public void requireRoom(long dbBytes) throws IOException {
+    directories.requireRoom(dbBytes, backups.scratch().fresh("room"));
+  }
+
+  @Override
+  public Report report(Plan plan, Optional<MemberDir> place, Optional<String> stopped)
+      throws IOException {
+    BuiltPoint point = backups.build(plan.opening());
+    return new Remains(node, backups, plan, point)
+        .report(place, directories.logEnd(), stopped, release(point), node.now());
+  }
+
+  /// {@return the configured release, else the one that the backups saw}
+  private EtcdRelease release(BuiltPoint point) {
+    Surroundings around = point.surroundings();
+    String seen =
+        around.members().stream()
+            .filter(row -> row.name().equals(node.machine().name()))
+            .findFirst()
+            .map(row -> around.versions().get(row.id().value()))
+            .orElse(point.version());
+    return node.machine()
+        .member()
+        .release()
+        .or(() -> EtcdRelease.find(seen))
+        .orElse(EtcdRelease.V3_7);
+  }
+
+  @Override
+  public Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException {
+    Scratch scratch = backups.scratch();
+    Path file = scratch.fresh("old.db");
+    try {
+      Salvage salvage = Remains.salvage(backups);
+      Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
+      SalvageReport _ =
+          salvage.carryOut(inquest, SalvagePlan.decide(inquest.evidence(), tail), file);
+      try (SnapshotImage image = SnapshotImage.open(scratch.disk(), file);
+          ReadTx tx = image.db().read()) {
+        return Optional.of(HashKv.currentRevision(tx));
+      }
+    } catch (Fault unreadable) {
+      node.patience()
+          .say(
+              "warning: what "
+                  + place.dataDir()
+                  + " holds is not known: "
+                  + unreadable.getMessage());
+      return Optional.empty();
+    } finally {
+      scratch.disk().delete(file);
+    }
+  }
+
+  @Override
+  public long prepare(Plan plan, Verdict verdict) throws IOException {
+    return backups.build(plan, verdict.offer()).contents().status().sizeBytes();
+  }
+
+  @Override
+  public Staged stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member)
+      throws IOException {
+    Machine machine = node.machine();
+    BuiltPoint point = backups.build(plan, verdict.offer());
+    point.warnings().forEach(text -> node.patience().say("warning: " + text));
+    node.patience()
+        .say(
+            "building "
+                + machine.name()
+                + " at revision "
+                + point.revision()
+                + (point.provenRevision() > 0
+                    ? " (proven up to " + point.provenRevision() + ")"
+                    : "")
+                + ", moved up to "
+                + verdict.startRevision()
+                + ", for etcd "
+                + verdict.release().label());
+    MemberDir stage = directories.clearStage();
+    RestorePlan restore =
+        new RestorePlan(
+            point.file(),
+            cluster,
+            List.of(new Placement(member, stage)),
+            Proof.DIGEST,
+            new Bump.To(verdict.startRevision()),
+            verdict.release(),
+            Optional.of(verdict.release()));
+    if (!(new Restore(disk, backups.progress()).execute(restore, Optional.of(point.examination()))
+        instanceof RestoreOutcome.Restored)) {
+      throw new CorruptException(
+          point.file() + ": expected as it was built, found changed",
+          "that disk may be failing; name a folder on another in TMPDIR");
+    }
+    new RecoveryMark(plan.id(), machine.name(), machine.id(), plan.expected()).write(disk, stage);
+    try (DbFile file = DbFile.open(disk, stage.db());
+        ReadTx tx = file.read()) {
+      return new Staged(
+          stage,
+          point.contents().status().unsignedHash(),
+          HashKv.computeCurrent(tx).unsignedHash());
+    }
+  }
+
+  @Override
+  public MemberDir stageEmpty(WalMetadata identity) throws IOException {
+    MemberDir stage = directories.clearStage();
+    disk.createDirectories(stage.snapDir());
+    WalWriter.create(disk, stage.walDir(), identity, RestoreRelease.V3_4.dialect()).close();
+    return stage;
+  }
+
+  @Override
+  public void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException {
+    backups.recordRestore(
+        backups.build(plan, verdict.offer()), made, verdict.startRevision(), plan.opening().time());
+  }
+}

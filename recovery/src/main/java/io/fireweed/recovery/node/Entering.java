@@ -1,0 +1,133 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.api.rpc.Member;
+import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// `fireweed node join` where no plan is open: finds the cluster, and this machine's place in it.
+record Entering(Node node) {
+  /// {@return nothing if no cluster has a quorum}
+  Optional<Outcome> findJoined() throws IOException {
+    Optional<RollCall.Voice> serving;
+    List<Member> listed;
+    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.THOROUGH)) {
+      serving = findServing(call);
+      listed = serving.map(RollCall.Voice::members).orElse(List.of());
+      if (serving.isEmpty()) {
+        requireOthers();
+      } else if (!isWanted(serving.get())) {
+        return Optional.empty();
+      }
+    }
+    node.plans().refresh();
+    if (listed.isEmpty() || node.plans().findOpen(node.now()).isPresent()) {
+      return Optional.empty();
+    }
+    List<Peer> members = listed.stream().map(RollCall::peerOf).toList();
+    Peer own =
+        findOwn(members)
+            .orElseThrow(
+                () ->
+                    new RefusedException(
+                        "expected the peer URLs of "
+                            + node.machine().name()
+                            + " in the cluster or in a plan, found none",
+                        "if member.name is right, name them: fireweed node join --peer-urls URL"));
+    Selfcheck check = new Selfcheck(node);
+    check.requireOwn(own, members);
+    check.requireDirectories(own);
+    return Optional.of(
+        new Rebuilding(node, node.patience()::pause)
+            .into(
+                serving.orElseThrow().clusterId(),
+                listed,
+                own.peerUrls(),
+                serving.get().status().getDbSize()));
+  }
+
+  /// {@return a member of the cluster of the backups if one serves, else of any that may run}
+  private Optional<RollCall.Voice> findServing(RollCall call) throws IOException {
+    Map<Long, Plan> replaced = node.plans().replaced();
+    Optional<RollCall.Voice> serving =
+        node.descent().findServing(call, id -> !replaced.containsKey(id));
+    Optional<Plan> passedOver =
+        serving.isPresent()
+            ? Optional.empty()
+            : call.findServing(replaced::containsKey).map(voice -> replaced.get(voice.clusterId()));
+    if (passedOver.isPresent()) {
+      throw new RefusedException(
+          "expected a cluster to join, found only the one that plan "
+              + passedOver.get().id()
+              + " has replaced",
+          "stop its members, and start the new ones; or, " + passedOver.get().howToAbandon());
+    }
+    return serving;
+  }
+
+  /// Refuses another cluster than that of the backups and of this disk. {@return false if it has
+  /// stopped answering}
+  private boolean isWanted(RollCall.Voice serving) throws IOException {
+    if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
+      switch (node.descent().of(serving)) {
+        case Descent.Finding.Continues _ -> {}
+        case Descent.Finding.Unknown _ -> {
+          return false;
+        }
+        case Descent.Finding.Breaks(String found, String hint) ->
+            throw new RefusedException(
+                "expected the cluster of the backups, found " + found + OldQuorum.UNTOUCHED,
+                hint
+                    + ". To join it all the same, and give up what the backups and this disk hold, add --accept-other-history");
+      }
+    }
+    OldDirectory.requireNotAhead(node, serving);
+    return true;
+  }
+
+  /// A cluster of one has nobody to join.
+  private void requireOthers() throws IOException {
+    List<String> alone = List.of(node.machine().name());
+    Optional<Plan> made = node.findUnsaved();
+    boolean isAlone =
+        made.isPresent()
+            ? Peer.names(made.get().opening().members()).equals(alone)
+            : node.backups().catalog().folders().stream()
+                .flatMap(folder -> folder.head().stream())
+                .max(Comparator.comparing(Head::reached))
+                .filter(head -> head.notes(Checkup.VOTERS).equals(alone))
+                .isPresent();
+    if (isAlone
+        && node.machine().cluster().client().endpoints().size() == 1
+        && node.orders().peerUrls().isEmpty()
+        && !node.directories().isInUse()) {
+      throw new RefusedException(
+          "expected a cluster to join, found that " + alone.getFirst() + " was its only member",
+          "bring it back from the backups: fireweed node recover");
+    }
+  }
+
+  private Optional<Peer> findOwn(List<Peer> members) throws IOException {
+    String name = node.machine().name();
+    Optional<Peer> listed =
+        members.stream().filter(member -> member.name().equals(name)).findFirst();
+    return Stream.of(
+            Stream.of(node.orders().peerUrls()),
+            listed.stream().map(Peer::peerUrls),
+            node.directories().findNote().stream().map(Directories.Note::peerUrls),
+            node.plans().all().reversed().stream()
+                .flatMap(plan -> plan.opening().findMember(name).stream())
+                .map(Peer::peerUrls))
+        .flatMap(known -> known)
+        .filter(known -> !known.isEmpty())
+        .findFirst()
+        .map(urls -> new Peer(name, listed.map(Peer::id).orElse(0L), urls, List.of()));
+  }
+}

@@ -1,0 +1,26 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.object.Head;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// An entry of a machine's `cluster.endpoints`, as its head tells it to the others.
+///
+/// @param member the name of the one that has last answered there
+record KnownEndpoint(String url, Optional<String> member) {
+  private static final String NOTE = "endpoint";
+
+  static List<KnownEndpoint> all(Head head) {
+    return head.notes(NOTE).stream()
+        .map(line -> line.split(" ", 2))
+        .map(parts -> new KnownEndpoint(parts[0], Stream.of(parts).skip(1).findFirst()))
+        .toList();
+  }
+
+  static Head into(Head head, List<KnownEndpoint> all) {
+    return head.withNotes(
+        NOTE,
+        all.stream().map(one -> one.url + one.member.map(name -> " " + name).orElse("")).toList());
+  }
+}

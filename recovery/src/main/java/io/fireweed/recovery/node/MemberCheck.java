@@ -1,0 +1,191 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.capture.Sighting;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Peer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Holds one machine's settings against a cluster that runs.
+final class MemberCheck {
+  private final Machine machine;
+  private final Network network;
+  private final Directories directories;
+  private final List<RunningMember> running = RunningMember.all();
+  private final DirectoryCheck check;
+  private final List<Flaw> flaws = new ArrayList<>();
+
+  /// @param whereabouts of the member that runs here, if one was found
+  /// @param isLeftBehind whether its directory has no member of that cluster
+  record Result(List<Flaw> flaws, Optional<Whereabouts> whereabouts, boolean isLeftBehind) {}
+
+  MemberCheck(Machine machine, Network network) {
+    this.machine = machine;
+    this.network = network;
+    this.directories = new DiskDirectories(new LocalDisk(), machine.place());
+    this.check = new DirectoryCheck(directories, () -> running);
+  }
+
+  Result of(Sighting seen, List<KnownEndpoint> endpoints) throws IOException {
+    List<Peer> members = seen.members().stream().map(RollCall::peerOf).toList();
+    Optional<WalMetadata> identity = directories.findIdentity();
+    Optional<Peer> held =
+        members.stream()
+            .filter(
+                member ->
+                    identity.equals(Optional.of(new WalMetadata(member.id(), seen.clusterId()))))
+            .findFirst();
+    Optional<Peer> own = findOwn(members, held);
+    Optional<Sighting.Answer> answer =
+        own.flatMap(
+            member ->
+                seen.answers().stream().filter(one -> one.member() == member.id()).findFirst());
+    Optional<RunningMember> process =
+        own.isPresent() ? check.findProcess(own.get()) : Optional.empty();
+    Optional<MemberDir> place = Optional.empty();
+    if (answer.isPresent()) {
+      // It has started, so a look at its locks cannot be in its way.
+      Optional<Flaw> flaw = check.findFlaw(own.orElseThrow());
+      flaw.ifPresent(flaws::add);
+      place =
+          flaw.isEmpty() && held.equals(own)
+              ? Optional.of(machine.place())
+              : process.map(RunningMember::place);
+      if (flaw.isEmpty() && held.isEmpty()) {
+        flaws.add(notOwn(own.orElseThrow(), identity));
+      }
+      checkRelease(answer.get());
+    } else if (own.isPresent() && held.isEmpty()) {
+      flaws.add(notOwn(own.get(), identity));
+    }
+    flaws.addAll(new CommandCheck(machine, process).flaws());
+    checkFounder(Checkup.voters(seen));
+    checkEndpoints(seen, endpoints);
+    return new Result(
+        List.copyOf(flaws),
+        place.map(
+            found ->
+                new Whereabouts(
+                    own.orElseThrow().name(),
+                    own.get().peerUrls(),
+                    network.isLocal(own.get())
+                        ? Whereabouts.Reach.DIRECT
+                        : Whereabouts.Reach.TRANSLATED,
+                    found)),
+        held.isEmpty());
+  }
+
+  /// {@return the member of this machine: by its address, else by its directory, else by its name}
+  private Optional<Peer> findOwn(List<Peer> members, Optional<Peer> held) {
+    List<Peer> here = members.stream().filter(network::isLocal).toList();
+    Optional<Peer> named =
+        members.stream().filter(member -> member.name().equals(machine.name())).findFirst();
+    Optional<Peer> own =
+        here.size() == 1
+            ? Optional.of(here.getFirst())
+            : held.or(() -> named.filter(here::contains));
+    // One that was added, and has not started yet, has no name.
+    boolean isUnnamed =
+        own.filter(member -> member.name().equals(Long.toHexString(member.id()))).isPresent();
+    if (!isUnnamed && (own.isEmpty() || !own.equals(named))) {
+      flaws.add(
+          new Flaw(
+              "member.name expected "
+                  + own.map(
+                          member ->
+                              member.name()
+                                  + ", which has this machine's "
+                                  + (here.size() == 1 ? "address" : "directory"))
+                      .orElse(
+                          "the one of "
+                              + Peer.names(members)
+                              + " that has this machine's address or directory")
+                  + ", found "
+                  + machine.name(),
+              "set member.name as etcd's --name; on a machine without a member, leave member: out"));
+    }
+    if (held.isPresent() && !held.equals(own)) {
+      flaws.add(
+          new Flaw(
+              "member.data-dir expected the directory of "
+                  + own.orElseThrow().name()
+                  + ", found that of "
+                  + held.get().name()
+                  + " in "
+                  + machine.place().dataDir(),
+              "set member.data-dir as etcd's --data-dir; if it is a copy, replace it: fireweed node join"));
+    }
+    return isUnnamed ? Optional.empty() : own;
+  }
+
+  private Flaw notOwn(Peer own, Optional<WalMetadata> identity) {
+    return new Flaw(
+        "member.data-dir expected the directory of "
+            + own.name()
+            + ", found "
+            + identity.map(found -> "that of " + found).orElse("no member's log")
+            + " in "
+            + machine.place().walDir(),
+        "set member.data-dir and member.wal-dir as etcd's --data-dir and --wal-dir; if its disk was lost, replace the member: fireweed node join");
+  }
+
+  private void checkRelease(Sighting.Answer answer) {
+    Optional<EtcdRelease> runs = EtcdRelease.find(answer.version());
+    machine
+        .member()
+        .release()
+        .filter(release -> runs.isPresent() && release != runs.get())
+        .ifPresent(
+            release ->
+                flaws.add(
+                    new Flaw(
+                        "member.release expected "
+                            + runs.orElseThrow().label()
+                            + ", which runs here, found "
+                            + release.label(),
+                        "leave member.release out: a recovery then takes what the backups saw")));
+  }
+
+  private void checkFounder(List<Peer> voters) {
+    machine
+        .member()
+        .founder()
+        .filter(name -> !Peer.names(voters).contains(name))
+        .ifPresent(
+            name ->
+                flaws.add(
+                    new Flaw(
+                        "member.founder expected one of " + Peer.names(voters) + ", found " + name,
+                        "correct it, or leave it out")));
+  }
+
+  /// A recovery finds the new members there, and waits for every address that it cannot place.
+  private void checkEndpoints(Sighting seen, List<KnownEndpoint> endpoints) {
+    List<String> reached = endpoints.stream().flatMap(one -> one.member().stream()).toList();
+    List<Peer> unlisted =
+        Checkup.voters(seen).stream()
+            .filter(voter -> !voter.clientUrls().isEmpty() && !reached.contains(voter.name()))
+            .toList();
+    if (!unlisted.isEmpty()) {
+      flaws.add(
+          new Flaw(
+              "cluster.endpoints expected every member, found none for " + Peer.names(unlisted),
+              "add " + unlisted.stream().map(voter -> voter.clientUrls().getFirst()).toList()));
+    }
+    List<String> idle =
+        endpoints.stream().filter(one -> one.member().isEmpty()).map(KnownEndpoint::url).toList();
+    if (!idle.isEmpty()) {
+      flaws.add(
+          new Flaw(
+              "cluster.endpoints expected members of this cluster only, found "
+                  + idle
+                  + ", which a recovery would wait for",
+              "remove what is no member any more"));
+    }
+  }
+}

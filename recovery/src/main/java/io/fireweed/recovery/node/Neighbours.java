@@ -1,0 +1,82 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.format.datadir.MemberDir;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Finds the data directories that a mistyped path may have meant, or that were put aside.
+final class Neighbours {
+  private static final int MAX_DEPTH = 3;
+  private static final int MAX_ENTRIES = 5000;
+
+  /// Those of a plan are its business, and one that is being built is nobody's yet.
+  private static final Pattern OF_PLANS =
+      Pattern.compile("(.*\\.)?(" + Directories.BEFORE + "[0-9a-f]{16}(-\\d+)?|fireweed-new)");
+
+  private Neighbours() {}
+
+  /// {@return those beside and below it; where its parent is missing, below the nearest one}
+  static List<MemberDir> of(MemberDir place) throws IOException {
+    Path data = place.dataDir();
+    Path top = data.resolveSibling("");
+    int depth = 1;
+    for (; top.getParent() != null && !Files.isDirectory(top); depth++) {
+      top = top.getParent();
+    }
+    List<Path> found = new ArrayList<>(children(data));
+    List<Path> level = List.of(top);
+    for (int i = 0; i < Math.min(depth, MAX_DEPTH); i++) {
+      level =
+          level.stream().flatMap(folder -> children(folder).stream()).limit(MAX_ENTRIES).toList();
+      found.addAll(level);
+    }
+    found.add(top);
+    List<MemberDir> neighbours = new ArrayList<>();
+    for (Path one : found) {
+      if (Files.isDirectory(MemberDir.of(one).snapDir())
+          && !(Files.exists(data) && Files.isSameFile(one, data))
+          && !isOfPlan(one)) {
+        neighbours.add(withLog(one, place));
+      }
+    }
+    return neighbours;
+  }
+
+  static boolean isOfPlan(Path folder) {
+    return OF_PLANS.matcher(String.valueOf(folder.getFileName())).matches();
+  }
+
+  /// A log that is kept apart is put aside under the same word as the rest.
+  private static MemberDir withLog(Path data, MemberDir place) {
+    String name = String.valueOf(data.getFileName());
+    int at = name.lastIndexOf(Directories.BEFORE);
+    if (Files.isDirectory(MemberDir.of(data).walDir())
+        || place.equals(MemberDir.of(place.dataDir()))) {
+      return MemberDir.of(data);
+    }
+    Path wal = place.walDir();
+    if (at < 0) {
+      return MemberDir.of(data, wal);
+    }
+    Path inside = wal.resolve(name.substring(at));
+    return MemberDir.of(
+        data,
+        Files.isDirectory(inside)
+            ? inside
+            : wal.resolveSibling(wal.getFileName() + "." + name.substring(at)));
+  }
+
+  private static List<Path> children(Path folder) {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.limit(MAX_ENTRIES).filter(Files::isDirectory).sorted().toList();
+    } catch (IOException | UncheckedIOException closed) {
+      return List.of();
+    }
+  }
+}

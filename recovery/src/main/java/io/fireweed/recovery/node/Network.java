@@ -1,0 +1,83 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.capture.HeadCheck;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.Endpoint;
+import io.fireweed.client.Rpc;
+import io.fireweed.recovery.plan.Address;
+import io.fireweed.recovery.plan.Peer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// What a machine can find out of others, and of its own addresses.
+interface Network {
+  /// What a connection to an address comes to.
+  enum Port {
+    /// It is taken, as a frozen process does too.
+    OPEN,
+    /// It is refused: the machine is there, and nothing listens.
+    CLOSED,
+    SILENT
+  }
+
+  /// Calls to one member.
+  interface Line {
+    <Q, A> A ask(Rpc<Q, A> rpc, Q request, Duration limit);
+
+    /// As [HeadCheck#findContradiction].
+    Optional<String> findContradiction(Head head, Keys keys) throws IOException;
+  }
+
+  /// Connections that are new, so that none waits out an earlier failure.
+  interface Session extends AutoCloseable {
+    /// {@return those that answer, each once for every address}
+    List<RollCall.Voice> greet(List<Endpoint> endpoints, RollCall.Haste haste) throws IOException;
+
+    @Override
+    void close();
+  }
+
+  Session connect(ClientOptions options);
+
+  /// Tries all at once.
+  Map<Address, Port> probe(Collection<Address> addresses) throws IOException;
+
+  /// {@return whether this machine has that address}
+  boolean isLocal(Address address);
+
+  /// {@return whether two names lead to one machine}
+  boolean isSameHost(String one, String other);
+
+  /// {@return whether this machine has an address at which a member's peers reach it}
+  default boolean isLocal(Peer peer) {
+    return Address.all(peer.peerUrls()).stream().anyMatch(this::isLocal);
+  }
+
+  /// {@return for each member, the best that one of its peer URLs comes to}
+  default Map<Peer, Port> probePeers(Collection<Peer> peers) throws IOException {
+    Map<Address, Port> ports =
+        probe(peers.stream().flatMap(peer -> Address.all(peer.peerUrls()).stream()).toList());
+    return peers.stream()
+        .distinct()
+        .collect(
+            Collectors.toMap(
+                peer -> peer,
+                peer ->
+                    Address.all(peer.peerUrls()).stream()
+                        .map(address -> ports.getOrDefault(address, Port.SILENT))
+                        .min(Comparator.naturalOrder())
+                        .orElse(Port.SILENT)));
+  }
+
+  default boolean listens(Peer peer) throws IOException {
+    return probePeers(List.of(peer)).containsValue(Port.OPEN);
+  }
+}

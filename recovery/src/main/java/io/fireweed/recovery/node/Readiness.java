@@ -1,0 +1,431 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.Progress;
+import io.fireweed.archive.capture.Sighting;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// `fireweed doctor -c FILE`: would a recovery work tonight? Each part of one is tried as far as
+/// that changes nothing.
+public final class Readiness {
+  /// A machine that has missed so many runs tells nothing of its settings any more.
+  private static final int MISSED_RUNS = 20;
+
+  private static final Duration LEAST_AGE = Duration.ofMinutes(10);
+
+  private final Machine machine;
+  private final Repository repository;
+  private final Instant now;
+  private final Network network = new SocketNetwork();
+  private final List<Item> items = new ArrayList<>();
+
+  /// What is looked at.
+  public enum Part {
+    CLUSTER,
+    SETTINGS,
+    STORE,
+    KEYS,
+    BACKUPS,
+    ROOM,
+    MACHINES,
+    GUARD
+  }
+
+  public enum State {
+    OK,
+    /// It could not be tried, or makes a recovery harder.
+    WARNING,
+    /// A recovery would stumble over it.
+    FAILED
+  }
+
+  /// One answer.
+  public record Item(Part part, State state, String message, Optional<String> next) {}
+
+  /// Writes, reads, lists and deletes a small object.
+  public interface Probe {
+    void run() throws IOException;
+  }
+
+  private interface Try {
+    void run() throws IOException;
+  }
+
+  public Readiness(Machine machine, Repository repository, Instant now) {
+    this.machine = machine;
+    this.repository = repository;
+    this.now = now;
+  }
+
+  /// {@return the answers, part by part}
+  ///
+  /// @param history the operator's choice, where the backups have several
+  public List<Item> examine(
+      Probe store, Optional<String> history, Scratch scratch, Progress progress)
+      throws IOException {
+    List<Catalog> read = new ArrayList<>();
+    attempt(
+        Part.STORE,
+        () -> {
+          read.add(Catalog.read(repository, "").ofCluster(Optional.of(machine.cluster().name())));
+          store.run();
+          ok(Part.STORE, repository.store().location() + " can be written, read and listed");
+        });
+    Optional<Catalog> catalog = read.stream().findFirst();
+    List<Peer> voters = new ArrayList<>();
+    attempt(Part.CLUSTER, () -> voters.addAll(examineCluster(catalog, history)));
+    if (catalog.isPresent()) {
+      attempt(Part.BACKUPS, () -> examineBackups(catalog.get(), history, scratch, progress));
+      attempt(Part.MACHINES, () -> examineMachines(catalog.get(), voters));
+    }
+    attempt(Part.GUARD, () -> examineGuard(catalog));
+    for (Part part : Part.values()) {
+      if (items.stream().noneMatch(item -> item.part() == part)) {
+        items.add(
+            new Item(
+                part, State.WARNING, "not checked, because of another finding", Optional.empty()));
+      }
+    }
+    return items.stream().sorted(Comparator.comparing(Item::part)).toList();
+  }
+
+  private void attempt(Part part, Try work) throws InterruptedIOException {
+    try {
+      work.run();
+    } catch (Fault fault) {
+      items.add(new Item(part, State.FAILED, String.valueOf(fault.getMessage()), fault.hint()));
+    } catch (InterruptedIOException interrupted) {
+      throw interrupted;
+    } catch (IOException failure) {
+      items.add(
+          new Item(
+              part,
+              State.FAILED,
+              failure.toString(),
+              Optional.of("run this as root, as a recovery does")));
+    }
+  }
+
+  private void ok(Part part, String message) {
+    items.add(new Item(part, State.OK, message, Optional.empty()));
+  }
+
+  private void add(Part part, State state, Flaw flaw) {
+    items.add(new Item(part, state, flaw.message(), Optional.of(flaw.hint())));
+  }
+
+  private List<Plan> plans(Catalog catalog) throws IOException {
+    return Guard.read(new Plans(catalog.repository(), machine.cluster().name()));
+  }
+
+  /// {@return its voters}
+  private List<Peer> examineCluster(Optional<Catalog> catalog, Optional<String> history)
+      throws IOException {
+    try (RollCall call =
+        new RollCall(network, machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
+      RollCall.Voice serving =
+          call.findServing(_ -> true)
+              .orElseThrow(
+                  () ->
+                      new UnavailableException(
+                          "expected a quorum at cluster.endpoints, against which to hold the settings, found none",
+                          "check cluster.endpoints and cluster.tls; if the quorum is lost for good, on each machine: fireweed node recover"));
+      Sighting seen =
+          new Sighting(
+              serving.clusterId(),
+              serving.members(),
+              call.answers().stream()
+                  .filter(voice -> voice.clusterId() == serving.clusterId())
+                  .map(
+                      voice ->
+                          new Sighting.Answer(
+                              voice.endpoint(), voice.id(), voice.status().getVersion()))
+                  .toList());
+      List<Peer> voters = Checkup.voters(seen);
+      if (voters.isEmpty()) {
+        throw new UnavailableException(
+            "expected the members from " + serving.endpoint() + ", found none",
+            "run the command again");
+      }
+      for (RollCall.Voice voice : call.answers()) {
+        if (voice.clusterId() != serving.clusterId()) {
+          add(
+              Part.CLUSTER,
+              State.FAILED,
+              new Flaw(
+                  "expected one cluster, found "
+                      + new ClusterId(serving.clusterId())
+                      + " at "
+                      + serving.endpoint()
+                      + " and "
+                      + new ClusterId(voice.clusterId())
+                      + " at "
+                      + voice.endpoint(),
+                  "correct cluster.endpoints, or stop the member that does not belong"));
+        }
+      }
+      if (catalog.isPresent()
+          && new Descent(catalog.get(), plans(catalog.get()), history).of(serving)
+              instanceof Descent.Finding.Breaks(String found, String hint)) {
+        add(
+            Part.CLUSTER,
+            State.FAILED,
+            new Flaw("expected the cluster of the backups, found " + found, hint));
+      }
+      List<String> silent =
+          Peer.names(
+              voters.stream()
+                  .filter(voter -> call.find(serving.clusterId(), voter.id()).isEmpty())
+                  .toList());
+      if (!silent.isEmpty()) {
+        add(
+            Part.CLUSTER,
+            State.WARNING,
+            new Flaw(
+                "expected every voter to answer, found " + silent + " silent",
+                "start them; one whose disk is lost is replaced on its machine: fireweed node join"));
+      } else if (items.stream().noneMatch(item -> item.part() == Part.CLUSTER)) {
+        ok(
+            Part.CLUSTER,
+            Peer.names(voters) + " answer as cluster " + new ClusterId(serving.clusterId()));
+      }
+      attempt(Part.SETTINGS, () -> examineSettings(seen, catalog));
+      return voters;
+    }
+  }
+
+  private void examineSettings(Sighting seen, Optional<Catalog> catalog) throws IOException {
+    List<KnownEndpoint> before =
+        catalog.stream()
+            .flatMap(all -> all.folders().stream())
+            .flatMap(folder -> folder.head().stream())
+            .flatMap(head -> KnownEndpoint.all(head).stream())
+            .toList();
+    List<Flaw> flaws =
+        new MemberCheck(machine, network)
+            .of(
+                seen,
+                new Checkup(machine.cluster(), Optional.of(machine), repository)
+                    .endpoints(before, seen))
+            .flaws();
+    flaws.forEach(flaw -> add(Part.SETTINGS, State.FAILED, flaw));
+    if (flaws.isEmpty()) {
+      ok(
+          Part.SETTINGS,
+          machine.name()
+              + " has "
+              + machine.place().dataDir()
+              + "; start and stop were read, not run");
+    }
+  }
+
+  private void examineBackups(
+      Catalog catalog, Optional<String> history, Scratch scratch, Progress progress)
+      throws IOException {
+    Plans plans = new Plans(catalog.repository(), machine.cluster().name());
+    plans
+        .findOpen(now)
+        .ifPresent(
+            open ->
+                add(
+                    Part.BACKUPS,
+                    State.FAILED,
+                    new Flaw(
+                        "expected no open plan, found "
+                            + open.id()
+                            + ", which a recovery would follow",
+                        "see it: fireweed recover status REPO; if it is not wanted: fireweed recover cancel REPO")));
+    Duration every =
+        heads(catalog).map(Head::every).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+    // What the heads say of settings is told with their machines.
+    List<String> told =
+        heads(catalog)
+            .flatMap(head -> head.alarms().stream())
+            .filter(
+                alarm -> alarm.kind() == Alarm.Kind.SETTING || alarm.kind() == Alarm.Kind.UNSHARED)
+            .map(Alarm::text)
+            .toList();
+    Overview.of(catalog, now, Optional.of(oldAge(every))).problems().stream()
+        .filter(problem -> told.stream().noneMatch(problem::contains))
+        .forEach(
+            problem ->
+                add(Part.BACKUPS, State.FAILED, new Flaw(problem, "see: fireweed points REPO")));
+    List<ObjectName> bases =
+        catalog.folders().stream().flatMap(folder -> folder.all(ObjectKind.BASE).stream()).toList();
+    boolean isEncrypted = bases.stream().anyMatch(ObjectName::isEncrypted);
+    Keys keys = catalog.repository().keys();
+    if (isEncrypted && !keys.hasRecipient()) {
+      add(
+          Part.KEYS,
+          State.FAILED,
+          new Flaw(
+              "the repository is encrypted; expected recipients for what this disk adds, found none",
+              "add them from the recovery kit: sed -n 's/^#> //p' KIT >>CONFIGURATION"));
+    }
+    long dbBytes = 0;
+    if (isEncrypted && !keys.hasIdentity()) {
+      add(
+          Part.KEYS,
+          State.WARNING,
+          new Flaw(
+              "the backups are encrypted, and were not opened: a recovery needs the recovery kit",
+              "to try it, run this command again with --identity"));
+    } else {
+      Drafting.Draft draft =
+          new Drafting(new Backups(catalog, machine.cluster().name(), scratch, progress), plans)
+              .draft(new Moment.Latest(), history, Optional.empty(), Optional.empty(), now);
+      dbBytes = draft.dbBytes();
+      draft
+          .losses()
+          .forEach(
+              loss -> add(Part.BACKUPS, State.FAILED, new Flaw(loss, "see: fireweed verify REPO")));
+      ok(
+          Part.KEYS,
+          isEncrypted ? "the identity opens the newest point" : "the backups are not encrypted");
+      ok(
+          Part.BACKUPS,
+          "revision "
+              + draft.revision()
+              + " was built, for "
+              + Peer.names(draft.opening().members()));
+    }
+    long size = dbBytes;
+    attempt(
+        Part.ROOM,
+        () -> {
+          new DiskDirectories(new LocalDisk(), machine.place())
+              .requireRoom(size, scratch.fresh("room"));
+          ok(Part.ROOM, "a second db fits beside the data, and one in the temporary folder");
+        });
+  }
+
+  private static Stream<Head> heads(Catalog catalog) {
+    return catalog.folders().stream().flatMap(folder -> folder.head().stream());
+  }
+
+  private static Duration oldAge(Duration every) {
+    return Collections.max(List.of(LEAST_AGE, every.multipliedBy(MISSED_RUNS)));
+  }
+
+  private void examineMachines(Catalog catalog, List<Peer> voters) throws IOException {
+    SortedMap<String, Head> heads = new TreeMap<>();
+    for (Folder folder : catalog.folders()) {
+      folder
+          .head()
+          .filter(head -> head.reached().plus(oldAge(head.every())).isAfter(now))
+          .ifPresent(head -> heads.put(folder.machine(), head));
+    }
+    if (voters.size() > 1 && Sharing.isDoubtful(catalog)) {
+      add(Part.MACHINES, State.FAILED, Sharing.flaw(repository));
+    }
+    heads.forEach(
+        (id, head) ->
+            head.alarms().stream()
+                .filter(alarm -> alarm.kind() == Alarm.Kind.SETTING && !id.equals(machine.id()))
+                .forEach(
+                    alarm ->
+                        add(
+                            Part.MACHINES,
+                            State.FAILED,
+                            new Flaw(
+                                "on the machine " + id + ": " + alarm.text(),
+                                "on that machine: fireweed doctor -c FILE"))));
+    List<String> unseen =
+        Peer.names(
+            voters.stream()
+                .filter(
+                    voter ->
+                        heads.values().stream()
+                            .noneMatch(
+                                head ->
+                                    Whereabouts.find(head)
+                                        .filter(found -> found.isOf(voter))
+                                        .isPresent()))
+                .toList());
+    if (!unseen.isEmpty()) {
+      add(
+          Part.MACHINES,
+          State.WARNING,
+          new Flaw(
+              "expected a recent backup from the machine of each voter, found none from "
+                  + unseen
+                  + ": their settings, and their way to the store, are not known",
+              "set member: on each of them, and run there: fireweed backup"));
+    }
+    List<String> founders =
+        Stream.concat(
+                machine.member().founder().stream(),
+                heads.entrySet().stream()
+                    .filter(one -> !one.getKey().equals(machine.id()))
+                    .flatMap(one -> one.getValue().notes("founder").stream()))
+            .distinct()
+            .sorted()
+            .toList();
+    if (founders.size() > 1) {
+      add(
+          Part.MACHINES,
+          State.FAILED,
+          new Flaw(
+              "member.founder expected the same on every machine, found " + founders,
+              "choose one"));
+    }
+    if (!voters.isEmpty() && items.stream().noneMatch(item -> item.part() == Part.MACHINES)) {
+      ok(
+          Part.MACHINES,
+          "those of " + Peer.names(voters) + " save here, and found their settings right");
+    }
+  }
+
+  private void examineGuard(Optional<Catalog> catalog) throws IOException {
+    Optional<RefusedException> objection =
+        new Guard(machine)
+            .findObjection(catalog.isPresent() ? plans(catalog.get()) : List.of(), now);
+    if (objection.isPresent()) {
+      throw objection.get();
+    }
+    if (Stream.of("/etc", "/lib", "/usr/lib")
+        .map(top -> Path.of(top, "systemd/system"))
+        .anyMatch(
+            units -> Files.exists(units.resolve("etcd.service.wants/fireweed-guard.service")))) {
+      ok(Part.GUARD, "it runs before etcd.service, and would let this member start");
+    } else {
+      add(
+          Part.GUARD,
+          State.WARNING,
+          new Flaw(
+              "expected fireweed-guard.service before etcd.service, found it not enabled: after a recovery, nothing keeps an old or empty member from starting",
+              "systemctl enable fireweed-guard; an etcd that is not etcd.service must be started after: fireweed node guard"));
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.plan.Peer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Holds this machine's name and directories against what can be found out, before a command
+/// speaks for a member, stops it or removes it.
+record Selfcheck(Node node) {
+  /// A member that is starting listens a moment before it has locked its files.
+  private static final int LOOKS = 4;
+
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /// Refuses a machine that has the address of another member, and not that of its name.
+  void requireNoOther(Peer own, List<Peer> members) {
+    Optional<Peer> other =
+        members.stream()
+            .filter(member -> !member.name().equals(own.name()) && isHere(member))
+            .findFirst();
+    if (other.isPresent() && !isHere(own)) {
+      throw elsewhere(own, "that of " + other.get().name() + ", " + other.get().peerUrls());
+    }
+  }
+
+  /// Refuses a machine unless something shows that it is that member's. On an empty disk a name
+  /// alone shows nothing: configurations are copied.
+  void requireOwn(Peer own, List<Peer> members) throws IOException {
+    requireNoOther(own, members);
+    if (!node.orders().peerUrls().isEmpty()) {
+      return;
+    }
+    Optional<Whereabouts> mine = findMine();
+    if (!isHere(own)) {
+      boolean hadAddress =
+          mine.filter(found -> found.isOf(own) && found.reach() == Whereabouts.Reach.DIRECT)
+              .isPresent();
+      if (hadAddress || !isKnownAs(own)) {
+        throw elsewhere(own, "none of " + own.peerUrls() + " here");
+      }
+    } else if (!isKnownAs(own) && members.stream().filter(this::isHere).count() > 1) {
+      requireNotSeenElsewhere(own, members, mine);
+    }
+  }
+
+  /// Where members share an address, only the backups tell them apart.
+  private void requireNotSeenElsewhere(Peer own, List<Peer> members, Optional<Whereabouts> mine) {
+    Optional<String> found =
+        mine.filter(
+                seen ->
+                    members.stream().anyMatch(seen::isOf)
+                        && seen.place().equals(node.machine().place()))
+            .map(seen -> seen.name() + " here")
+            .or(
+                () ->
+                    Whereabouts.all(node.backups().catalog()).entrySet().stream()
+                        .filter(seen -> seen.getValue().isOf(own))
+                        .map(seen -> own.name() + " on the machine " + seen.getKey())
+                        .findFirst());
+    if (found.isPresent()) {
+      throw elsewhere(own, "that the backups saw " + found.get());
+    }
+  }
+
+  /// {@return whether its directory is that member's, or its backups have seen that one run here}
+  boolean isKnownAs(Peer member) throws IOException {
+    return findMine().filter(found -> found.isOf(member)).isPresent()
+        || node.directories()
+            .findIdentity()
+            .filter(found -> found.nodeId() == member.id())
+            .isPresent();
+  }
+
+  /// {@return whether the operator says that it has that member's address, else whether it has}
+  boolean isHere(Peer member) {
+    List<String> told = node.orders().peerUrls();
+    return told.isEmpty()
+        ? node.network().isLocal(member)
+        : member.peerUrls().equals(told.stream().sorted().toList());
+  }
+
+  private Optional<Whereabouts> findMine() {
+    return Optional.ofNullable(Whereabouts.all(node.backups().catalog()).get(node.machine().id()));
+  }
+
+  private static RefusedException elsewhere(Peer own, String found) {
+    return new Flaw(
+            "expected the address of " + own.name() + " on this machine, found " + found,
+            "correct member.name; if that is right, run the command again with --peer-urls "
+                + String.join(",", own.peerUrls()))
+        .refusal();
+  }
+
+  /// Refuses directories that are not those on which this machine's member runs, or last ran.
+  void requireDirectories(Peer own) throws IOException {
+    if (node.orders().directory() != Orders.Directory.ASK) {
+      return;
+    }
+    for (int look = 1; ; look++) {
+      Optional<Flaw> flaw = findWhileRunning(own);
+      if (flaw.isEmpty()) {
+        break;
+      }
+      if (look == LOOKS) {
+        throw overruled(flaw.get());
+      }
+      node.patience().rest(PAUSE);
+    }
+    Directories directories = node.directories();
+    Optional<MemberDir> before =
+        findMine()
+            .filter(found -> found.name().equals(node.machine().name()))
+            .map(Whereabouts::place);
+    if (before.isPresent()
+        && directories.findWholeIdentity().isEmpty()
+        && !before.get().equals(directories.place())) {
+      MemberDir place = directories.place();
+      throw overruled(
+          new Flaw(
+              "member.data-dir and member.wal-dir expected as the backups saw "
+                  + own.name()
+                  + " run, "
+                  + before.get().dataDir()
+                  + " and "
+                  + before.get().walDir()
+                  + ", found "
+                  + place.dataDir()
+                  + " and "
+                  + place.walDir()
+                  + " without a whole member",
+              "set them as etcd's --data-dir and --wal-dir"));
+    }
+  }
+
+  private Optional<Flaw> findWhileRunning(Peer own) throws IOException {
+    DirectoryCheck check = new DirectoryCheck(node.directories(), node.process()::running);
+    return node.network().listens(own) && !check.isDeleted()
+        ? check.findFlaw(own)
+        : Optional.empty();
+  }
+
+  private static RefusedException overruled(Flaw flaw) {
+    return new Flaw(
+            flaw.message(),
+            flaw.hint()
+                + "; if the settings are right, run the command again with --directory use, which loses the writes that only another directory holds")
+        .refusal();
+  }
+}

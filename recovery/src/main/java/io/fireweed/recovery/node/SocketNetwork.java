@@ -1,0 +1,177 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.Waiting;
+import io.fireweed.archive.capture.HeadCheck;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.Endpoint;
+import io.fireweed.client.EtcdClient;
+import io.fireweed.client.Rpc;
+import io.fireweed.recovery.plan.Address;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+
+/// The network of this machine.
+final class SocketNetwork implements Network {
+  /// How long others are waited for after the first answer, by a caller that will ask again.
+  private static final Duration STRAGGLER_LIMIT = Duration.ofSeconds(1);
+
+  /// Long enough for a second try after a lost packet.
+  private static final Duration CONNECT_LIMIT = Duration.ofMillis(2500);
+
+  private record ClientLine(EtcdClient client, Endpoint endpoint, StatusResponse status)
+      implements Line {
+    @Override
+    public <Q, A> A ask(Rpc<Q, A> rpc, Q request, Duration limit) {
+      return client.askOnce(endpoint, rpc, request, limit);
+    }
+
+    @Override
+    public Optional<String> findContradiction(Head head, Keys keys) throws IOException {
+      return HeadCheck.findContradiction(client, endpoint, status, head, keys);
+    }
+  }
+
+  private static final class Clients implements Session {
+    private final List<EtcdClient> clients = new ArrayList<>();
+    private boolean hasAnswer;
+
+    Clients(ClientOptions options) {
+      clients.add(EtcdClient.open(options));
+    }
+
+    @Override
+    public List<RollCall.Voice> greet(List<Endpoint> endpoints, RollCall.Haste haste)
+        throws IOException {
+      CompletionService<Optional<RollCall.Voice>> calls =
+          new ExecutorCompletionService<>(SocketNetwork::aside);
+      for (Endpoint endpoint : endpoints) {
+        // A client each: a token of one cluster is worth nothing in another.
+        EtcdClient client = clients.getFirst().to(List.of(endpoint));
+        clients.add(client);
+        Future<?> _ =
+            calls.submit(
+                () ->
+                    RollCall.tried(() -> client.status(endpoint))
+                        .map(
+                            status ->
+                                new RollCall.Voice(
+                                    new ClientLine(client, endpoint, status), endpoint, status)));
+      }
+      List<RollCall.Voice> voices = new ArrayList<>();
+      try {
+        for (int i = 0; i < endpoints.size(); i++) {
+          Future<Optional<RollCall.Voice>> call =
+              haste == RollCall.Haste.THOROUGH || !hasAnswer
+                  ? calls.take()
+                  : calls.poll(STRAGGLER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+          if (call == null) {
+            break;
+          }
+          Waiting.on(call).ifPresent(voices::add);
+          hasAnswer |= !voices.isEmpty();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted while asking the members");
+      }
+      return voices;
+    }
+
+    @Override
+    public void close() {
+      clients.forEach(EtcdClient::close);
+    }
+  }
+
+  @Override
+  public Session connect(ClientOptions options) {
+    return new Clients(options);
+  }
+
+  @Override
+  public Map<Address, Port> probe(Collection<Address> addresses) throws IOException {
+    Map<Address, FutureTask<Port>> tries = new HashMap<>();
+    for (Address address : Set.copyOf(addresses)) {
+      FutureTask<Port> attempt = new FutureTask<>(() -> probe(address));
+      tries.put(address, attempt);
+      aside(attempt);
+    }
+    Map<Address, Port> ports = new HashMap<>();
+    for (Map.Entry<Address, FutureTask<Port>> attempt : tries.entrySet()) {
+      ports.put(attempt.getKey(), Waiting.on(attempt.getValue()));
+    }
+    return ports;
+  }
+
+  private static Port probe(Address address) {
+    Optional<InetAddress> host = resolve(address.host()).stream().findFirst();
+    if (host.isEmpty()) {
+      return Port.SILENT;
+    }
+    try (Socket socket = new Socket()) {
+      socket.connect(
+          new InetSocketAddress(host.get(), address.port()), (int) CONNECT_LIMIT.toMillis());
+      return Port.OPEN;
+    } catch (ConnectException refused) {
+      return Port.CLOSED;
+    } catch (IOException silent) {
+      return Port.SILENT;
+    }
+  }
+
+  @Override
+  public boolean isLocal(Address address) {
+    try {
+      for (InetAddress one : resolve(address.host())) {
+        if (one.isLoopbackAddress()
+            || one.isAnyLocalAddress()
+            || NetworkInterface.getByInetAddress(one) != null) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean isSameHost(String one, String other) {
+    return one.equals(other) || !Collections.disjoint(resolve(one), resolve(other));
+  }
+
+  private static List<InetAddress> resolve(String host) {
+    try {
+      return List.of(InetAddress.getAllByName(host));
+    } catch (UnknownHostException unknown) {
+      return List.of();
+    }
+  }
+
+  private static void aside(Runnable task) {
+    Thread.ofPlatform().daemon().start(task);
+  }
+}

@@ -1,0 +1,175 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.plan.Address;
+import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Waits until no quorum of the old cluster can live, or refuses because one does.
+final class Vigil {
+  /// Machines that are told together, right after a crash, get so long to hear of each other.
+  private static final Duration RECENT_GRACE = Duration.ofSeconds(15);
+
+  private final Node node;
+  private final Plan plan;
+  private final Census census;
+  private final DownSteps down;
+  private final Pulse pulse;
+  private final Duration began;
+
+  Vigil(Node node, Plan plan, Census census, DownSteps down) {
+    this.node = node;
+    this.plan = plan;
+    this.census = census;
+    this.down = down;
+    this.pulse = new Pulse(node.backups(), node.patience());
+    this.began = node.patience().elapsed();
+  }
+
+  /// {@return whether this machine must wait to learn who it is} Then a moment has passed.
+  boolean awaitsOwnName() throws IOException {
+    Census.Subject subject = Census.Subject.of(plan);
+    if (!census.hasStrangers(subject)
+        && subject.has(node.machine().name())
+        && node.orders().decisions().fits(plan)) {
+      return false;
+    }
+    try (RollCall call = census.call(subject)) {
+      census.tell(plan, call);
+      List<Address> strangers = census.silent(Census.Subject.of(plan), call);
+      return census.mayBeNew(
+              plan.opening(), strangers.stream().filter(lost().stranger().negate()).toList())
+          && !isGone(look(call, down::count, List.of()), node.machine().name());
+    }
+  }
+
+  /// {@return whether this machine may stop its member} If not, a moment has passed.
+  boolean mayStop(String seat) throws IOException {
+    try (RollCall call = census.call(Census.Subject.of(plan))) {
+      Opening before = plan.opening();
+      census.tell(plan, call);
+      return before.equals(plan.opening()) && isGone(look(call, down::count, List.of()), seat);
+    }
+  }
+
+  /// {@return whether the point may be fixed, which only reports allow} If not, a moment has
+  /// passed.
+  boolean mayFix(String seat) throws IOException {
+    // Members that were removed since the last backup leave a smaller quorum behind.
+    List<List<Peer>> fewer =
+        plan
+            .findDiskVoters(0)
+            .filter(
+                voters ->
+                    voters.size() < plan.opening().oldVoters().size()
+                        && plan.opening().unknown(voters).isEmpty())
+            .stream()
+            .toList();
+    try (RollCall call = census.call(Census.Subject.of(plan))) {
+      return isGone(
+          look(
+              call,
+              voters ->
+                  new OldQuorum.Electorate(voters, plan.stoppedBy(Step.REPORT, voters), Set.of()),
+              fewer),
+          seat);
+    }
+  }
+
+  private interface Count {
+    OldQuorum.Electorate of(List<Peer> voters) throws IOException;
+  }
+
+  private OldQuorum.Finding look(RollCall call, Count count, List<List<Peer>> more)
+      throws IOException {
+    List<OldQuorum.Electorate> electorates = new ArrayList<>();
+    for (List<Peer> voters :
+        Stream.concat(Stream.of(plan.opening().oldVoters()), more.stream()).toList()) {
+      electorates.add(count.of(voters));
+    }
+    return new OldQuorum(node, call)
+        .look(
+            electorates,
+            census.silent(Census.Subject.of(plan), call),
+            lost(),
+            pulse.findFresh(node.now()));
+  }
+
+  private OldQuorum.Lost lost() {
+    Decisions decisions = node.orders().decisions();
+    return new OldQuorum.Lost(
+        voter -> decisions.callsLost(voter) || plan.isLost(voter.name()),
+        address ->
+            decisions.lostAddresses().contains(address) || plan.has(Step.LOST, address.toString()));
+  }
+
+  private boolean isGone(OldQuorum.Finding finding, String seat) throws IOException {
+    Patience patience = node.patience();
+    switch (finding) {
+      case OldQuorum.Finding.Gone _ -> {
+        return true;
+      }
+      case OldQuorum.Finding.CalledLost _ -> {
+        // Whoever has reported has watched already, and a copy never changes.
+        if (pulse.hasWatchedEnough()
+            || !plan.having(Step.REPORT).isEmpty()
+            || node.orders().access() == Orders.Access.COPY) {
+          return true;
+        }
+        patience.pause(
+            "for the time of one backup, which would show a quorum of those that --lost names");
+      }
+      case OldQuorum.Finding.Alive(String evidence, String hint) -> {
+        // What answers may be the new cluster, which the others have made meanwhile.
+        node.refresh(plan);
+        if (!plan.has(Step.POINT, "")) {
+          throw retreat(seat, evidence, hint);
+        }
+      }
+      case OldQuorum.Finding.Stirring(String awaited) -> patience.pause(awaited);
+      case OldQuorum.Finding.Recent(String evidence, String hint) -> {
+        if (!plan.has(Step.REPORT, seat)
+            && (patience.elapsed().minus(began).compareTo(RECENT_GRACE) > 0 || patience.isOver())) {
+          throw retreat(seat, evidence, hint);
+        }
+        patience.pause(
+            "for other machines to report that the quorum, which a backup has just seen, is gone");
+      }
+      case OldQuorum.Finding.Unknown(List<String> silent) -> {
+        String next =
+            "run this command on their machines too; name those that are gone for good: --lost "
+                + String.join(",", silent)
+                + " (if one of them runs, you get two clusters)"
+                + Sharing.doubt(node, plan);
+        if (patience.isOver()) {
+          // That its own member is down stays written, for machines that come later.
+          throw new RefusedException(
+              "expected no quorum, found " + silent + " silent, which counts as alive",
+              next + ". To start the old members instead, first: fireweed recover cancel REPO");
+        }
+        patience.pause("for " + silent + ", which do not answer and count as alive: " + next);
+      }
+    }
+    return false;
+  }
+
+  /// Takes back what can be taken back, since a quorum lives. {@return the refusal}
+  private RefusedException retreat(String seat, String evidence, String hint) throws IOException {
+    plan.withdraw(seat);
+    node.remember();
+    return new RefusedException(
+        evidence + (plan.has(Step.REPORT, seat) ? "" : OldQuorum.UNTOUCHED),
+        hint
+            + (plan.has(Step.CANCELLED, "")
+                ? ""
+                : ". To keep that cluster, first end the open plan: fireweed recover cancel REPO"));
+  }
+}

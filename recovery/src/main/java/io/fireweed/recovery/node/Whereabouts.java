@@ -1,0 +1,66 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Head;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.recovery.plan.Peer;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The member that a machine's backups have last found running on it, whatever its settings said.
+///
+/// It stands in the head, and so outlives the machine's disks.
+record Whereabouts(String name, List<String> peerUrls, Reach reach, MemberDir place) {
+  /// How its peers come to it.
+  enum Reach {
+    /// The machine has the address itself.
+    DIRECT,
+    /// Something forwards to it, such as NAT.
+    TRANSLATED
+  }
+
+  static Optional<Whereabouts> find(Head head) {
+    List<String> name = head.notes("member");
+    List<String> data = head.notes("data-dir");
+    List<String> wal = head.notes("wal-dir");
+    try {
+      return name.isEmpty() || data.isEmpty() || wal.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              new Whereabouts(
+                  name.getFirst(),
+                  head.notes("peer-url"),
+                  head.notes("address").contains("translated") ? Reach.TRANSLATED : Reach.DIRECT,
+                  MemberDir.of(Path.of(data.getFirst()), Path.of(wal.getFirst()))));
+    } catch (InvalidPathException odd) {
+      return Optional.empty();
+    }
+  }
+
+  /// {@return those of all machines, by their ids}
+  static SortedMap<String, Whereabouts> all(Catalog catalog) {
+    SortedMap<String, Whereabouts> all = new TreeMap<>();
+    for (Folder folder : catalog.folders()) {
+      folder.head().flatMap(Whereabouts::find).ifPresent(found -> all.put(folder.machine(), found));
+    }
+    return all;
+  }
+
+  Head into(Head head) {
+    return head.withNotes("member", List.of(name))
+        .withNotes("peer-url", peerUrls)
+        .withNotes("address", List.of(reach.name().toLowerCase(Locale.ROOT)))
+        .withNotes("data-dir", List.of(place.dataDir().toString()))
+        .withNotes("wal-dir", List.of(place.walDir().toString()));
+  }
+
+  boolean isOf(Peer member) {
+    return name.equals(member.name()) && peerUrls.equals(member.peerUrls());
+  }
+}

@@ -1,0 +1,71 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// A member's small files in the work directory, which outlive the loss of its data directory.
+interface WorkFiles {
+  Optional<Bytes> find(String ending) throws IOException;
+
+  /// Replaces one, durably.
+  void keep(String ending, Bytes content) throws IOException;
+
+  void delete(String ending) throws IOException;
+
+  /// {@return what keeps a second command out until it is closed}
+  ///
+  /// @throws RefusedException if one is at work
+  Closeable lock() throws IOException;
+
+  /// Those of a machine.
+  record OnDisk(Disk disk, Machine machine) implements WorkFiles {
+    @Override
+    public Optional<Bytes> find(String ending) throws IOException {
+      try {
+        return Optional.of(Bytes.of(Files.readAllBytes(machine.workFile(ending))));
+      } catch (NoSuchFileException none) {
+        return Optional.empty();
+      }
+    }
+
+    @Override
+    public void keep(String ending, Bytes content) throws IOException {
+      if (!find(ending).equals(Optional.of(content))) {
+        disk.createDirectories(machine.workDir());
+        DiskDirectories.overwrite(disk, machine.workFile(ending), content);
+      }
+    }
+
+    @Override
+    public void delete(String ending) throws IOException {
+      if (disk.exists(machine.workFile(ending))) {
+        disk.delete(machine.workFile(ending));
+      }
+    }
+
+    @Override
+    public Closeable lock() throws IOException {
+      disk.createDirectories(machine.workDir());
+      Path file = machine.workFile(".lock");
+      DiskFile lock = disk.exists(file) ? disk.openWrite(file) : disk.create(file);
+      try {
+        lock.lock(LockMode.EXCLUSIVE);
+        return lock::close;
+      } catch (RefusedException held) {
+        lock.close();
+        throw new RefusedException(
+            "expected one fireweed node command on this machine, found another at work",
+            "let it go on; what it waits for shows: fireweed node status");
+      }
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.peers.NewCluster;
+import io.fireweed.format.peers.NewMember;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.plan.Verdict;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.IOException;
+import java.util.Optional;
+
+/// The work on dbs and logs that the decisions of a recovery ask for.
+interface Workshop {
+  /// A member that is built, and not in its place yet.
+  ///
+  /// @param content the hash of the point
+  /// @param hash its HashKV when it starts
+  record Staged(MemberDir place, long content, long hash) {}
+
+  /// Refuses disks on which a new member does not fit beside the old one.
+  void requireRoom(long dbBytes) throws IOException;
+
+  /// Salvages a stopped member's directory, and stores what it has beyond the repository.
+  ///
+  /// @param stopped the old voter that this machine had
+  Report report(Plan plan, Optional<MemberDir> place, Optional<String> stopped) throws IOException;
+
+  /// {@return how far a stopped member's directory is; nothing if that cannot be read}
+  Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException;
+
+  /// Builds the fixed point. {@return the size of its db}
+  long prepare(Plan plan, Verdict verdict) throws IOException;
+
+  /// {@return the directories as the cluster's first members have them, for any member}
+  Staged stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member) throws IOException;
+
+  /// {@return directories with nothing but a member's ids}
+  MemberDir stageEmpty(WalMetadata identity) throws IOException;
+
+  /// Records the new cluster once, so that its backups continue this history.
+  void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException;
+}

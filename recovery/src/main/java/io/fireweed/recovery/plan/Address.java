@@ -1,0 +1,33 @@
+package io.fireweed.recovery.plan;
+
+import io.fireweed.client.Endpoint;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// A host and a port, in the one spelling by which plans compare and name them.
+public record Address(String host, int port) {
+  /// {@return that of a URL or of `host:port`; nothing for a socket file or other text}
+  public static Optional<Address> find(String text) {
+    try {
+      return text.contains(":") ? find(Endpoint.parse(text.strip())) : Optional.empty();
+    } catch (IllegalArgumentException odd) {
+      return Optional.empty();
+    }
+  }
+
+  public static Optional<Address> find(Endpoint endpoint) {
+    return Optional.of(new Address(endpoint.host().toLowerCase(Locale.ROOT), endpoint.port()))
+        .filter(address -> address.port > 0);
+  }
+
+  public static List<Address> all(Collection<String> urls) {
+    return urls.stream().flatMap(url -> find(url).stream()).toList();
+  }
+
+  @Override
+  public String toString() {
+    return host + ":" + port;
+  }
+}

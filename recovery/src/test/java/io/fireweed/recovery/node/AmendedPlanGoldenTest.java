@@ -1,0 +1,87 @@
+package io.fireweed.recovery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Step;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Files that every later release must read: `n1` had taken the place of `m3` after the last
+/// backup, and recovered the cluster with `m2`. They are never written anew.
+class AmendedPlanGoldenTest {
+  @TempDir Path folder;
+
+  private Path fixture() throws URISyntaxException {
+    return Path.of(getClass().getResource("/plan-1-amended").toURI());
+  }
+
+  private Repository repository() throws Exception {
+    return new Repository(Stores.open("file:" + fixture(), Map.of()), Keys.NONE);
+  }
+
+  @Test
+  void thePlanHasTheVotersThatADiskKnew() throws Exception {
+    Plan plan = new Plans(repository(), "prod").all().getFirst();
+    assertThat(plan.first().names()).containsExactly("m1", "m2", "m3");
+    assertThat(Peer.names(plan.opening().members())).containsExactly("m1", "m2", "n1");
+    assertThat(plan.first().withVoters(plan.findRoster().orElseThrow().voters()))
+        .isEqualTo(plan.opening());
+    assertThat(plan.addresses()).containsExactly("http://h4:2379");
+    assertThat(plan.has(Step.LOST, "h3:2379")).isTrue();
+    assertThat(plan.stoppedBy(Step.REPORT, plan.opening().oldVoters())).containsExactly("m2", "n1");
+    assertThat(plan.state(plan.opening().time())).isEqualTo(Plan.State.FINISHED);
+  }
+
+  @Test
+  void theHeadTellsWhoRanOnItsMachine() throws Exception {
+    Head head = Head.of(repository().findLabel("prod/h1/head", Head.NAME).orElseThrow());
+    assertThat(Whereabouts.find(head))
+        .contains(
+            new Whereabouts(
+                "m1",
+                List.of("http://h1:2380"),
+                Whereabouts.Reach.DIRECT,
+                MemberDir.of(Path.of("/var/lib/etcd/data"))));
+    assertThat(KnownEndpoint.all(head))
+        .contains(new KnownEndpoint("http://h3:2379", Optional.of("m3")));
+  }
+
+  @Test
+  void theGuardGoesByWhatItRemembers() throws Exception {
+    Machine machine =
+        new Machine(
+            "h2",
+            new Settings.Cluster("prod", ClientOptions.of("http://127.0.0.1:1")),
+            new Settings.Member(
+                "m2",
+                folder.resolve("data"),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()),
+            folder,
+            Map.of());
+    assertThat(new Guard(machine).findObjection(List.of(), Instant.EPOCH)).isEmpty();
+    Files.copy(fixture().resolve("node.guard"), machine.workFile(".guard"));
+    assertThat(new Guard(machine).findObjection(List.of(), Instant.EPOCH).orElseThrow())
+        .hasMessageContaining("plan fae5e8dbd3f2e9a5 has replaced");
+  }
+}

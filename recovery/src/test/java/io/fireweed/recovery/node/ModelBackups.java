@@ -1,0 +1,169 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.schema.MemberAttributes;
+import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.plan.Offer;
+import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.salvage.LogPosition;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The backups of the model: real heads, records and names, and holdings in place of dbs.
+final class ModelBackups implements BackupView {
+  private final ModelWorld world;
+  private final Map<ObjectName, Holding> tails = new HashMap<>();
+  private Catalog catalog;
+  private ObjectName base;
+  private String history;
+  Holding saved = Holding.BLANK;
+
+  ModelBackups(ModelWorld world) {
+    this.world = world;
+  }
+
+  /// Saves a holding from some machines, with all that their runs note of them.
+  void save(Holding holding, List<ModelMachine> from) throws IOException {
+    saved = holding;
+    base = name("base", holding.revision());
+    Bytes link = Bytes.fromHex("aa".repeat(32));
+    Label label =
+        new Position(holding.revision(), link, link, link)
+            .into(Label.of("base"))
+            .with("member", 1)
+            .with("accounts", "");
+    List<String> earlier = new ArrayList<>();
+    for (ModelMachine machine : from) {
+      history = "%016x".formatted(world.nextNumber());
+      String path = ModelWorld.CLUSTER + "/" + machine.host + "/";
+      ObjectName _ =
+          world.repository.put(
+              path + history + "/",
+              new HistoryRecord(
+                      history,
+                      ModelWorld.FIRST_CLUSTER_ID,
+                      holding.revision(),
+                      world.now(),
+                      "first",
+                      Optional.empty(),
+                      earlier,
+                      Map.of(),
+                      Map.of(),
+                      Optional.empty(),
+                      Optional.empty())
+                  .label());
+      earlier.add(history);
+      world.store.put(path + history + "/" + base, Bytes.ofUtf8("a db"));
+      Head head =
+          Head.begin(history, ModelWorld.FIRST_CLUSTER_ID)
+              .after(base, label)
+              .seeing(holding.revision(), holding.index(), "")
+              .reaching(world.now(), world.now(), Duration.ofSeconds(2));
+      head =
+          new Whereabouts(
+                  machine.name,
+                  machine.peer(0).peerUrls(),
+                  Whereabouts.Reach.DIRECT,
+                  MemberDir.of(ModelMachine.DATA))
+              .into(head);
+      head =
+          KnownEndpoint.into(
+              head,
+              holding.members().stream()
+                  .map(
+                      one ->
+                          new KnownEndpoint(one.clientUrls().getFirst(), Optional.of(one.name())))
+                  .toList());
+      world.store.put(path + Head.NAME, head.label(world.now(), "").encode(Keys.NONE));
+    }
+    catalog = Catalog.read(world.repository, "");
+  }
+
+  private ObjectName name(String kind, long revision) {
+    return ObjectName.parse(
+            "%s-%012d-%012d-1-20260101t000000.000z-aaaaaaaa-%032x.zst"
+                .formatted(kind, 1, revision, world.nextNumber()))
+        .orElseThrow();
+  }
+
+  Offer offer() {
+    return new Offer(saved.revision(), base, base, Optional.empty(), LogPosition.START, List.of());
+  }
+
+  Offer offer(Holding disk) {
+    ObjectName tail = name("segment", disk.revision());
+    tails.put(tail, disk);
+    return new Offer(
+        disk.revision(),
+        base,
+        base,
+        Optional.of(tail),
+        new LogPosition(1, disk.index()),
+        List.of());
+  }
+
+  Holding of(Offer offer) {
+    return offer.tail().map(tails::get).orElse(saved);
+  }
+
+  @Override
+  public Catalog catalog() {
+    return catalog;
+  }
+
+  /// No backup runs in the night.
+  @Override
+  public void refresh() {}
+
+  @Override
+  public Map<String, Head> heads() {
+    return catalog.folders().stream()
+        .collect(Collectors.toMap(Folder::headPath, folder -> folder.head().orElseThrow()));
+  }
+
+  @Override
+  public Saved read(Moment moment, Optional<String> named) {
+    return new Saved(
+        saved.revision(),
+        0,
+        history,
+        catalog.folders().stream().map(Folder::id).toList(),
+        saved.members().stream()
+            .map(
+                one ->
+                    new MemberRow(
+                        new MemberId(one.id()),
+                        one.peerUrls(),
+                        MemberRow.Role.VOTER,
+                        new MemberAttributes(one.name(), one.clientUrls())))
+            .toList(),
+        List.of());
+  }
+
+  @Override
+  public Saved read(Opening opening) {
+    return read(new Moment.Latest(), Optional.empty());
+  }
+
+  @Override
+  public List<ObjectName> objects(Offer offer) {
+    return List.of(base);
+  }
+}

@@ -1,0 +1,185 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.datadir.RecoveryMark;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// One machine of the model: its disk, its etcd, and what its configuration says of them.
+final class ModelMachine {
+  static final Path DATA = Path.of("/var/lib/etcd/data");
+
+  /// A data directory.
+  static final class Folder {
+    final WalMetadata identity;
+    Holding holding;
+    Optional<RecoveryMark> mark = Optional.empty();
+
+    /// Whether a command has said that its writes are missing.
+    boolean isTold;
+
+    Folder(WalMetadata identity, Holding holding) {
+      this.identity = identity;
+      this.holding = holding;
+    }
+  }
+
+  final ModelWorld world;
+  final String host;
+  final String name;
+  final SortedMap<Path, Folder> folders = new TreeMap<>();
+  final Map<Path, Directories.Note> notes = new HashMap<>();
+  final Map<String, Bytes> workFiles = new HashMap<>();
+
+  String configuredName;
+  Path configuredData = DATA;
+
+  /// Whether its flags found a cluster of one, as kubeadm's do.
+  boolean foundsAlone;
+
+  Optional<Folder> running = Optional.empty();
+
+  /// Go's etcd answers no client until it has had a quorum once.
+  boolean hasPublished;
+
+  /// Its member takes connections and does its part in raft, but answers no call in time.
+  boolean isLoaded;
+
+  boolean isDestroyed;
+  boolean isAtWork;
+
+  /// Whether it has gone through a plan to its end.
+  boolean isDone;
+
+  int side;
+
+  ModelMachine(ModelWorld world, String host, String name) {
+    this.world = world;
+    this.host = host;
+    this.name = name;
+    this.configuredName = name;
+  }
+
+  Peer peer(long id) {
+    return new Peer(
+        name, id, List.of("http://" + host + ":2380"), List.of("http://" + host + ":2379"));
+  }
+
+  Machine machine() {
+    return new Machine(
+        host,
+        new Settings.Cluster(
+            ModelWorld.CLUSTER, ClientOptions.of(world.endpoints.toArray(String[]::new))),
+        new Settings.Member(
+            configuredName,
+            configuredData,
+            Optional.empty(),
+            Optional.of("start"),
+            Optional.of("stop"),
+            Optional.empty(),
+            Optional.empty()),
+        Path.of("/var/lib/fireweed"),
+        Map.of());
+  }
+
+  void wipe() {
+    running = Optional.empty();
+    folders.clear();
+    notes.clear();
+  }
+
+  /// Starts etcd on its true directory, whatever the configuration says.
+  void start() {
+    if (running.isEmpty() && !isDestroyed && (folders.containsKey(DATA) || world.found(this))) {
+      running = Optional.of(folders.get(DATA));
+      hasPublished = false;
+      world.settle();
+    }
+  }
+
+  /// {@return whether the guard lets etcd start}
+  boolean mayStart(List<Plan> plans) throws IOException {
+    Guard guard = new Guard(machine(), directories(), files());
+    boolean may = guard.findObjection(plans, world.now()).isEmpty();
+    if (may) {
+      guard.tidy(plans, world.now());
+    }
+    guard.remember(plans, world.now());
+    return may;
+  }
+
+  Directories directories() {
+    return new ModelDirectories(this, MemberDir.of(configuredData));
+  }
+
+  MemberProcess process() {
+    return new MemberProcess() {
+      @Override
+      public void stop() {
+        running = Optional.empty();
+      }
+
+      @Override
+      public void start() throws IOException {
+        if (mayStart(world.plans())) {
+          ModelMachine.this.start();
+        }
+      }
+
+      @Override
+      public void requireAlive() throws IOException {
+        if (!directories().isInUse()) {
+          throw new UnavailableException("member.start expected to start a member");
+        }
+      }
+
+      @Override
+      public List<RunningMember> running() {
+        return List.of();
+      }
+    };
+  }
+
+  WorkFiles files() {
+    return new WorkFiles() {
+      @Override
+      public Optional<Bytes> find(String ending) {
+        return Optional.ofNullable(workFiles.get(configuredData + ending));
+      }
+
+      @Override
+      public void keep(String ending, Bytes content) {
+        workFiles.put(configuredData + ending, content);
+      }
+
+      @Override
+      public void delete(String ending) {
+        workFiles.remove(configuredData + ending);
+      }
+
+      @Override
+      public Closeable lock() {
+        return () -> {};
+      }
+    };
+  }
+
+  @Override
+  public String toString() {
+    return name + "@" + host;
+  }
+}

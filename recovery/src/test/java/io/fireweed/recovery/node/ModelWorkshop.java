@@ -1,0 +1,114 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.point.AutoBump;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.datadir.RecoveryMark;
+import io.fireweed.format.peers.NewCluster;
+import io.fireweed.format.peers.NewMember;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Offer;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.plan.Trace;
+import io.fireweed.recovery.plan.Verdict;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Salvage and restore, on holdings.
+record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
+  private ModelBackups backups() {
+    return machine.world.backups;
+  }
+
+  @Override
+  public void requireRoom(long dbBytes) {}
+
+  @Override
+  public Report report(Plan plan, Optional<MemberDir> place, Optional<String> stopped)
+      throws IOException {
+    Optional<ModelMachine.Folder> folder = place.map(at -> machine.folders.get(at.dataDir()));
+    Holding disk = folder.map(found -> found.holding).orElse(Holding.BLANK);
+    long cluster = folder.map(found -> found.identity.clusterId()).orElse(0L);
+    Holding saved = backups().saved;
+    boolean isKnown = plan.opening().oldClusters().contains(cluster);
+    boolean continues = isKnown && disk.continues(saved);
+    boolean isNewer =
+        continues && disk.index() >= saved.index()
+            || continues && disk.revision() > saved.revision();
+    boolean isUnused =
+        !disk.writes().isEmpty() && !continues && !(isKnown && saved.continues(disk));
+    Offer offer = isNewer ? backups().offer(disk) : backups().offer();
+    return new Report(
+        stopped,
+        "revision " + disk.revision(),
+        node.directories().logEnd(),
+        offer,
+        offer,
+        plan.opening().oldVoters().stream()
+            .filter(voter -> continues && voter.id() == folder.orElseThrow().identity.nodeId())
+            .map(Peer::name)
+            .findFirst(),
+        isUnused ? List.of("not used") : List.of(),
+        EtcdRelease.V3_5,
+        AutoBump.of(backups().catalog(), disk.revision(), node.now()).revision(),
+        new Trace(cluster, isNewer ? disk.voters() : List.of(), Map.of()));
+  }
+
+  @Override
+  public Optional<Long> findRevision(MemberDir place, UncommittedTail tail) {
+    return Optional.ofNullable(machine.folders.get(place.dataDir()))
+        .map(folder -> folder.holding.revision());
+  }
+
+  @Override
+  public long prepare(Plan plan, Verdict verdict) {
+    return 0;
+  }
+
+  @Override
+  public Staged stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member) {
+    List<Integer> writes = backups().of(verdict.offer()).writes();
+    ModelMachine.Folder folder =
+        new ModelMachine.Folder(
+            new WalMetadata(member.id().value(), cluster.id().value()),
+            new Holding(
+                "plan" + plan.opening().number(),
+                writes,
+                verdict.startRevision(),
+                1,
+                cluster.members().stream()
+                    .map(
+                        one ->
+                            new Peer(one.name(), one.id().value(), one.peerUrlTexts(), List.of()))
+                    .toList(),
+                Set.of()));
+    folder.mark =
+        Optional.of(
+            new RecoveryMark(plan.id(), node.machine().name(), machine.host, plan.expected()));
+    long hash = Integer.toUnsignedLong(writes.hashCode());
+    return new Staged(put(folder), hash, hash);
+  }
+
+  @Override
+  public MemberDir stageEmpty(WalMetadata identity) {
+    return put(new ModelMachine.Folder(identity, Holding.BLANK));
+  }
+
+  private MemberDir put(ModelMachine.Folder folder) {
+    Path stage = Path.of("/stage/data");
+    machine.folders.put(stage, folder);
+    return MemberDir.of(stage);
+  }
+
+  /// [Descent] knows the cluster by its plan too.
+  @Override
+  public void recordRestore(Plan plan, Verdict verdict, ClusterId made) {}
+}

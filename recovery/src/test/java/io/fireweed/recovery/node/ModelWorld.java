@@ -1,0 +1,210 @@
+package io.fireweed.recovery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Machines, and as much of raft as decides who serves and who has which writes.
+final class ModelWorld {
+  static final String CLUSTER = "prod";
+  static final long FIRST_CLUSTER_ID = 0xc1;
+  static final String FIRST_LIFE = "first";
+  private static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
+
+  final List<ModelMachine> machines = new ArrayList<>();
+  final List<String> endpoints = new ArrayList<>();
+  final MemoryStore store = new MemoryStore();
+  final Repository repository = new Repository(store, Keys.NONE);
+  final ModelBackups backups = new ModelBackups(this);
+  final List<String> story = new ArrayList<>();
+
+  /// The members that etcd's flags name.
+  List<Peer> founders = List.of();
+
+  long nanos;
+  private int numbers = 100;
+
+  int nextNumber() {
+    return ++numbers;
+  }
+
+  Instant now() {
+    return BEGINNING.plusNanos(nanos);
+  }
+
+  ModelMachine add(String name) {
+    machines.add(new ModelMachine(this, "h" + (machines.size() + 1), name));
+    return machines.getLast();
+  }
+
+  /// {@return the plans as they are, without anything happening meanwhile}
+  List<Plan> plans() throws IOException {
+    Runnable before = store.before;
+    store.before = () -> {};
+    try {
+      return Guard.read(new Plans(repository, CLUSTER));
+    } finally {
+      store.before = before;
+    }
+  }
+
+  /// Gives an empty machine the directory that its flags make. {@return false if etcd would not}
+  boolean found(ModelMachine machine) {
+    Optional<Peer> own =
+        founders.stream()
+            .filter(one -> one.peerUrls().equals(machine.peer(0).peerUrls()))
+            .findFirst();
+    if (machine.foundsAlone || own.isEmpty()) {
+      Peer alone = machine.peer(own.map(Peer::id).orElseGet(() -> (long) nextNumber()));
+      long cluster = machines.getFirst() == machine ? FIRST_CLUSTER_ID : nextNumber();
+      machine.folders.put(
+          ModelMachine.DATA,
+          new ModelMachine.Folder(
+              new WalMetadata(alone.id(), cluster),
+              Holding.founded(Holding.STRAY + nextNumber(), List.of(alone))));
+      return true;
+    }
+    // It asks its peers whether it was a member before.
+    if (running()
+        .anyMatch(
+            other -> other.side == machine.side && holding(other).life().equals(FIRST_LIFE))) {
+      return false;
+    }
+    machine.folders.put(
+        ModelMachine.DATA,
+        new ModelMachine.Folder(
+            new WalMetadata(own.get().id(), FIRST_CLUSTER_ID),
+            Holding.founded(Holding.STRAY, founders)));
+    return true;
+  }
+
+  Stream<ModelMachine> running() {
+    return machines.stream().filter(one -> one.running.isPresent());
+  }
+
+  static Holding holding(ModelMachine machine) {
+    return machine.running.orElseThrow().holding;
+  }
+
+  private static WalMetadata identity(ModelMachine machine) {
+    return machine.running.orElseThrow().identity;
+  }
+
+  /// {@return the members that hear each other and are a quorum with that one; none if they are
+  /// not}
+  private List<ModelMachine> quorumWith(ModelMachine machine) {
+    if (machine.running.isEmpty() || holding(machine) == Holding.BLANK) {
+      return List.of();
+    }
+    List<ModelMachine> heard =
+        running()
+            .filter(
+                other ->
+                    other.side == machine.side
+                        && identity(other).clusterId() == identity(machine).clusterId()
+                        && (holding(other) == Holding.BLANK
+                            || holding(other).life().equals(holding(machine).life())))
+            .toList();
+    Holding furthest = furthest(heard);
+    List<ModelMachine> members =
+        heard.stream()
+            .filter(
+                other ->
+                    furthest.members().stream()
+                        .anyMatch(
+                            one ->
+                                one.id() == identity(other).nodeId()
+                                    && one.peerUrls().equals(other.peer(0).peerUrls())))
+            .toList();
+    long voting =
+        members.stream()
+            .filter(
+                other ->
+                    holding(other) != Holding.BLANK
+                        && !furthest.learners().contains(identity(other).nodeId()))
+            .count();
+    return members.contains(machine)
+            && voting > furthest.voters().size() / 2
+            && furthest(members).index() == furthest.index()
+        ? members
+        : List.of();
+  }
+
+  private static Holding furthest(List<ModelMachine> members) {
+    return members.stream()
+        .map(ModelWorld::holding)
+        .max(Comparator.comparingLong(Holding::index))
+        .orElseThrow();
+  }
+
+  boolean serves(ModelMachine machine) {
+    return !quorumWith(machine).isEmpty();
+  }
+
+  /// {@return the lives that take writes}
+  Set<String> servingLives() {
+    return running()
+        .filter(this::serves)
+        .map(one -> holding(one).life())
+        .collect(Collectors.toSet());
+  }
+
+  void commit(ModelMachine at, UnaryOperator<Holding> change) {
+    List<ModelMachine> quorum = quorumWith(at);
+    if (!quorum.isEmpty()) {
+      Holding next = change.apply(furthest(quorum));
+      for (ModelMachine member : quorum) {
+        member.running.orElseThrow().holding = next;
+        member.hasPublished = true;
+        if (!next.lists(identity(member).nodeId())) {
+          member.running = Optional.empty();
+        }
+      }
+    }
+  }
+
+  /// Lets every quorum bring its members up to date, and each of them publish its name.
+  void settle() {
+    for (ModelMachine machine : machines) {
+      commit(machine, holding -> holding);
+    }
+    for (ModelMachine machine : running().toList()) {
+      Peer own = machine.peer(identity(machine).nodeId());
+      commit(
+          machine,
+          holding ->
+              holding.members().contains(own)
+                  ? holding
+                  : holding.with(
+                      own,
+                      holding.learners().contains(own.id())
+                          ? MemberRow.Role.LEARNER
+                          : MemberRow.Role.VOTER));
+    }
+    assertThat(servingLives().stream().filter(life -> !life.startsWith(Holding.STRAY)))
+        .as("clusters that take writes")
+        .hasSizeLessThan(2);
+  }
+
+  void removing(ModelMachine caller, Peer member) {
+    assertThat(member.peerUrls())
+        .as("%s removes another machine's member", caller)
+        .isEqualTo(caller.peer(0).peerUrls());
+  }
+}

@@ -1,0 +1,576 @@
+package io.fireweed.recovery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// One seed of the model: a cluster's peace, its disaster, and an operator who makes mistakes.
+///
+/// The commands are the real ones. While one waits, others run and machines fail; between two calls
+/// of the store others run too, or it is killed. The operator never lies in `--lost`,
+/// and a member that has reported is never started past the guard.
+final class Night {
+  private static final int MAX_DEPTH = 3;
+
+  private final Random random;
+  private final ModelWorld world = new ModelWorld();
+  private final List<ModelMachine> backingUp = new ArrayList<>();
+
+  /// When each machine's last command ended.
+  private final Map<ModelMachine, Long> ended = new HashMap<>();
+
+  /// By plan and host: the writes that its disk held when it reported.
+  private final Map<String, Set<Integer>> reported = new HashMap<>();
+
+  /// How often a command is run, as against something happening to a machine.
+  private final int diligence;
+
+  private int depth;
+
+  /// Whether machines stay as they are. Between a look and the act that follows it they must.
+  private boolean isStill;
+
+  private boolean isMorning;
+  private int budget = 20;
+
+  /// Ends a command wherever it is.
+  private static final class Kill extends Error {
+    private static final long serialVersionUID = 1;
+
+    Kill() {
+      super(null, null, false, false);
+    }
+  }
+
+  Night(Random random) {
+    this.random = random;
+    this.diligence = any(List.of(1, 2, 5));
+  }
+
+  /// {@return whether a plan's cluster serves in the end}
+  boolean play() throws IOException {
+    try {
+      livePeacefully();
+      strike();
+      world.store.before = this::beforeStore;
+      while (budget > 0) {
+        act();
+      }
+      goRound();
+      world.store.before = () -> {};
+      mendEverything();
+      return world.servingLives().stream().anyMatch(life -> life.startsWith("plan"));
+    } catch (AssertionError | RuntimeException failure) {
+      throw new AssertionError(failure + "\n" + String.join("\n", world.story), failure);
+    }
+  }
+
+  /// The same command on every machine, as the manual says, with the mistakes that are left.
+  private void goRound() throws IOException {
+    List<ModelMachine> waiting = new ArrayList<>(living());
+    for (int round = 0; round < 3; round++) {
+      Collections.shuffle(waiting, random);
+      for (ModelMachine machine : List.copyOf(waiting)) {
+        if (command(machine, Orders.Role.RECOVER)) {
+          waiting.remove(machine);
+        }
+      }
+    }
+    for (ModelMachine machine : living()) {
+      if (oneIn(3)) {
+        machine.wipe();
+        boot(machine);
+      }
+    }
+  }
+
+  private boolean oneIn(int count) {
+    return random.nextInt(count) == 0;
+  }
+
+  private <T> T any(List<T> some) {
+    return some.get(random.nextInt(some.size()));
+  }
+
+  private List<ModelMachine> living() {
+    return world.machines.stream().filter(one -> !one.isDestroyed).toList();
+  }
+
+  private void tell(Object what) {
+    world.story.add("  ".repeat(depth) + what);
+  }
+
+  private void livePeacefully() throws IOException {
+    int size = any(List.of(1, 3, 3, 3, 5));
+    for (int i = 1; i <= size; i++) {
+      world.add("m" + i);
+    }
+    world.founders = world.machines.stream().map(one -> one.peer(world.nextNumber())).toList();
+    for (int i = 0; i < size; i++) {
+      ModelMachine machine = world.machines.get(i);
+      world.endpoints.addAll(machine.peer(0).clientUrls());
+      machine.foundsAlone = oneIn(3);
+      machine.folders.put(
+          ModelMachine.DATA,
+          new ModelMachine.Folder(
+              new WalMetadata(world.founders.get(i).id(), ModelWorld.FIRST_CLUSTER_ID),
+              Holding.founded(ModelWorld.FIRST_LIFE, world.founders)));
+      machine.start();
+      if (i == 0 || !oneIn(3)) {
+        backingUp.add(machine);
+      }
+    }
+    ModelMachine first = world.machines.getFirst();
+    write(first);
+    write(first);
+    world.backups.save(ModelWorld.holding(first), backingUp);
+    tell(size + " members; " + backingUp + " back up");
+    world.nanos += Duration.ofMinutes(oneIn(8) ? 0 : 5).toNanos();
+    switch (random.nextInt(size == 1 ? 2 : 8)) {
+      case 0 -> {
+        enlist(world.add("n1"));
+        enlist(world.add("n2"));
+      }
+      case 2, 3 -> {
+        ModelMachine former = world.machines.getLast();
+        world.commit(first, holding -> holding.without(world.founders.getLast().id()));
+        former.isDestroyed = !oneIn(3);
+        tell("removed " + former + (former.isDestroyed ? " for good" : ""));
+        if (oneIn(2)) {
+          world.endpoints.removeAll(former.peer(0).clientUrls());
+        }
+        enlist(world.add(oneIn(2) ? former.name : "n1"));
+      }
+      default -> {}
+    }
+    write(first);
+    if (oneIn(3)) {
+      any(world.machines).running = Optional.empty();
+      world.running().toList().forEach(this::write);
+    }
+  }
+
+  private void enlist(ModelMachine machine) {
+    Peer peer = machine.peer(world.nextNumber());
+    ModelMachine first = world.machines.getFirst();
+    world.commit(first, holding -> holding.with(peer, MemberRow.Role.VOTER));
+    machine.folders.put(
+        ModelMachine.DATA,
+        new ModelMachine.Folder(
+            new WalMetadata(peer.id(), ModelWorld.FIRST_CLUSTER_ID), ModelWorld.holding(first)));
+    machine.start();
+    world.endpoints.addAll(peer.clientUrls());
+    tell("added " + machine);
+  }
+
+  private void write(ModelMachine at) {
+    world.commit(at, holding -> holding.with(world.nextNumber()));
+  }
+
+  private void strike() {
+    for (ModelMachine machine : living()) {
+      switch (random.nextInt(8)) {
+        case 0, 1 -> machine.wipe();
+        case 2 -> {
+          machine.wipe();
+          machine.start();
+        }
+        case 3, 4 -> machine.running = Optional.empty();
+        case 5 -> {
+          if (living().size() > 1) {
+            machine.wipe();
+            machine.isDestroyed = true;
+          }
+        }
+        default -> {}
+      }
+      machine.side = oneIn(5) ? 1 : 0;
+      machine.isLoaded = oneIn(8);
+      switch (random.nextInt(14)) {
+        case 0 -> machine.configuredData = ModelMachine.DATA.resolveSibling("dtaa");
+        case 1 -> machine.configuredData = Path.of("/srv/etcd/data");
+        case 2, 3 -> machine.configuredName = any(world.machines).name;
+        default -> {}
+      }
+      tell(
+          machine
+              + (machine.isDestroyed
+                  ? " is destroyed"
+                  : " on side "
+                      + machine.side
+                      + (machine.running.isPresent() ? " runs" : " is down")
+                      + (machine.isLoaded ? ", loaded" : "")
+                      + ", has "
+                      + machine.folders.keySet()
+                      + ", and calls itself "
+                      + machine.configuredName
+                      + " in "
+                      + machine.configuredData));
+    }
+  }
+
+  /// Nothing on a machine or in the backups would show these mistakes.
+  private void correctWhatCannotBeSeen(ModelMachine machine) {
+    boolean isBeside =
+        machine.configuredData.getParent().equals(ModelMachine.DATA.getParent())
+            && !machine.folders.isEmpty();
+    if (!backingUp.contains(machine)
+        && machine.running.isEmpty()
+        && !(isBeside && world.servingLives().isEmpty() && depth == 0 && holdsNews(machine))) {
+      machine.configuredData = ModelMachine.DATA;
+    }
+  }
+
+  private boolean holdsNews(ModelMachine machine) {
+    return machine.folders.values().stream()
+        .anyMatch(
+            folder ->
+                folder.holding.life().equals(ModelWorld.FIRST_LIFE)
+                    && folder.holding.revision() > world.backups.saved.revision());
+  }
+
+  private void act() throws IOException {
+    budget--;
+    ModelMachine machine = any(living());
+    int choice = random.nextInt(10) + (!isStill && oneIn(1 + diligence) ? 10 : 0);
+    if (choice < 10) {
+      if (!machine.isAtWork && depth < MAX_DEPTH) {
+        command(
+            machine,
+            choice < 7
+                ? Orders.Role.RECOVER
+                : choice < 9 || !oneIn(3) ? Orders.Role.JOIN : Orders.Role.RESTORE);
+      }
+      return;
+    }
+    switch (choice) {
+      case 10, 11 -> write(machine);
+      case 12, 13, 14 -> boot(machine);
+      case 15 -> {
+        machine.side = oneIn(3) ? 1 : 0;
+        machine.isLoaded = oneIn(8);
+        tell(machine + " is on side " + machine.side + (machine.isLoaded ? ", loaded" : ""));
+      }
+      case 16 -> {
+        if (!machine.isAtWork) {
+          machine.configuredName = machine.name;
+          machine.configuredData = ModelMachine.DATA;
+          tell(machine + " is corrected");
+        }
+      }
+      case 17 -> {
+        if (!machine.isAtWork) {
+          machine.running = Optional.empty();
+          if (oneIn(3)) {
+            machine.wipe();
+          }
+          tell(machine + " dies, and has " + machine.folders.keySet());
+        }
+      }
+      case 18 -> world.nanos += Duration.ofMinutes(depth == 0 ? 5 : 0).toNanos();
+      default -> await(machine);
+    }
+    world.settle();
+  }
+
+  /// etcd starts: after the guard, which may not reach the store, or past it.
+  private void boot(ModelMachine machine) throws IOException {
+    if (machine.isAtWork
+        || !machine.configuredData.equals(ModelMachine.DATA)
+        || !machine.configuredName.equals(machine.name)) {
+      return;
+    }
+    List<Plan> plans = world.plans();
+    boolean isOnlyDown =
+        plans.stream().allMatch(plan -> plan.having(Step.REPORT).isEmpty())
+            && depth == 0
+            && world.nanos - ended.getOrDefault(machine, 0L) > Duration.ofMinutes(1).toNanos();
+    boolean hasStore = oneIn(2);
+    if (isOnlyDown || machine.mayStart(hasStore ? plans : List.of())) {
+      boolean knows = hasStore || machine.isDone;
+      for (Plan plan : plans) {
+        assertThat(
+                knows
+                    && machine.folders.isEmpty()
+                    && plan.hasReplaced()
+                    && plan.opening().names().contains(machine.name))
+            .as("%s starts empty after a recovery", machine)
+            .isFalse();
+      }
+      tell(
+          machine
+              + " boots"
+              + (isOnlyDown ? " past the guard" : hasStore ? "" : " without the store"));
+      machine.start();
+    }
+  }
+
+  private Patience patience(ModelMachine machine, Duration limit) {
+    Set<String> before = world.servingLives();
+    return new Patience(
+        limit,
+        line -> {
+          tell(machine + ": " + line);
+          if (line.startsWith("the backups reach revision")) {
+            reported.put(newest() + machine.host, held(machine));
+          }
+          if (line.startsWith("no quorum can live")) {
+            assertThat(world.serves(machine))
+                .as("%s stops a member that serves", machine)
+                .isFalse();
+            assertThat(world.servingLives())
+                .as("lives that %s has called dead", machine)
+                .noneMatch(
+                    life ->
+                        life.equals(ModelWorld.FIRST_LIFE)
+                            || (before.contains(life) && !life.startsWith(Holding.STRAY)));
+          }
+        },
+        new Patience.Time() {
+          @Override
+          public long nanos() {
+            return world.nanos;
+          }
+
+          @Override
+          public void pause(Duration length) throws IOException {
+            world.nanos += Math.max(length.toNanos(), Duration.ofSeconds(3).toNanos());
+            while (budget > 0 && !isMorning && !oneIn(3)) {
+              act();
+            }
+          }
+        });
+  }
+
+  private String newest() {
+    try {
+      return world.plans().getLast().id();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// {@return the writes on a machine's disk of which nobody was told that they are missing}
+  private static Set<Integer> held(ModelMachine machine) {
+    return machine.folders.entrySet().stream()
+        .filter(
+            one ->
+                !one.getValue().isTold
+                    && !one.getValue().holding.isStray()
+                    && !one.getKey().startsWith("/stage"))
+        .flatMap(one -> one.getValue().holding.writes().stream())
+        .collect(Collectors.toSet());
+  }
+
+  private void beforeStore() {
+    if (oneIn(150)) {
+      throw new Kill();
+    }
+    if (budget > 0 && oneIn(25)) {
+      boolean wasStill = isStill;
+      isStill = true;
+      try {
+        act();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } finally {
+        isStill = wasStill;
+      }
+    }
+  }
+
+  /// The operator knows which machines are gone, and may leave any out.
+  private Decisions decisions() {
+    List<ModelMachine> gone = world.machines.stream().filter(one -> one.isDestroyed).toList();
+    if (!isMorning && oneIn(2)) {
+      return new Decisions(List.of(), List.of(), UncommittedTail.KEEP);
+    }
+    List<String> without =
+        new ArrayList<>(
+            gone.stream()
+                .map(one -> one.name)
+                .filter(name -> living().stream().noneMatch(other -> other.name.equals(name)))
+                .filter(_ -> !isMorning)
+                .toList());
+    if (!isMorning && oneIn(4)) {
+      without.add(any(world.machines).name);
+    }
+    return new Decisions(
+        gone.stream().map(one -> one.host + ":2379").toList(), without, UncommittedTail.KEEP);
+  }
+
+  /// {@return whether it ended with 0 or 3}
+  private boolean command(ModelMachine machine, Orders.Role role) throws IOException {
+    correctWhatCannotBeSeen(machine);
+    Decisions decisions = decisions();
+    tell(machine + " runs " + role + " " + decisions.lost() + " " + decisions.without());
+    machine.isAtWork = true;
+    depth++;
+    try {
+      Orders orders =
+          new Orders(
+              role,
+              Optional.empty(),
+              Optional.empty(),
+              decisions,
+              Orders.Directory.ASK,
+              List.of(),
+              Orders.Access.SHARED,
+              role == Orders.Role.JOIN && !isMorning && oneIn(3)
+                  ? Orders.Kin.ANY
+                  : Orders.Kin.OF_THE_BACKUPS);
+      Outcome outcome =
+          new NodeRecovery(
+                  new Node(
+                      machine.machine(),
+                      orders,
+                      world.backups,
+                      new Plans(world.repository, ModelWorld.CLUSTER),
+                      machine.directories(),
+                      machine.files(),
+                      machine.process(),
+                      new ModelNetwork(machine),
+                      node -> new ModelWorkshop(node, machine),
+                      patience(machine, Duration.ofSeconds(any(List.of(0, 5, 20)))),
+                      world::now))
+              .carryOut();
+      judge(machine, orders, outcome);
+      return true;
+    } catch (Fault refusal) {
+      tell(machine + " ends: " + refusal.getMessage());
+      assertThat(refusal).isNotInstanceOf(CorruptException.class);
+      return false;
+    } catch (Kill killed) {
+      tell(machine + " is killed");
+      return false;
+    } finally {
+      depth--;
+      machine.isAtWork = false;
+      ended.put(machine, world.nanos);
+      world.settle();
+    }
+  }
+
+  /// No disk is passed over in silence, and no other cluster is taken for the right one.
+  private void judge(ModelMachine machine, Orders orders, Outcome outcome) throws IOException {
+    tell(machine + " is done: " + outcome.missing());
+    machine.isDone |= outcome.plan().isPresent() && outcome.agreement().isPresent();
+    if (!outcome.missing().isEmpty()
+        || outcome.verdict().filter(verdict -> !verdict.offer().losses().isEmpty()).isPresent()) {
+      machine.folders.values().forEach(folder -> folder.isTold = true);
+    } else if (orders.kin() == Orders.Kin.OF_THE_BACKUPS) {
+      Holding result =
+          outcome.agreement().isPresent() && machine.running.isPresent()
+              ? ModelWorld.holding(machine)
+              : outcome.verdict().map(verdict -> world.backups.of(verdict.offer())).orElseThrow();
+      assertThat(result.continues(world.backups.saved))
+          .as("%s is in the cluster of the backups", machine)
+          .isTrue();
+      assertThat(result.writes())
+          .as("%s has passed over its disk", machine)
+          .containsAll(held(machine));
+      for (Plan plan : world.plans()) {
+        for (String name :
+            outcome.plan().equals(Optional.of(plan.id()))
+                ? plan.having(Step.REPORT)
+                : List.<String>of()) {
+          String host = plan.find(Step.REPORT, name).orElseThrow().text("machine");
+          if (!plan.has(Step.WITHOUT, name) && !plan.isLost(name)) {
+            assertThat(result.writes())
+                .as("%s has passed over the disk of %s", machine, host)
+                .containsAll(reported.getOrDefault(plan.id() + host, Set.of()));
+          }
+        }
+      }
+    }
+  }
+
+  private void await(ModelMachine machine) throws IOException {
+    Runnable before = world.store.before;
+    world.store.before = () -> {};
+    try {
+      Agreement agreement =
+          new Door(
+                  machine.machine(),
+                  machine.directories(),
+                  new ModelNetwork(machine),
+                  new Door.Wish(Door.Scope.ALL, Orders.Kin.OF_THE_BACKUPS, Optional.empty()),
+                  patience(machine, Duration.ZERO))
+              .await(Optional.of(new Plans(world.repository, ModelWorld.CLUSTER)), world::now);
+      assertThat(
+              world
+                  .running()
+                  .filter(
+                      one ->
+                          world.serves(one)
+                              && one.running.orElseThrow().identity.clusterId()
+                                  == agreement.cluster().value()
+                              && one.side == machine.side)
+                  .map(ModelWorld::holding))
+          .as("what %s lets clients into", machine)
+          .anyMatch(holding -> holding.continues(world.backups.saved));
+    } catch (Fault refusal) {
+      tell(machine + " lets no clients in");
+    } finally {
+      world.store.before = before;
+    }
+  }
+
+  /// Where no plan has made a cluster yet, doing all as the manual says must now bring it back.
+  private void mendEverything() throws IOException {
+    isMorning = true;
+    tell("morning");
+    for (Plan plan : world.plans()) {
+      if (!plan.having(Step.BUILT).isEmpty()) {
+        return;
+      }
+      plan.note(Step.CANCELLED, "");
+    }
+    for (ModelMachine machine : living()) {
+      machine.running = Optional.empty();
+      machine.side = 0;
+      machine.isLoaded = false;
+      machine.configuredName = machine.name;
+      machine.configuredData = ModelMachine.DATA;
+    }
+    world.nanos += Duration.ofMinutes(5).toNanos();
+    // Changed or missing machines need more of an operator than the same command again.
+    if (world.machines.size() > world.founders.size()
+        || living().size() < world.machines.size()
+        || living().stream()
+            .flatMap(one -> one.folders.values().stream())
+            .anyMatch(folder -> folder.holding.isStray() && !folder.holding.writes().isEmpty())) {
+      return;
+    }
+    List<ModelMachine> waiting = new ArrayList<>(living());
+    for (int round = 0; round < 8 && !waiting.isEmpty(); round++) {
+      for (ModelMachine machine : List.copyOf(waiting)) {
+        if (command(machine, Orders.Role.RECOVER)) {
+          waiting.remove(machine);
+        }
+      }
+    }
+    assertThat(waiting).as("machines that are not in").isEmpty();
+  }
+}

@@ -1,0 +1,30 @@
+package io.fireweed.recovery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.SeededRandom;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The decisions of a recovery, under a seeded model of machines, partitions and wrong settings.
+class PlansModelTest {
+  private static final int ROUNDS =
+      Integer.getInteger("rounds", Boolean.getBoolean("slow") ? 10_000 : 200);
+
+  @Test
+  void neverTwoWritableClustersAndNoDiskPassedOver() {
+    List<Boolean> ends = new ArrayList<>();
+    SeededRandom.check(ROUNDS, random -> ends.add(new Night(random).play()));
+    long recovered = ends.stream().filter(Boolean::booleanValue).count();
+    IO.println(
+        "PlansModelTest: "
+            + recovered
+            + " of "
+            + ends.size()
+            + " nights end with a recovered cluster");
+    assertThat(recovered)
+        .as("nights that end with a recovered cluster")
+        .isGreaterThanOrEqualTo(ends.size() / 6);
+  }
+}
