@@ -167,6 +167,7 @@ class RecoverPageIT {
         written
             .text()
             .replace("/mnt/", folder + "/")
+            .replace("/etc/fireweed/", "")
             .replace("dport 2379", "dport " + operator.addresses().port("2379"))
             .replaceAll("(?m)^fireweed (node \\w+|recover|backup)", "$0 -c fireweed.yaml"));
   }

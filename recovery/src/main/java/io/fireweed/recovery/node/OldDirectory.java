@@ -108,9 +108,7 @@ record OldDirectory(Node node, Plan plan, String seat) {
     for (MemberDir other : own.witness().isPresent() ? List.<MemberDir>of() : neighbours()) {
       long reached = best.whole().revision();
       if (!isOfJoin(other)) {
-        if (findCluster(place).isPresent()) {
-          requireNotFurther(other, reached);
-        }
+        requireNotFurther(other, reached);
       } else if (node.workshop().findRevision(other, UncommittedTail.KEEP).orElse(0L) > reached) {
         Report kept = node.workshop().report(plan, Optional.of(other), stopped);
         best =

@@ -6,8 +6,11 @@ import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.wire.Bytes;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -141,14 +144,15 @@ public record Opening(
 
   /// {@return the names that get other peer URLs}
   public List<String> moved() {
-    return Peer.names(
-        oldVoters.stream()
-            .filter(
-                voter ->
-                    findMember(voter.name())
-                        .filter(member -> !member.peerUrls().equals(voter.peerUrls()))
-                        .isPresent())
-            .toList());
+    List<String> moved = new ArrayList<>();
+    for (Peer voter : oldVoters) {
+      for (Peer member : members) {
+        if (member.name().equals(voter.name()) && !member.peerUrls().equals(voter.peerUrls())) {
+          moved.add(voter.name());
+        }
+      }
+    }
+    return moved;
   }
 
   /// {@return what the machine is called from which a name moves away}
@@ -163,12 +167,11 @@ public record Opening(
 
   /// {@return what the machines are called: those of the old members and of the new}
   public List<String> names() {
-    return Stream.concat(
-            Stream.concat(members.stream(), oldVoters.stream()).map(Peer::name),
-            Stream.concat(oldLearners.stream(), moved().stream().map(Opening::formerSeat)))
-        .distinct()
-        .sorted()
-        .toList();
+    SortedSet<String> names = new TreeSet<>(oldLearners);
+    members.forEach(member -> names.add(member.name()));
+    oldVoters.forEach(voter -> names.add(voter.name()));
+    moved().forEach(name -> names.add(formerSeat(name)));
+    return List.copyOf(names);
   }
 
   /// {@return the cluster that some of the members make} Its token is this plan's id.

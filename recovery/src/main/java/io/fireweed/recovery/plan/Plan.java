@@ -66,7 +66,7 @@ public final class Plan {
   Optional<Opening> readAmended() throws IOException {
     Optional<Roster> roster = findRoster();
     if (has(Step.POINT, "") && (roster.isPresent() || files.hasRead(path(Step.POINT, "")))) {
-      return find(Step.POINT, "").map(Opening::of);
+      return files.findOpening(path(Step.POINT, ""));
     }
     return roster.map(found -> first.withVoters(found.voters()));
   }
@@ -83,7 +83,11 @@ public final class Plan {
 
   /// Also the steps of machines that the plan has no name for.
   private List<Label> every(Step step) throws IOException {
-    return files.findAll(Plans.FOLDER + "plan-" + id() + "-" + step.word() + ".");
+    return files.findAll(prefix(step));
+  }
+
+  private String prefix(Step step) {
+    return Plans.FOLDER + "plan-" + id() + "-" + step.word() + ".";
   }
 
   /// {@return whether the operator has called an old member lost, by its name or an address}
@@ -222,7 +226,9 @@ public final class Plan {
   }
 
   public List<String> having(Step step) {
-    return opening().names().stream().filter(name -> has(step, name)).toList();
+    return files.hasAny(prefix(step))
+        ? opening().names().stream().filter(name -> has(step, name)).toList()
+        : List.of();
   }
 
   public Optional<Label> find(Step step, String about) throws IOException {
@@ -339,7 +345,7 @@ public final class Plan {
   /// {@return the verdict, once it is certain that no machine acts on another}
   public Verdict confirmVerdict() throws IOException {
     Verdict verdict = findVerdict().orElseThrow();
-    Opening fixed = Opening.of(find(Step.POINT, "").orElseThrow());
+    Opening fixed = files.findOpening(path(Step.POINT, "")).orElseThrow();
     note(
         Step.POINT,
         verdict.digest()

@@ -22,20 +22,23 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The plans of one cluster's name, and the files under `plans/` that they are.
 public final class Plans {
   static final String FOLDER = "plans/";
+  private static final Pattern OPEN = Pattern.compile(FOLDER + "plan-[0-9a-f]{16}-open\\.txt");
   private static final int MAX_FILE_BYTES = 1 << 20;
 
   private final Repository repository;
   private final String cluster;
-  private final Set<String> listed = new TreeSet<>();
+  private final NavigableSet<String> listed = new TreeSet<>();
 
   /// Only `down` ever changes, so what was read once is kept.
   private final Map<String, Label> labels = new HashMap<>();
@@ -44,6 +47,7 @@ public final class Plans {
   private final Set<String> written = new HashSet<>();
 
   private final List<Plan> plans = new ArrayList<>();
+  private final Map<String, Opening> parsed = new HashMap<>();
   private final Map<String, Opening> amended = new HashMap<>();
 
   public Plans(Repository repository, String cluster) throws IOException {
@@ -58,9 +62,8 @@ public final class Plans {
     entries.forEach(entry -> listed.add(entry.name()));
     Map<String, Opening> openings = new TreeMap<>();
     for (String path : listed) {
-      if (path.matches(FOLDER + "plan-[0-9a-f]{16}-open\\.txt")) {
-        find(path)
-            .map(Opening::of)
+      if (path.endsWith("-open.txt") && OPEN.matcher(path).matches()) {
+        findOpening(path)
             .filter(opening -> opening.cluster().equals(cluster))
             .ifPresent(opening -> openings.put(opening.id(), opening));
       }
@@ -239,6 +242,11 @@ public final class Plans {
     return plan;
   }
 
+  /// {@return what an `open` or `point` file says of its plan}
+  Optional<Opening> findOpening(String path) throws IOException {
+    return find(path).map(label -> parsed.computeIfAbsent(path, _ -> Opening.of(label)));
+  }
+
   Optional<Opening> findAmended(String id) {
     return Optional.ofNullable(amended.get(id));
   }
@@ -253,12 +261,20 @@ public final class Plans {
 
   List<Label> findAll(String prefix) throws IOException {
     List<Label> found = new ArrayList<>();
-    for (String path : List.copyOf(listed)) {
-      if (path.startsWith(prefix) && path.endsWith(".txt")) {
+    for (String path : List.copyOf(below(prefix))) {
+      if (path.endsWith(".txt")) {
         find(path).ifPresent(found::add);
       }
     }
     return found;
+  }
+
+  boolean hasAny(String prefix) {
+    return !below(prefix).isEmpty();
+  }
+
+  private Set<String> below(String prefix) {
+    return listed.subSet(prefix, prefix + Character.MAX_VALUE);
   }
 
   void replace(String path, Label content) throws IOException {
@@ -272,7 +288,7 @@ public final class Plans {
   }
 
   long count(String prefix) {
-    return listed.stream().filter(path -> path.startsWith(prefix) && path.endsWith(".txt")).count();
+    return below(prefix).stream().filter(path -> path.endsWith(".txt")).count();
   }
 
   Optional<Label> find(String path) throws IOException {
@@ -323,6 +339,7 @@ public final class Plans {
 
   private void remember(String path, Label label) {
     labels.put(path, label);
+    parsed.remove(path);
     written.add(path);
     listed.add(path);
   }

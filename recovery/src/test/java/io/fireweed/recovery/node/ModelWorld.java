@@ -197,9 +197,13 @@ final class ModelWorld {
                           ? MemberRow.Role.LEARNER
                           : MemberRow.Role.VOTER));
     }
-    assertThat(servingLives().stream().filter(life -> !life.startsWith(Holding.STRAY)))
-        .as("clusters that take writes")
-        .hasSizeLessThan(2);
+    Set<String> lives = servingLives();
+    if (lives.size() > 1) {
+      assertThat(lives)
+          .as("clusters that take writes")
+          .filteredOn(life -> !life.startsWith(Holding.STRAY))
+          .hasSizeLessThan(2);
+    }
   }
 
   void removing(ModelMachine caller, Peer member) {

@@ -9,6 +9,7 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
@@ -52,7 +53,7 @@ final class Night {
   private boolean isStill;
 
   private boolean isMorning;
-  private int budget = 20;
+  private int budget = 14;
 
   /// Ends a command wherever it is.
   private static final class Kill extends Error {
@@ -137,7 +138,7 @@ final class Night {
               new WalMetadata(world.founders.get(i).id(), ModelWorld.FIRST_CLUSTER_ID),
               Holding.founded(ModelWorld.FIRST_LIFE, world.founders)));
       machine.start();
-      if (i == 0 || !oneIn(3)) {
+      if (i == 0 || oneIn(2)) {
         backingUp.add(machine);
       }
     }
@@ -189,6 +190,7 @@ final class Night {
   }
 
   private void strike() {
+    int carelessness = any(List.of(5, 12, 100));
     for (ModelMachine machine : living()) {
       switch (random.nextInt(8)) {
         case 0, 1 -> machine.wipe();
@@ -207,7 +209,7 @@ final class Night {
       }
       machine.side = oneIn(5) ? 1 : 0;
       machine.isLoaded = oneIn(8);
-      switch (random.nextInt(14)) {
+      switch (random.nextInt(carelessness)) {
         case 0 -> machine.configuredData = ModelMachine.DATA.resolveSibling("dtaa");
         case 1 -> machine.configuredData = Path.of("/srv/etcd/data");
         case 2, 3 -> machine.configuredName = any(world.machines).name;
@@ -231,23 +233,15 @@ final class Night {
   }
 
   /// Nothing on a machine or in the backups would show these mistakes.
-  private void correctWhatCannotBeSeen(ModelMachine machine) {
+  private void correctWhatCannotBeSeen(ModelMachine machine, Orders.Role role) {
     boolean isBeside =
         machine.configuredData.getParent().equals(ModelMachine.DATA.getParent())
-            && !machine.folders.isEmpty();
-    if (!backingUp.contains(machine)
-        && machine.running.isEmpty()
-        && !(isBeside && world.servingLives().isEmpty() && depth == 0 && holdsNews(machine))) {
+            && role == Orders.Role.RECOVER
+            && machine.folders.values().stream()
+                .anyMatch(folder -> folder.holding.life().equals(ModelWorld.FIRST_LIFE));
+    if (!backingUp.contains(machine) && machine.running.isEmpty() && !isBeside) {
       machine.configuredData = ModelMachine.DATA;
     }
-  }
-
-  private boolean holdsNews(ModelMachine machine) {
-    return machine.folders.values().stream()
-        .anyMatch(
-            folder ->
-                folder.holding.life().equals(ModelWorld.FIRST_LIFE)
-                    && folder.holding.revision() > world.backups.saved.revision());
   }
 
   private void act() throws IOException {
@@ -422,7 +416,7 @@ final class Night {
 
   /// {@return whether it ended with 0 or 3}
   private boolean command(ModelMachine machine, Orders.Role role) throws IOException {
-    correctWhatCannotBeSeen(machine);
+    correctWhatCannotBeSeen(machine, role);
     Decisions decisions = decisions();
     tell(machine + " runs " + role + " " + decisions.lost() + " " + decisions.without());
     machine.isAtWork = true;
@@ -468,7 +462,24 @@ final class Night {
       depth--;
       machine.isAtWork = false;
       ended.put(machine, world.nanos);
+      requireWholeReport(machine);
       world.settle();
+    }
+  }
+
+  /// What a machine has reported is all that its disk had, or comes with a doubt.
+  private void requireWholeReport(ModelMachine machine) throws IOException {
+    for (Plan plan : world.plans()) {
+      Set<Integer> held = reported.remove(plan.id() + machine.host);
+      for (String name : held == null ? List.<String>of() : plan.having(Step.REPORT)) {
+        Report report = plan.reports().get(name);
+        if (plan.find(Step.REPORT, name).orElseThrow().text("machine").equals(machine.host)
+            && report.doubts().isEmpty()) {
+          assertThat(world.backups.of(report.whole()).writes())
+              .as("%s has passed over its disk in its report", machine)
+              .containsAll(held);
+        }
+      }
     }
   }
 
@@ -490,19 +501,6 @@ final class Night {
       assertThat(result.writes())
           .as("%s has passed over its disk", machine)
           .containsAll(held(machine));
-      for (Plan plan : world.plans()) {
-        for (String name :
-            outcome.plan().equals(Optional.of(plan.id()))
-                ? plan.having(Step.REPORT)
-                : List.<String>of()) {
-          String host = plan.find(Step.REPORT, name).orElseThrow().text("machine");
-          if (!plan.has(Step.WITHOUT, name) && !plan.isLost(name)) {
-            assertThat(result.writes())
-                .as("%s has passed over the disk of %s", machine, host)
-                .containsAll(reported.getOrDefault(plan.id() + host, Set.of()));
-          }
-        }
-      }
     }
   }
 
