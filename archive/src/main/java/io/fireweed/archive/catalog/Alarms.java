@@ -38,6 +38,11 @@ public final class Alarms {
 
   private Alarms() {}
 
+  /// {@return after how long without a run a machine has stopped}
+  public static Duration silence(Duration every) {
+    return Collections.max(List.of(every.multipliedBy(MISSED_RUNS), SHORTEST_SILENCE));
+  }
+
   /// {@return the splits that the machines of a line saw}
   ///
   /// Those count that were still seen when its backups ended, however long ago that is.
@@ -115,9 +120,7 @@ public final class Alarms {
 
   private static boolean ranShortlyBefore(
       Instant time, Head head, List<Clocks.Skew> skews, Folder folder, Duration patience) {
-    Duration silence =
-        Collections.max(
-            List.of(head.every().multipliedBy(MISSED_RUNS), SHORTEST_SILENCE, patience));
+    Duration silence = Collections.max(List.of(silence(head.every()), patience));
     return head.written().plus(Clocks.lagOf(folder, skews)).plus(silence).isAfter(time);
   }
 }

@@ -50,6 +50,9 @@ final class Box {
 
   Optional<List<Box>> listed = Optional.empty();
 
+  /// Where it listens for peers, if not where they look for it.
+  Optional<String> peerListen = Optional.empty();
+
   /// More of the part `member:`, each setting with a comma before it.
   String memberSettings = "";
 
@@ -114,7 +117,7 @@ final class Box {
         cd '%s'; exec 9>running; flock -n 9 || exit 0
         %s %s '%s' --name %s --data-dir '%s' %s --pre-vote --logger zap \\
           --listen-client-urls %s --advertise-client-urls %<s \\
-          --listen-peer-urls %s --initial-advertise-peer-urls %<s \\
+          --listen-peer-urls %s --initial-advertise-peer-urls %s \\
           --initial-cluster %s %s >>etcd.log 2>&1 &
         echo $! >pid
         """
@@ -127,6 +130,7 @@ final class Box {
                 data,
                 wal.map(path -> "--wal-dir '" + path + "'").orElse(""),
                 site.url(clientUrl),
+                site.url(peerListen.orElse(peerUrl)),
                 site.url(peerUrl),
                 site.initialCluster(this),
                 site.etcdFlags));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.FreePorts;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.manual.Slow;
 import java.io.IOException;
@@ -143,6 +144,51 @@ class WrongClusterIT extends Scenarios {
     site.lose(m2, m3);
     site.onEach(site.all(), "recover " + old, 0);
     assertThat(m1.keys()).isEqualTo(acknowledged);
+  }
+
+  /// Leaves `m1` stopped as a cluster of one, and the other two running with writes of their own.
+  private void forceTheFirst() {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.etcdFlags = "--force-new-cluster";
+    m1.start();
+    m1.header();
+    site.etcdFlags = "";
+    Map<String, String> acknowledged = Map.copyOf(site.acknowledged);
+    site.write("forced", List.of(m1));
+    site.forgetAllBut(acknowledged);
+    m1.kill();
+    List.of(m2, m3).forEach(Box::start);
+    List.of("a", "b").forEach(word -> site.write(word, List.of(m2, m3)));
+  }
+
+  @Test
+  @Slow
+  void aMemberThatWasForcedIsNotStartedAsItIsNorCalledHealed() throws IOException {
+    forceTheFirst();
+    m1.node("join").ends(4, "a cluster of one", "--directory ignore");
+
+    m1.peerListen = Optional.of(m1.peerUrl.replaceFirst(":\\d+$", ":" + FreePorts.one()));
+    m1.start();
+    m1.header();
+    for (Box box : List.of(m1, m2)) {
+      box.node("wait --all --timeout 1s").ends(6, "two clusters with one id");
+      box.node("join").ends(4, "two clusters with one id");
+      box.fireweed("doctor").ends(3, "two clusters with one id");
+    }
+    m1.kill();
+    m1.peerListen = Optional.empty();
+    m1.node("join --directory ignore").ends(0);
+    site.requireOneCluster(site.all());
+  }
+
+  @Test
+  @Slow
+  void theWritesOfASideThatWasForcedAreNotPassedOverInSilence() throws IOException {
+    forceTheFirst();
+    site.all().forEach(Box::kill);
+    assertThat(site.onEach(site.all(), "recover", 3)).contains("m1: it has committed other writes");
+    site.requireRecovered();
   }
 
   /// A frozen member is as silent as one on a loaded machine, and may be a quorum by itself.

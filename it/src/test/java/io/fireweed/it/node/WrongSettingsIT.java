@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /// The configuration is checked where it can be: in peace, and before anything is stopped.
@@ -97,6 +98,27 @@ class WrongSettingsIT extends Scenarios {
     m5.configuredName = "m5";
     m5.node("join").ends(0);
     site.requireOneCluster(site.all());
+  }
+
+  @Test
+  @Slow
+  void aBackupThatMayNotReadTheDataRaisesNoAlarm() throws IOException {
+    Site.assumeProgram("setpriv");
+    List<String> unprivileged =
+        List.of("setpriv", "--bounding-set", "-dac_override,-dac_read_search");
+    Assumptions.assumeTrue(
+        Site.succeeds(
+            String.join(" ", unprivileged)
+                + " chown 1234 '"
+                + Files.createFile(m1.home.resolve("tried"))
+                + "'"),
+        "not root");
+    site.size = 1;
+    site.begin();
+    Site.run("chown", "1234", m1.data);
+    Site.run("chmod", "700", m1.data);
+    assertThat(m1.process(unprivileged, "backup").ends(0).text()).doesNotContain("warning");
+    monitor().ends(0);
   }
 
   @Test

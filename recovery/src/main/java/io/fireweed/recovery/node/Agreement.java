@@ -52,6 +52,11 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
     if (listed.isEmpty() || revision.isEmpty()) {
       return new Look.Pending("for a quorum of the cluster to answer at cluster.endpoints");
     }
+    Optional<String> split = call.findSplit(serving.orElseThrow().clusterId());
+    if (split.isPresent()) {
+      return new Look.Pending(
+          "for one cluster; found " + split.get() + "; " + RollCall.AFTER_SPLIT);
+    }
     SortedMap<String, RollCall.Voice> in = new TreeMap<>();
     for (Member member : listed) {
       // A linearizable read returns when the member has applied the leader's commit index.

@@ -91,9 +91,15 @@ public final class Checkup implements Inspection {
         .toList();
   }
 
-  /// {@return the configured ones} One that is silent keeps its member while that is listed.
+  /// {@return the configured ones} One that is silent keeps its member while that is silent too.
   List<KnownEndpoint> endpoints(List<KnownEndpoint> before, Sighting seen) {
     List<Peer> members = seen.members().stream().map(RollCall::peerOf).toList();
+    List<String> silent =
+        Peer.names(
+            members.stream()
+                .filter(
+                    one -> seen.answers().stream().noneMatch(answer -> answer.member() == one.id()))
+                .toList());
     List<KnownEndpoint> known = new ArrayList<>();
     for (Endpoint endpoint : cluster.client().endpoints()) {
       Optional<String> member =
@@ -121,7 +127,7 @@ public final class Checkup implements Inspection {
                       before.stream()
                           .filter(one -> one.url().equals(endpoint.toString()))
                           .flatMap(one -> one.member().stream())
-                          .filter(Peer.names(members)::contains)
+                          .filter(silent::contains)
                           .findFirst());
       known.add(new KnownEndpoint(endpoint.toString(), member));
     }

@@ -57,7 +57,19 @@ record Descent(Catalog catalog, List<Plan> plans, Optional<String> history) {
       return new Finding.Unknown();
     }
     try {
-      return findBreak(serving, revision.get())
+      List<Line> lines = candidates(serving.clusterId(), revision.get());
+      if (history.isEmpty() && lines.size() > 1) {
+        return new Finding.Breaks(
+            "cluster "
+                + new ClusterId(serving.clusterId())
+                + " at "
+                + serving.endpoint()
+                + ", and backups with the histories "
+                + lines.stream().map(Line::id).toList()
+                + ": one cluster has started empty, or was replaced or cloned",
+            "see them: fireweed points REPO; then run this command again with the right one as --history");
+      }
+      return findBreak(serving, revision.get(), lines)
           .<Finding>map(why -> breaks(serving, revision.get(), why))
           .orElseGet(Finding.Continues::new);
     } catch (UnavailableException silent) {
@@ -80,24 +92,20 @@ record Descent(Catalog catalog, List<Plan> plans, Optional<String> history) {
             + "; what it has written stays only in its directories. Then on each machine: fireweed node recover");
   }
 
-  private Optional<String> findBreak(RollCall.Voice serving, long revision) throws IOException {
-    Lines lines = new Lines(catalog);
-    List<Line> all = lines.current();
-    long id = serving.clusterId();
-    if (isRestored(id, revision)) {
-      // The operator has chosen it, whatever else the repository holds.
-      all = all.stream().filter(line -> isOf(line, id)).toList();
-    }
+  /// {@return the lines that could be meant} A restored cluster is the operator's choice already.
+  private List<Line> candidates(long cluster, long revision) throws IOException {
+    boolean isRestored = isRestored(cluster, revision);
+    return new Lines(catalog)
+        .current().stream().filter(line -> !isRestored || isOf(line, cluster)).toList();
+  }
+
+  private Optional<String> findBreak(RollCall.Voice serving, long revision, List<Line> all)
+      throws IOException {
     if (all.isEmpty()) {
       return Optional.empty();
     }
-    boolean hasRivals = all.size() > 1;
-    if (history.isEmpty() && hasRivals) {
-      return Optional.of(
-          "they have the histories "
-              + all.stream().map(Line::id).toList()
-              + ", since a cluster started empty or was replaced; name the right one with --history");
-    }
+    Lines lines = new Lines(catalog);
+    long id = serving.clusterId();
     Line line = history.isPresent() ? lines.choose(new Moment.Latest(), history) : all.getFirst();
     if (!isOf(line, id) && isGivenBack(id)) {
       line =
@@ -120,7 +128,8 @@ record Descent(Catalog catalog, List<Plan> plans, Optional<String> history) {
     } else {
       // Every machine has left that history for another.
       why =
-          Optional.of("they went on with another history than " + line.id()).filter(_ -> hasRivals);
+          Optional.of("they went on with another history than " + line.id())
+              .filter(_ -> all.size() > 1);
     }
     return why.map(text -> text + "; it has started empty, or from old copies");
   }

@@ -23,7 +23,7 @@ record Entering(Node node) {
       listed = serving.map(RollCall.Voice::members).orElse(List.of());
       if (serving.isEmpty()) {
         requireOthers();
-      } else if (!isWanted(serving.get())) {
+      } else if (!isWanted(serving.get(), call)) {
         return Optional.empty();
       }
     }
@@ -74,7 +74,11 @@ record Entering(Node node) {
 
   /// Refuses another cluster than that of the backups and of this disk. {@return false if it has
   /// stopped answering}
-  private boolean isWanted(RollCall.Voice serving) throws IOException {
+  private boolean isWanted(RollCall.Voice serving, RollCall call) throws IOException {
+    Optional<String> split = call.findSplit(serving.clusterId());
+    if (split.isPresent()) {
+      throw new Flaw("expected one cluster, found " + split.get(), RollCall.AFTER_SPLIT).refusal();
+    }
     if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
       switch (node.descent().of(serving)) {
         case Descent.Finding.Continues _ -> {}
@@ -89,6 +93,7 @@ record Entering(Node node) {
       }
     }
     OldDirectory.requireNotAhead(node, serving);
+    OldDirectory.requireNotForced(node, serving);
     return true;
   }
 

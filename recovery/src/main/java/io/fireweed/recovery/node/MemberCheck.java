@@ -7,6 +7,8 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +24,11 @@ final class MemberCheck {
 
   /// @param whereabouts of the member that runs here, if one was found
   /// @param isLeftBehind whether its directory has no member of that cluster
-  record Result(List<Flaw> flaws, Optional<Whereabouts> whereabouts, boolean isLeftBehind) {}
+  record Result(
+      List<Flaw> flaws,
+      Optional<Whereabouts> whereabouts,
+      boolean isLeftBehind,
+      Optional<Flaw> unchecked) {}
 
   MemberCheck(Machine machine, Network network) {
     this.machine = machine;
@@ -33,6 +39,9 @@ final class MemberCheck {
 
   Result of(Sighting seen, List<KnownEndpoint> endpoints) throws IOException {
     List<Peer> members = seen.members().stream().map(RollCall::peerOf).toList();
+    if (!isOpen(machine.place().dataDir())) {
+      return ofClosed(seen, endpoints, members);
+    }
     Optional<WalMetadata> identity = directories.findIdentity();
     Optional<Peer> held =
         members.stream()
@@ -77,7 +86,35 @@ final class MemberCheck {
                         ? Whereabouts.Reach.DIRECT
                         : Whereabouts.Reach.TRANSLATED,
                     found)),
-        held.isEmpty());
+        held.isEmpty(),
+        Optional.empty());
+  }
+
+  /// {@return whether this user can tell what is in a directory, or that there is none}
+  private static boolean isOpen(Path directory) {
+    return Files.notExists(directory)
+        || (Files.isReadable(directory) && Files.isExecutable(directory))
+        || Files.isRegularFile(directory);
+  }
+
+  /// A backup need not run as root. It then checks what it can.
+  private Result ofClosed(Sighting seen, List<KnownEndpoint> endpoints, List<Peer> members)
+      throws IOException {
+    if (members.stream().anyMatch(network::isLocal)) {
+      Optional<Peer> _ = findOwn(members, Optional.empty());
+    }
+    flaws.addAll(new CommandCheck(machine, Optional.empty()).flaws());
+    checkFounder(Checkup.voters(seen));
+    checkEndpoints(seen, endpoints);
+    return new Result(
+        List.copyOf(flaws),
+        Optional.empty(),
+        false,
+        Optional.of(
+            new Flaw(
+                "member.data-dir was not checked: this user may not read "
+                    + machine.place().dataDir(),
+                "run this as root, as a recovery does")));
   }
 
   /// {@return the member of this machine: by its address, else by its directory, else by its name}

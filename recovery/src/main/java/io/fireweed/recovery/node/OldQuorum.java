@@ -191,6 +191,10 @@ record OldQuorum(Node node, RollCall call) {
             + serving.endpoint()
             + ", at revision "
             + serving.status().getHeader().getRevision();
+    Optional<String> split = call.findSplit(serving.clusterId());
+    if (split.isPresent()) {
+      return new Finding.Alive("expected no quorum, found " + split.get(), RollCall.AFTER_SPLIT);
+    }
     return switch (node.descent().of(serving)) {
       case Descent.Finding.Continues _ -> new Finding.Alive(evidence, HEAL);
       case Descent.Finding.Unknown _ ->

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.Progress;
 import io.fireweed.archive.capture.Sighting;
+import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
@@ -28,7 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -39,10 +39,6 @@ import java.util.stream.Stream;
 /// `fireweed doctor -c FILE`: would a recovery work tonight? Each part of one is tried as far as
 /// that changes nothing.
 public final class Readiness {
-  /// A machine that has missed so many runs tells nothing of its settings any more.
-  private static final int MISSED_RUNS = 20;
-
-  private static final Duration LEAST_AGE = Duration.ofMinutes(10);
 
   private final Machine machine;
   private final Repository repository;
@@ -203,6 +199,13 @@ public final class Readiness {
             State.FAILED,
             new Flaw("expected the cluster of the backups, found " + found, hint));
       }
+      call.findSplit(serving.clusterId())
+          .ifPresent(
+              split ->
+                  add(
+                      Part.CLUSTER,
+                      State.FAILED,
+                      new Flaw("expected one cluster, found " + split, RollCall.AFTER_SPLIT)));
       List<String> silent =
           Peer.names(
               voters.stream()
@@ -232,15 +235,15 @@ public final class Readiness {
             .flatMap(folder -> folder.head().stream())
             .flatMap(head -> KnownEndpoint.all(head).stream())
             .toList();
-    List<Flaw> flaws =
+    MemberCheck.Result result =
         new MemberCheck(machine, network)
             .of(
                 seen,
                 new Checkup(machine.cluster(), Optional.of(machine), repository)
-                    .endpoints(before, seen))
-            .flaws();
-    flaws.forEach(flaw -> add(Part.SETTINGS, State.FAILED, flaw));
-    if (flaws.isEmpty()) {
+                    .endpoints(before, seen));
+    result.flaws().forEach(flaw -> add(Part.SETTINGS, State.FAILED, flaw));
+    result.unchecked().ifPresent(flaw -> add(Part.SETTINGS, State.WARNING, flaw));
+    if (result.flaws().isEmpty() && result.unchecked().isEmpty()) {
       ok(
           Part.SETTINGS,
           machine.name()
@@ -276,7 +279,7 @@ public final class Readiness {
                 alarm -> alarm.kind() == Alarm.Kind.SETTING || alarm.kind() == Alarm.Kind.UNSHARED)
             .map(Alarm::text)
             .toList();
-    Overview.of(catalog, now, Optional.of(oldAge(every))).problems().stream()
+    Overview.of(catalog, now, Optional.of(Alarms.silence(every))).problems().stream()
         .filter(problem -> told.stream().noneMatch(problem::contains))
         .forEach(
             problem ->
@@ -334,16 +337,12 @@ public final class Readiness {
     return catalog.folders().stream().flatMap(folder -> folder.head().stream());
   }
 
-  private static Duration oldAge(Duration every) {
-    return Collections.max(List.of(LEAST_AGE, every.multipliedBy(MISSED_RUNS)));
-  }
-
   private void examineMachines(Catalog catalog, List<Peer> voters) throws IOException {
     SortedMap<String, Head> heads = new TreeMap<>();
     for (Folder folder : catalog.folders()) {
       folder
           .head()
-          .filter(head -> head.reached().plus(oldAge(head.every())).isAfter(now))
+          .filter(head -> head.reached().plus(Alarms.silence(head.every())).isAfter(now))
           .ifPresent(head -> heads.put(folder.machine(), head));
     }
     if (voters.size() > 1 && Sharing.isDoubtful(catalog)) {

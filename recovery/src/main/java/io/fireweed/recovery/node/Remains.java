@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
@@ -44,6 +45,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Salvages a stopped member's directory, and stores what it has beyond the repository.
 final class Remains {
   private static final int MAX_LISTED = 1000;
+
+  /// Revisions at each end of what a disk adds, by which other disks are compared with it.
+  private static final int MAX_COMPARED = 5000;
 
   private final Backups backups;
   private final Directories directories;
@@ -237,7 +241,16 @@ final class Remains {
                     ? List.of()
                     : offer.losses());
         long first = Math.min(listedAfter, tail.revision());
-        digests.putAll(tail.digests(backups.repository().keys(), first, first + MAX_LISTED));
+        Keys keys = backups.repository().keys();
+        digests.putAll(tail.digests(keys, first, first + MAX_LISTED));
+        if (listedAfter == Long.MAX_VALUE) {
+          // Two sides of a split have parted somewhere after the backups.
+          digests.putAll(
+              tail.digests(
+                  keys, point.revision() + 1, Math.min(first, point.revision() + MAX_COMPARED)));
+          digests.putAll(
+              tail.digests(keys, Math.max(point.revision() + 1, first - MAX_COMPARED), first));
+        }
         if (isNewer) {
           // A restore by 3.4 leaves the rows of the members before it; a whole log knows better.
           List<Long> voting =

@@ -18,15 +18,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Who answers at this moment, of whatever cluster.
 final class RollCall implements AutoCloseable {
+  static final String AFTER_SPLIT =
+      "one side was forced or has started empty: stop the one that you do not want, and keep its data directories";
+
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final Network.Session session;
@@ -190,6 +196,29 @@ final class RollCall implements AutoCloseable {
         .sorted(Comparator.comparing(voice -> voice.status().getLeader() != voice.id()))
         .filter(voice -> voice.findRevision().isPresent())
         .findFirst();
+  }
+
+  /// {@return how two members of one cluster id differ that each show a quorum}
+  ///
+  /// A member that was forced keeps its ids. Asked twice, since members change in peace too.
+  Optional<String> findSplit(long cluster) {
+    return findSides(cluster).flatMap(_ -> findSides(cluster));
+  }
+
+  private Optional<String> findSides(long cluster) {
+    Map<List<String>, Endpoint> sides = new LinkedHashMap<>();
+    for (Voice voice : voices) {
+      if (voice.clusterId() == cluster && voice.findRevision().isPresent()) {
+        sides.putIfAbsent(Peer.names(voice.voters()).stream().sorted().toList(), voice.endpoint());
+      }
+    }
+    sides.remove(List.<String>of());
+    return Optional.of(
+            "two clusters with one id: "
+                + sides.entrySet().stream()
+                    .map(side -> side.getKey() + " at " + side.getValue())
+                    .collect(Collectors.joining(", and ")))
+        .filter(_ -> sides.size() > 1);
   }
 
   @Override

@@ -90,7 +90,18 @@ record RunningMember(long pid, MemberDir place, Path openDb, boolean isDeleted) 
 
   /// {@return the service of systemd that it belongs to}
   Optional<String> findUnit() {
-    return UNIT.matcher(text(file("cgroup"))).results().map(found -> found.group(1)).findFirst();
+    return findUnit(text(file("cgroup")));
+  }
+
+  /// A container belongs to its runtime, whichever unit has asked for it.
+  static Optional<String> findUnit(String cgroups) {
+    return UNIT.matcher(cgroups)
+        .results()
+        .map(found -> found.group(1))
+        .findFirst()
+        .filter(
+            unit ->
+                !unit.matches("(docker|containerd|cri-?o|podman|kubelet|snap\\.|k3s|k0s|rke2).*"));
   }
 
   /// {@return the value of one of etcd's flags: from its file, its words or its variables}

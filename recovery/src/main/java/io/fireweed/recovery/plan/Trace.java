@@ -3,16 +3,18 @@ package io.fireweed.recovery.plan;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// What tells the disk of one report from that of another.
 ///
 /// @param cluster whose directory it is; 0 if that is not known
 /// @param voters as it knows them; none if it is behind the backups
-/// @param digests of the changes of its last committed revision, and of those after it
+/// @param digests of the changes of the first and the last revisions that it adds to the backups
 public record Trace(long cluster, List<Peer> voters, Map<Long, String> digests) {
   public Trace {
     voters = List.copyOf(voters);
@@ -40,6 +42,14 @@ public record Trace(long cluster, List<Peer> voters, Map<Long, String> digests) 
             "changes",
             new TreeMap<>(digests)
                 .entrySet().stream().map(one -> one.getKey() + " " + one.getValue()).toList());
+  }
+
+  /// {@return the first revision up to a limit at which the two are known to have different
+  /// changes}
+  Optional<Long> findParting(Trace other, long limit) {
+    return digests.keySet().stream()
+        .filter(revision -> revision <= limit && contradicts(other, revision))
+        .min(Comparator.naturalOrder());
   }
 
   /// {@return whether the two are known to have different changes at a revision}

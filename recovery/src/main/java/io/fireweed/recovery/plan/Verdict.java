@@ -57,7 +57,8 @@ public record Verdict(
       reports.forEach(
           (name, report) -> report.doubts().forEach(doubt -> losses.add(name + ": " + doubt)));
     }
-    long cluster = Objects.requireNonNull(reports.get(taken.getKey())).trace().cluster();
+    Report source = Objects.requireNonNull(reports.get(taken.getKey()));
+    long cluster = source.trace().cluster();
     reports.forEach(
         (name, report) -> {
           long other = report.trace().cluster();
@@ -67,6 +68,22 @@ public record Verdict(
                     + ": what another cluster wrote up to revision "
                     + report.whole().revision()
                     + " is only in its old directory");
+          } else {
+            report
+                .trace()
+                .findParting(
+                    source.trace(), Math.min(report.committed().revision(), offer.revision()))
+                .ifPresent(
+                    revision ->
+                        losses.add(
+                            name
+                                + ": it has committed other writes than "
+                                + taken.getKey()
+                                + " from revision "
+                                + revision
+                                + " to "
+                                + report.committed().revision()
+                                + ", as after --force-new-cluster; they are only in its old directory"));
           }
         });
     return new Verdict(

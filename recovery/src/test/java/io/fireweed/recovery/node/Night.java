@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// One seed of the model: a cluster's peace, its disaster, and an operator who makes mistakes.
 ///
@@ -47,6 +48,9 @@ final class Night {
   /// How often a command is run, as against something happening to a machine.
   private final int diligence;
 
+  /// Whether the quorum tends to survive, and the operator to join.
+  private final boolean isMild;
+
   private int depth;
 
   /// Whether machines stay as they are. Between a look and the act that follows it they must.
@@ -66,6 +70,7 @@ final class Night {
 
   Night(Random random) {
     this.random = random;
+    this.isMild = oneIn(4);
     this.diligence = any(List.of(1, 2, 5));
   }
 
@@ -74,6 +79,10 @@ final class Night {
     try {
       livePeacefully();
       strike();
+      if (oneIn(8)) {
+        command(any(living()), Orders.Role.RECOVER);
+        secondThoughts(any(living()));
+      }
       world.store.before = this::beforeStore;
       while (budget > 0) {
         act();
@@ -123,7 +132,7 @@ final class Night {
   }
 
   private void livePeacefully() throws IOException {
-    int size = any(List.of(1, 3, 3, 3, 5));
+    int size = isMild ? 5 : any(List.of(1, 3, 3, 3, 5));
     for (int i = 1; i <= size; i++) {
       world.add("m" + i);
     }
@@ -192,7 +201,7 @@ final class Night {
   private void strike() {
     int carelessness = any(List.of(5, 12, 100));
     for (ModelMachine machine : living()) {
-      switch (random.nextInt(8)) {
+      switch (random.nextInt(isMild ? 16 : 8)) {
         case 0, 1 -> machine.wipe();
         case 2 -> {
           machine.wipe();
@@ -207,12 +216,18 @@ final class Night {
         }
         default -> {}
       }
-      machine.side = oneIn(5) ? 1 : 0;
-      machine.isLoaded = oneIn(8);
+      machine.side = !isMild && oneIn(5) ? 1 : 0;
+      machine.isLoaded = !isMild && oneIn(8);
       switch (random.nextInt(carelessness)) {
         case 0 -> machine.configuredData = ModelMachine.DATA.resolveSibling("dtaa");
         case 1 -> machine.configuredData = Path.of("/srv/etcd/data");
-        case 2, 3 -> machine.configuredName = any(world.machines).name;
+        case 2, 3 ->
+            machine.configuredName =
+                any(Stream.concat(
+                            world.machines.stream(),
+                            living().stream().filter(one -> one.running.isEmpty()))
+                        .toList())
+                    .name;
         default -> {}
       }
       tell(
@@ -252,7 +267,7 @@ final class Night {
       if (!machine.isAtWork && depth < MAX_DEPTH) {
         command(
             machine,
-            choice < 7
+            choice < (isMild ? 2 : 7)
                 ? Orders.Role.RECOVER
                 : choice < 9 || !oneIn(3) ? Orders.Role.JOIN : Orders.Role.RESTORE);
       }
@@ -282,10 +297,24 @@ final class Night {
           tell(machine + " dies, and has " + machine.folders.keySet());
         }
       }
-      case 18 -> world.nanos += Duration.ofMinutes(depth == 0 ? 5 : 0).toNanos();
+      case 18 -> secondThoughts(machine);
       default -> await(machine);
     }
     world.settle();
+  }
+
+  /// Minutes later somebody starts the old members instead, but for one that is cut off.
+  private void secondThoughts(ModelMachine apart) throws IOException {
+    if (depth == 0) {
+      world.nanos += Duration.ofMinutes(5).toNanos();
+      tell("minutes later, " + apart + " is cut off");
+      for (ModelMachine machine : living()) {
+        machine.side = machine == apart ? 1 : 0;
+        if (machine != apart && !machine.folders.isEmpty()) {
+          boot(machine);
+        }
+      }
+    }
   }
 
   /// etcd starts: after the guard, which may not reach the store, or past it.
@@ -422,6 +451,11 @@ final class Night {
     machine.isAtWork = true;
     depth++;
     try {
+      boolean takesAny =
+          role == Orders.Role.JOIN
+              && !isMorning
+              && machine.configuredName.equals(machine.name)
+              && oneIn(2);
       Orders orders =
           new Orders(
               role,
@@ -429,11 +463,9 @@ final class Night {
               Optional.empty(),
               decisions,
               Orders.Directory.ASK,
-              List.of(),
+              takesAny ? machine.peer(0).peerUrls() : List.of(),
               Orders.Access.SHARED,
-              role == Orders.Role.JOIN && !isMorning && oneIn(3)
-                  ? Orders.Kin.ANY
-                  : Orders.Kin.OF_THE_BACKUPS);
+              takesAny ? Orders.Kin.ANY : Orders.Kin.OF_THE_BACKUPS);
       Outcome outcome =
           new NodeRecovery(
                   new Node(
