@@ -28,7 +28,7 @@ import java.util.TreeMap;
 final class Attempt {
   /// A member reads all that a watch is behind, for each thousand revisions that it sends, and
   /// holds up writes meanwhile. Beyond this a snapshot is the cheaper way to the same rows.
-  private static final long MAX_WATCHED_REVISIONS = 100_000;
+  static final long MAX_WATCHED_REVISIONS = 100_000;
 
   /// A base that is only due, and failed, is not asked of the cluster again in every run.
   private static final Duration BASE_RETRY = Duration.ofMinutes(10);

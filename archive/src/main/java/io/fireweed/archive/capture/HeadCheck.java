@@ -12,9 +12,6 @@ import java.util.Optional;
 
 /// Holds a living member against a head as a backup would, and saves nothing.
 public final class HeadCheck {
-  /// A member reads all that a watch is behind.
-  private static final long MAX_WATCHED_REVISIONS = 100_000;
-
   private HeadCheck() {}
 
   /// {@return why its cluster is not the one that was saved}
@@ -40,7 +37,7 @@ public final class HeadCheck {
   private static boolean readsDifferently(Continuity continuity, Head head) throws IOException {
     Reading now = continuity.now();
     if (now.compactRevision() > head.revision()
-        || now.revision() - head.revision() > MAX_WATCHED_REVISIONS) {
+        || now.revision() - head.revision() > Attempt.MAX_WATCHED_REVISIONS) {
       return false;
     }
     try (WatchRows rows = new WatchRows(now, head.position())) {

@@ -199,7 +199,7 @@ final class Split {
   private List<Problem> problems() {
     String hint =
         involved.size() == 1
-            ? "keep its data directory if its writes matter. On its machine it is replaced by: fireweed node join"
+            ? "keep its data directory if its writes matter. On its machine this replaces it, and its writes are left out: fireweed node join --directory ignore"
             : "only the side of "
                 + own.endpoint()
                 + " was saved. Stop the side that you do not want, and keep its data directories; compare them with: etcdctl endpoint status -w table --endpoints "

@@ -59,7 +59,10 @@ class SplitIT {
       assertThat(file).exists();
 
       site.member(0).stop();
-      assertThat(old.command().err()).contains("has not answered since");
+      assertThat(old.command().err())
+          .contains("has not answered since")
+          .containsPattern(
+              "its writes are left out: fireweed node join( -c \\S+)? --directory ignore");
       Eventually.within(
           Member.PATIENCE,
           site.member(1)::lastWords,
