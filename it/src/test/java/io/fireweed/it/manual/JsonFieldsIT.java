@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,6 +93,13 @@ class JsonFieldsIT {
       aVerbPrintsItsFields("save", "~/live.db -c ~/live.yaml");
       aVerbPrintsItsFields("backup", "-c ~/live.yaml --machine-id a");
     }
+    Path head = folder.resolve("fresh/prod/a/head");
+    Files.write(
+        head,
+        Label.decode(Bytes.of(Files.readAllBytes(head)), "head", Keys.NONE, "head")
+            .with("alarm", "setting to show the fields of an alarm")
+            .encode(Keys.NONE)
+            .toArray());
     aVerbPrintsItsFields("points", "~/fresh; ~/backups");
   }
 
