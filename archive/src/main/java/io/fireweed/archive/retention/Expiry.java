@@ -40,7 +40,7 @@ public final class Expiry {
   /// Long enough for any restore that began before the mark.
   private static final Duration GRACE = Duration.ofDays(1);
 
-  private static final String PLANS = "plans/";
+  static final String PLANS = "plans/";
   private static final int MAX_PLAN_BYTES = 16 << 20;
 
   private final Catalog catalog;

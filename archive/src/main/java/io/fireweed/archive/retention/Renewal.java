@@ -3,6 +3,7 @@ package io.fireweed.archive.retention;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Evidence;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -12,8 +13,10 @@ import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,18 +31,23 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Writes again what is needed longer than its age suggests, byte for byte under the same name, so
 /// that a bucket's rule that goes by age does not take it.
 ///
 /// That is the mark, the `history` and `restore` records of the cluster's folders that still have
-/// backups, and the [Evidence] of old folders. Records are also copied to the machine, and put back
-/// from there when they are lost.
+/// backups, the [Evidence] of old folders, and the steps of plans that the guard reads. Records are
+/// also copied to the machine, and put back from there when they are lost. Plans are not: an
+/// operator may delete them.
 ///
-/// A call costs one small read, and once a day a list of the cluster's folder.
+/// A call costs one small read, and once a day a list of the cluster's folder and of the plans.
 public final class Renewal {
   private static final Duration EVERY = Duration.ofDays(1);
 
@@ -50,6 +58,11 @@ public final class Renewal {
 
   /// Its lines: the history, the name of its record or nothing, and the time of the last round.
   private static final String LAST_ROUND = "last-round";
+
+  /// The files of `docs/plans.md`, but for the steps that only a running recovery needs. The group
+  /// is what the names of one plan begin with.
+  private static final Pattern LASTING_STEP =
+      Pattern.compile("(" + Expiry.PLANS + "plan-[0-9a-f]+-)(?!(?:report|down)\\.)[^/]+\\.txt");
 
   private final Repository repository;
   private final ObjectStore store;
@@ -123,6 +136,7 @@ public final class Renewal {
       }
     }
     renewMark();
+    renewPlans();
     remember(own, ownRecord);
   }
 
@@ -192,6 +206,49 @@ public final class Renewal {
                     repository.where(Repository.MARK))
                 .time("time"))) {
       store.put(Repository.MARK, mark.get());
+    }
+  }
+
+  /// A young plan is left alone: its machines may still be settling who wrote a step.
+  private void renewPlans() throws IOException {
+    Map<String, List<String>> stepsByPlan = new TreeMap<>();
+    for (ObjectStore.Entry entry : store.list(Expiry.PLANS)) {
+      Matcher step = LASTING_STEP.matcher(entry.name());
+      if (step.matches()) {
+        stepsByPlan.computeIfAbsent(step.group(1), _ -> new ArrayList<>()).add(entry.name());
+      }
+    }
+    for (Map.Entry<String, List<String>> plan : stepsByPlan.entrySet()) {
+      if (findOpened(plan.getKey() + "open.txt").map(this::isOld).orElse(true)) {
+        for (String path : plan.getValue()) {
+          Optional<Bytes> step = findStored(path).filter(bytes -> isWholeStep(bytes, path));
+          if (step.isPresent()) {
+            store.put(path, step.get());
+          }
+        }
+      }
+    }
+  }
+
+  private Optional<Instant> findOpened(String path) throws IOException {
+    Optional<Bytes> open = findStored(path);
+    try {
+      return open.map(bytes -> Label.decode(bytes, "plan", Keys.NONE, path).time("opened"));
+    } catch (CorruptException | UnsupportedException unread) {
+      return Optional.empty();
+    }
+  }
+
+  /// What was read cut or damaged must not take the place of what is stored.
+  private static boolean isWholeStep(Bytes bytes, String path) {
+    try {
+      Label _ = Label.decode(bytes, "plan", Keys.NONE, path);
+      return true;
+    } catch (UnsupportedException laterFormat) {
+      // The format is looked at after the digest.
+      return true;
+    } catch (CorruptException damaged) {
+      return false;
     }
   }
 

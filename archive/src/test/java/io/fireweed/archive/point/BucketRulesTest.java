@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.catalog.Windows;
+import io.fireweed.archive.object.Label;
 import io.fireweed.archive.point.ModelMachine.Run;
 import io.fireweed.archive.point.ModelSite.Secrecy;
 import io.fireweed.archive.retention.Expiry;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,6 +72,45 @@ class BucketRulesTest extends ModelScene {
     assertThat(a.save().renew()).hasSize(3).allMatch(note -> note.contains("is written again"));
     assertThat(records.stream().map(site.store::content)).isEqualTo(contents);
     requireSound(a);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theStepsOfAPlanThatTheGuardReadsOutliveTheRule(Rule rule) throws IOException {
+    Map<String, Bytes> needed =
+        Stream.of("open voters lost.m2 point point.0a1b built.down in.report cancelled".split(" "))
+            .collect(Collectors.toMap(BucketRulesTest::stepFile, this::putStep));
+    Stream.of("report.m1", "down.m1").forEach(this::putStep);
+    site.store.put(stepFile("in.m3"), Bytes.ofUtf8("damaged"));
+    site.store.put("plans/slot-1", Bytes.EMPTY);
+    for (int day = 0; day < 5; day++) {
+      site.pass(Duration.ofDays(1));
+      assertThat(a.save(Run.WITH_BASE).renew()).isEmpty();
+      apply(rule, site.store.olderThan(Duration.ofDays(3)));
+    }
+    assertThat(site.store.names("^plans/").stream().filter(site.store::isOnline))
+        .containsExactlyInAnyOrderElementsOf(needed.keySet());
+    needed.forEach((name, content) -> assertThat(site.store.content(name)).isEqualTo(content));
+  }
+
+  @Test
+  void aPlanThatWasJustOpenedIsLeftToItsMachines() {
+    Stream.of("open", "point").forEach(this::putStep);
+    site.pass(Duration.ofHours(1));
+    assertThat(a.renew()).isEmpty();
+    assertThat(site.store.olderThan(Duration.ofMinutes(1)))
+        .contains(stepFile("open"), stepFile("point"));
+  }
+
+  private static String stepFile(String step) {
+    return "plans/plan-0123456789abcdef-" + step + ".txt";
+  }
+
+  private Bytes putStep(String step) {
+    Bytes content =
+        Label.of("plan").with("step", step).with("opened", site.now).encode(site.writing.keys());
+    site.store.put(stepFile(step), content);
+    return content;
   }
 
   @Test
