@@ -218,7 +218,11 @@ final class HistoryWriter {
       try (InputStream body =
           SegmentReader.body(surroundings, Files.newInputStream(spool.path()))) {
         ObjectName name = put(label, body);
-        change(last -> last.after(name, label).withSurroundings(label.bytes("content")));
+        change(
+            last ->
+                last.after(name, label)
+                    .withTips(chain.tips())
+                    .withSurroundings(label.bytes("content")));
       }
     }
   }

@@ -177,7 +177,7 @@ final class Kinship {
     }
     long revision = Meeting.of(catalog, lower, higher).revision();
     Rows rows = revision == 0 ? Rows.BLANK : compare(read(lower, revision), read(higher, revision));
-    if (rows == Rows.DIFFERENT) {
+    if (rows == Rows.DIFFERENT || (rows == Rows.SHUT && haveOtherTips(lower, higher, revision))) {
       return Verdict.CONTRADICTING;
     }
     if (Clocks.findOutrunning(lower, higher).isPresent()
@@ -200,6 +200,15 @@ final class Kinship {
     }
     boolean isLost = rows == Rows.MISSING || lower.record().isEmpty() || higher.record().isEmpty();
     return isLost && !lower.isDormant() ? Verdict.UNPROVEN : Verdict.UNKNOWN;
+  }
+
+  /// The heads stand in for rows that cannot be opened. A few bytes can refute, but never prove.
+  private static boolean haveOtherTips(Folder one, Folder other, long revision) {
+    return one.head()
+        .flatMap(
+            mine ->
+                other.head().filter(theirs -> mine.tips().contradictAt(revision, theirs.tips())))
+        .isPresent();
   }
 
   /// Clusters that are empty, or were just restored, have no row to compare.

@@ -65,7 +65,8 @@ public final class Head {
             .with("newest", name.text())
             .with("seen", Math.max(seenRevision(), name.to()))
             .withAll("accounts-saved", stored.all("accounts-seen"))
-            .withAll("fingerprint", List.of());
+            .withAll("fingerprint", List.of())
+            .withAll("tips", tips().plus(Tips.of(Position.of(stored))).lines());
     return name.kind() == ObjectKind.SEGMENT
         ? new Head(
             next.withAll(
@@ -74,6 +75,11 @@ public final class Head {
                     .distinct()
                     .toList()))
         : new Head(next.withAll("source", List.of())).withBase(name, stored);
+  }
+
+  /// {@return this head with the tips of revisions that its history has saved}
+  public Head withTips(Tips saved) {
+    return new Head(label.withAll("tips", tips().plus(saved).lines()));
   }
 
   /// {@return this head on a base from which its newest segments go on}
@@ -160,6 +166,12 @@ public final class Head {
 
   public Position position() {
     return Position.of(label);
+  }
+
+  /// {@return those of its last revisions, and that of its own whichever release saved it}
+  public Tips tips() {
+    Tips noted = Tips.parse(label.all("tips"));
+    return label.find("to").isPresent() ? noted.plus(Tips.of(position())) : noted;
   }
 
   public long revision() {

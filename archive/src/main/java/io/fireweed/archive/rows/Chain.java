@@ -2,13 +2,16 @@ package io.fireweed.archive.rows;
 
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Tips;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,10 @@ public final class Chain {
 
   /// The keys of the first of `puts`; filled only when a deletion follows them.
   private final Map<Bytes, Row> putsByKey = new HashMap<>();
+
+  /// The digests of the rows of the last revisions, oldest first. Most are never asked for, so
+  /// they become tips only in [#tips].
+  private final Deque<byte[]> recent = new ArrayDeque<>();
 
   private int keyedCount;
   private long rowCount;
@@ -74,6 +81,10 @@ public final class Chain {
       return false;
     }
     rows = digest.digest();
+    if (recent.size() == Tips.MAX_COUNT) {
+      recent.removeFirst();
+    }
+    recent.addLast(rows);
     mac.update(LINK);
     mac.update(link);
     link = mac.doFinal(rows);
@@ -104,6 +115,16 @@ public final class Chain {
 
   public Bytes link() {
     return Bytes.of(link);
+  }
+
+  /// {@return those of the last revisions that it has linked}
+  public Tips tips() {
+    Map<Long, Bytes> tips = new HashMap<>();
+    long next = revision - recent.size() + 1;
+    for (byte[] one : recent) {
+      tips.put(next++, keys.digest("tip", Bytes.of(one)));
+    }
+    return Tips.of(tips);
   }
 
   /// {@return where the chain stands after [#extend]}

@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Tips;
 import io.fireweed.archive.point.ModelMachine.Run;
 import io.fireweed.archive.point.ModelSite.Secrecy;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// That two folders cannot be compared never makes them one line.
 class ClonesTest extends ModelScene {
@@ -71,10 +73,48 @@ class ClonesTest extends ModelScene {
     assertThat(refusal(site.latest())).contains("the rows of revision 4");
   }
 
-  @Test
-  void aMonitorWithoutAnIdentityNoticesACloneWithinMinutes() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {1, Tips.MAX_COUNT - 2, Tips.MAX_COUNT - 1})
+  void aMonitorWithoutAnIdentityNoticesACloneAtOnce(int lead) throws IOException {
     begin(Secrecy.ENCRYPTED);
-    cloneThatWritesDifferently();
+    ModelMachine staging = site.machine("staging", prod.cloned()).save();
+    advance(a, 2);
+    advance(staging, 2 + lead).save(Run.WITH_BASE);
+    assertThat(site.monitor().problems()).singleElement().asString().contains("a copy of it");
+  }
+
+  @Test
+  void tipsOutlastLaterRunsAHoleAndAnEarlierRelease() throws IOException {
+    begin(Secrecy.ENCRYPTED);
+    ModelMachine staging = advance(cloneThatWritesDifferently(), 1);
+    startChain(staging);
+    site.write(staging.cluster, 3).compact();
+    staging.save();
+    site.write(staging.cluster, 2);
+    staging.saveAsEarlierRelease();
+    assertThat(site.monitor().problems()).singleElement().asString().contains("a copy of it");
+    advance(staging, 1);
+    assertThat(site.monitor().problems()).singleElement().asString().contains("a copy of it");
+  }
+
+  @Test
+  void tipsThatAnEarlierReleaseLeftBehindContradictNothing() throws IOException {
+    begin(Secrecy.ENCRYPTED);
+    ModelMachine b = site.machine("b", prod).save();
+    advance(a, 3);
+    advance(b, 1);
+    site.write(prod, 1);
+    a.saveAsEarlierRelease();
+    requireSound(a);
+    requireSound(advance(a, 2));
+    requireSound(advance(b, 1));
+  }
+
+  @Test
+  void aCloneThatIsFurtherThanItsTipsReachIsNoticedWithinMinutes() throws IOException {
+    begin(Secrecy.ENCRYPTED);
+    advance(cloneThatWritesDifferently(), Tips.MAX_COUNT - 2);
+    assertThat(site.monitor().problems()).isEmpty();
     site.pass(Duration.ofSeconds(61));
     a.save();
     assertThat(site.monitor().problems()).singleElement().asString().contains("two clusters");

@@ -101,6 +101,13 @@ final class ModelMachine {
     site.store.put("prod/" + name + "/head", next.label(now(), "").encode(repository.keys()));
   }
 
+  /// Saves as a release that knows no `tips`, and so leaves that field as it is.
+  void saveAsEarlierRelease() throws IOException {
+    List<String> tips = head.orElseThrow().label(now(), "").all("tips");
+    save();
+    publish(Head.of(head.orElseThrow().label(now(), "").withAll("tips", tips)));
+  }
+
   /// {@return the notes of the step that ends a run}
   List<String> renew() {
     return new Renewal(repository, site.copies(name), now()).run(path());
@@ -229,6 +236,7 @@ final class ModelMachine {
             .with("content", NOTHING.digest())
             .with("bytes", rows.size()),
         SegmentReader.body(NOTHING, new ByteArrayInputStream(rows.toByteArray())));
+    head = head.map(last -> last.withTips(chain.tips()));
   }
 
   private void store(Label fields, InputStream body) throws IOException {

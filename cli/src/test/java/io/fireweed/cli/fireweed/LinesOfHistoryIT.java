@@ -210,6 +210,27 @@ class LinesOfHistoryIT extends BackupScene {
   }
 
   @Test
+  void aMonitorWithoutAnIdentityTellsACloneFromASecondMachineAtOnce() throws IOException {
+    repo.encrypted(Keys.newPair());
+    repo.save(only("prod").write(3), "a");
+    endClusters();
+    BackedUp.shell("cd '%s' && cp -a prod staging".formatted(folder));
+    RecordedCluster clone = only("staging");
+    String other = repo.save(clone, "staging");
+    repo.save(clone.write(1), "second");
+    repo.save(clone.write(3), "staging");
+    repo.save(clone.write(1), "staging", Due.BASE);
+    FireweedRun.of("points", repo.root, "--max-age=2h").requireExit(0);
+    // All within a minute, so that the times tell nothing.
+    repo.now = repo.now.minusSeconds(70);
+    repo.save(only("prod").write(2), "a");
+    repo.ls("latest").requireExit(4);
+    assertThat(FireweedRun.of("points", repo.root, "--max-age=2h").requireExit(3).err())
+        .contains("a copy of it", other)
+        .doesNotContain("a clock is wrong");
+  }
+
+  @Test
   void severalClustersAreNamed() throws IOException {
     repo.save(only("prod").write(2), "a");
     repo.cluster = "test";
