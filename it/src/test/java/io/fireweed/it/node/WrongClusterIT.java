@@ -111,6 +111,9 @@ class WrongClusterIT extends Scenarios {
     assertThat(m1.kept()).isEmpty();
     m3.node("wait --all --timeout 1s").ends(6, "do not continue");
     m3.node("wait --all --accept-other-history").ends(0);
+    m3.otherRepository = Optional.of("file:" + site.folder.resolve("unmounted"));
+    m3.node("wait").ends(0, "has no backups of prod");
+    m3.otherRepository = Optional.empty();
     m3.kill();
     site.recover();
     site.requireRecovered();
@@ -188,6 +191,67 @@ class WrongClusterIT extends Scenarios {
     forceTheFirst();
     site.all().forEach(Box::kill);
     assertThat(site.onEach(site.all(), "recover", 3)).contains("m1: it has committed other writes");
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void aSurvivorDoesNotJoinAMemberThatWasForcedWhileItWasBehind() throws IOException {
+    site.begin();
+    m2.kill();
+    site.write("newer", List.of(m1, m3));
+    m1.kill();
+    m3.wipe();
+    site.etcdFlags = "--force-new-cluster";
+    m2.start();
+    site.etcdFlags = "";
+    List.of("a", "b").forEach(word -> site.write(word, List.of(m2)));
+    m1.node("join --peer-urls " + m1.peerUrl).ends(4, "reads differently", "--directory ignore");
+    assertThat(m1.kept()).isEmpty();
+    m1.node("join --directory ignore --peer-urls " + m1.peerUrl).ends(0);
+  }
+
+  @Test
+  @Slow
+  void aSurvivorDoesNotJoinAClusterThatWasRestoredFromLess() throws IOException {
+    loseAllButTheFirst();
+    Path restored = m2.home.resolve("restored");
+    m2.fireweed(
+            "restore "
+                + site.repository
+                + "@latest --members m2="
+                + m2.peerUrl
+                + " --format 3.4 --output-dir "
+                + restored)
+        .ends(0);
+    Site.run("sh", "-c", "mv " + restored + "/m2* " + m2.data);
+    m2.start();
+    m2.header();
+    m1.node("join --peer-urls " + m1.peerUrl).ends(4, "was restored from revision");
+    m2.kill();
+    site.finish(
+        List.of(m1.node("recover"), m2.node("recover --directory ignore"), m3.node("recover")), 0);
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void aNewerDirectoryBesideAnOldCopyIsNotPassedOver() throws IOException {
+    site.begin();
+    m1.kill();
+    Path old = m1.home.resolve("old");
+    Site.run("cp", "-a", m1.data, old);
+    m1.start();
+    site.write("newer");
+    m1.kill();
+    site.lose(m2, m3);
+    Path newer = Files.move(m1.data, m1.data.resolveSibling("data.bak"));
+    Files.move(old, m1.data);
+    List<Call> others = List.of(m2.node("recover"), m3.node("recover"));
+    m1.node("recover").ends(4, newer + " is at revision");
+    Files.move(m1.data, old);
+    Files.move(newer, m1.data);
+    site.finish(List.of(m1.node("recover"), others.getFirst(), others.getLast()), 0);
     site.requireRecovered();
   }
 

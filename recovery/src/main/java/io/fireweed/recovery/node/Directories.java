@@ -57,7 +57,11 @@ interface Directories {
   Optional<Roster> findRoster() throws IOException;
 
   /// {@return the index of the last entry of the log; 0 without one}
-  long logEnd() throws IOException;
+  default long logEnd() throws IOException {
+    return logEnd(place());
+  }
+
+  long logEnd(MemberDir at) throws IOException;
 
   /// {@return the member's files, if any is left}
   Optional<MemberDir> findRemains() throws IOException;

@@ -149,10 +149,8 @@ final class DiskDirectories implements Directories {
   }
 
   @Override
-  public long logEnd() throws IOException {
-    return segments(disk, place).isEmpty()
-        ? 0
-        : LenientWal.scan(disk, place.walDir()).log().lastIndex();
+  public long logEnd(MemberDir at) throws IOException {
+    return segments(disk, at).isEmpty() ? 0 : LenientWal.scan(disk, at.walDir()).log().lastIndex();
   }
 
   @Override

@@ -1,8 +1,11 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.format.bbolt.Bucket;
+import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
@@ -13,12 +16,15 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.RestoreRelease;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalWriter;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Verdict;
@@ -35,12 +41,15 @@ import io.fireweed.recovery.salvage.SalvageReport;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /// Does that work with the files of this machine.
 record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories directories)
     implements Workshop {
+  private static final int LAST_PUTS = 16;
+
   @Override
   public void requireRoom(long dbBytes) throws IOException {
     directories.requireRoom(dbBytes, backups.scratch().fresh("room"));
@@ -71,17 +80,23 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   }
 
   @Override
-  public Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException {
+  public Optional<Ending> findEnding(MemberDir place, UncommittedTail tail) throws IOException {
     Scratch scratch = backups.scratch();
     Path file = scratch.fresh("old.db");
     try {
+      if (directories.isInUse(place)) {
+        try (DbFile db = DbFile.open(disk, place.db());
+            ReadTx tx = db.read()) {
+          return Optional.of(ending(tx));
+        }
+      }
       Salvage salvage = Remains.salvage(backups);
       Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
       SalvageReport _ =
           salvage.carryOut(inquest, SalvagePlan.decide(inquest.evidence(), tail), file);
       try (SnapshotImage image = SnapshotImage.open(scratch.disk(), file);
           ReadTx tx = image.db().read()) {
-        return Optional.of(HashKv.currentRevision(tx));
+        return Optional.of(ending(tx));
       }
     } catch (Fault unreadable) {
       node.patience()
@@ -94,6 +109,19 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
     } finally {
       scratch.disk().delete(file);
     }
+  }
+
+  private static Ending ending(ReadTx tx) throws IOException {
+    List<KeyValue> puts = new ArrayList<>();
+    Optional<Cursor> rows = tx.findBucket(EtcdBucket.KEY.bytes()).map(Bucket::cursor);
+    for (boolean found = rows.isPresent() && rows.get().last();
+        found && puts.size() < LAST_PUTS;
+        found = rows.get().previous()) {
+      if (rows.get().key().byteSize() == RevisionKey.PUT_LENGTH) {
+        puts.add(KeyValue.parseFrom(Bytes.of(rows.get().value()).toArray()));
+      }
+    }
+    return new Ending(HashKv.currentRevision(tx), puts);
   }
 
   @Override

@@ -22,6 +22,7 @@ public final class Door {
   private final Network network;
   private final Wish wish;
   private final Patience patience;
+  private boolean hasWarned;
 
   /// Who must be in.
   public enum Scope {
@@ -107,6 +108,15 @@ public final class Door {
                 Catalog.read(plans.get().repository(), machine.cluster().name() + "/"),
                 plans.get().all(),
                 wish.history());
+        if (descent.catalog().folders().isEmpty() && !hasWarned) {
+          hasWarned = true;
+          patience.say(
+              "warning: "
+                  + plans.get().repository().store().location()
+                  + " has no backups of "
+                  + machine.cluster().name()
+                  + ", so a cluster that started empty cannot be told from the right one; check repository and cluster.name");
+        }
         Optional<RollCall.Voice> serving = descent.findServing(call, wanted);
         Descent.Finding finding =
             serving.isPresent() ? descent.of(serving.get()) : new Descent.Finding.Unknown();
@@ -122,10 +132,11 @@ public final class Door {
                 finding instanceof Descent.Finding.Continues
                     && id == serving.orElseThrow().clusterId();
       }
-      Agreement.Look look = Agreement.look(call, wanted, demand);
-      return look instanceof Agreement.Look.Pending(String what)
-          ? new Agreement.Look.Pending(what + passedOver(call, replaced))
-          : look;
+      // Clients that know the same endpoints would write to both.
+      String other = passedOver(call, replaced);
+      return other.isEmpty()
+          ? Agreement.look(call, wanted, demand)
+          : new Agreement.Look.Pending("for the new cluster alone" + other);
     }
   }
 

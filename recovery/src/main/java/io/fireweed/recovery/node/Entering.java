@@ -92,8 +92,7 @@ record Entering(Node node) {
                     + ". To join it all the same, and give up what the backups and this disk hold, add --accept-other-history");
       }
     }
-    OldDirectory.requireNotAhead(node, serving);
-    OldDirectory.requireNotForced(node, serving);
+    new JoinCheck(node, serving).require();
     return true;
   }
 

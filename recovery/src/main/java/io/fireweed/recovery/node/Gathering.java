@@ -79,7 +79,7 @@ final class Gathering {
                     + unreported
                     + ": run this command there too. Or go on with --without "
                     + String.join(",", unreported)
-                    + ", which loses the writes after the last backup that only their disks hold"
+                    + ", which loses the writes after the last backup that only their disks hold; first make sure that no etcd serves there"
                     + Sharing.doubt(node, plan));
       } else if (vigil.mayFix(seat().name()) && !isFixed() && counted.equals(plan.opening())) {
         fix();

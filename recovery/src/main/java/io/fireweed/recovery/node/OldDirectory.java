@@ -5,10 +5,8 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
-import io.fireweed.recovery.plan.Roster;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
@@ -107,7 +105,10 @@ record OldDirectory(Node node, Plan plan, String seat) {
     Optional<MemberDir> place = find();
     Report own = node.workshop().report(plan, place, stopped);
     Report best = own;
-    for (MemberDir other : own.witness().isPresent() ? List.<MemberDir>of() : neighbours()) {
+    for (MemberDir other : neighbours()) {
+      if (own.witness().isPresent() && node.directories().logEnd(other) <= own.logEnd()) {
+        continue;
+      }
       long reached = best.whole().revision();
       if (!isOfJoin(other)) {
         requireNotFurther(other, reached);
@@ -186,57 +187,6 @@ record OldDirectory(Node node, Plan plan, String seat) {
               + " at revision "
               + revision,
           "correct repository: if it names an old copy. If that cluster was restored from this data, run the command again with --directory use; else with --directory ignore, which leaves its writes out");
-    }
-  }
-
-  /// Members that started empty have the old ids, and raft would take their log for this one's.
-  static void requireNotAhead(Node node, RollCall.Voice serving) throws IOException {
-    Directories directories = node.directories();
-    if (node.orders().directory() == Orders.Directory.IGNORE
-        || directories.isInUse()
-        || directories
-            .findWholeIdentity()
-            .filter(found -> found.clusterId() == serving.clusterId())
-            .isEmpty()
-        || directories.logEnd() <= serving.status().getRaftIndex()) {
-      return;
-    }
-    long here =
-        node.workshop().findRevision(node.machine().place(), UncommittedTail.DROP).orElse(0L);
-    long there = serving.findRevision().orElse(serving.status().getHeader().getRevision());
-    if (here > there) {
-      throw new RefusedException(
-          "expected a cluster that has revision "
-              + here
-              + " as this disk does, found it at "
-              + there
-              + ": it has started empty, or from old copies",
-          "to get this disk's writes, stop etcd on every machine, then on each: fireweed node recover. To join, and lose them: --directory ignore");
-    }
-  }
-
-  /// A member that was forced keeps its ids, and would start as a cluster of one again.
-  static void requireNotForced(Node node, RollCall.Voice serving) throws IOException {
-    Directories directories = node.directories();
-    Optional<WalMetadata> own =
-        directories.findWholeIdentity().filter(found -> found.clusterId() == serving.clusterId());
-    if (own.isEmpty()
-        || node.orders().directory() == Orders.Directory.IGNORE
-        || serving.id() == own.get().nodeId()
-        || directories.isInUse()) {
-      return;
-    }
-    List<Long> voters =
-        directories.findRoster().map(Roster::voters).orElse(List.of()).stream()
-            .map(Peer::id)
-            .toList();
-    if (voters.equals(List.of(own.get().nodeId()))) {
-      throw new RefusedException(
-          directories.place().dataDir()
-              + ": expected a member of the cluster at "
-              + serving.endpoint()
-              + ", found a cluster of one, as after --force-new-cluster",
-          "to join, and lose the writes that it took alone: fireweed node join --directory ignore. To keep those instead, stop the others, start this one, and replace them");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
@@ -10,6 +11,7 @@ import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /// The work on dbs and logs that the decisions of a recovery ask for.
@@ -20,6 +22,11 @@ interface Workshop {
   /// @param hash its HashKV when it starts
   record Staged(MemberDir place, long content, long hash) {}
 
+  /// How a directory ends.
+  ///
+  /// @param puts its last ones, as clients read them
+  record Ending(long revision, List<KeyValue> puts) {}
+
   /// Refuses disks on which a new member does not fit beside the old one.
   void requireRoom(long dbBytes) throws IOException;
 
@@ -28,8 +35,12 @@ interface Workshop {
   /// @param stopped the old voter that this machine had
   Report report(Plan plan, Optional<MemberDir> place, Optional<String> stopped) throws IOException;
 
-  /// {@return how far a stopped member's directory is; nothing if that cannot be read}
-  Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException;
+  /// {@return how far a directory is; nothing if that cannot be read}
+  Optional<Ending> findEnding(MemberDir place, UncommittedTail tail) throws IOException;
+
+  default Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException {
+    return findEnding(place, tail).map(Ending::revision);
+  }
 
   /// Builds the fixed point. {@return the size of its db}
   long prepare(Plan plan, Verdict verdict) throws IOException;

@@ -11,7 +11,7 @@
 /// | who else may be a member? | [Census] |
 /// | may a quorum live? | [Vigil], by [OldQuorum], [DownSteps] and [Pulse] |
 /// | is this cluster the one of the backups? | [Descent] |
-/// | is a write on this disk passed over? | [OldDirectory] |
+/// | is a write on this disk passed over? | [OldDirectory], [JoinCheck] |
 /// | would all that work tonight? | [Checkup] in each backup, [Readiness] when asked |
 ///
 /// These decide, and touch the world only through the interfaces of a [Node], so that a model can

@@ -57,8 +57,8 @@ record ModelDirectories(ModelMachine machine, MemberDir place) implements Direct
   }
 
   @Override
-  public long logEnd() {
-    return find(place).map(folder -> folder.holding.index()).orElse(0L);
+  public long logEnd(MemberDir at) {
+    return find(at).map(folder -> folder.holding.index()).orElse(0L);
   }
 
   @Override

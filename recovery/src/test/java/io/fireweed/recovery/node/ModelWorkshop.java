@@ -63,9 +63,9 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
   }
 
   @Override
-  public Optional<Long> findRevision(MemberDir place, UncommittedTail tail) {
+  public Optional<Ending> findEnding(MemberDir place, UncommittedTail tail) {
     return Optional.ofNullable(machine.folders.get(place.dataDir()))
-        .map(folder -> folder.holding.revision());
+        .map(folder -> new Ending(folder.holding.revision(), List.of()));
   }
 
   @Override

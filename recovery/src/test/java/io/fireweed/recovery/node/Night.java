@@ -70,6 +70,8 @@ final class Night {
 
   Night(Random random) {
     this.random = random;
+    // The first draws of seeds that follow each other are alike.
+    random.nextLong();
     this.isMild = oneIn(4);
     this.diligence = any(List.of(1, 2, 5));
   }

@@ -1,0 +1,134 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// Sees to it that a join without a plan loses no write that only this machine's directory has.
+///
+/// @param serving a member of the cluster that is to be joined
+record JoinCheck(Node node, RollCall.Voice serving) {
+  void require() throws IOException {
+    Optional<WalMetadata> own = node.directories().findWholeIdentity();
+    if (own.isEmpty() || node.orders().directory() == Orders.Directory.IGNORE) {
+      return;
+    }
+    if (own.get().clusterId() != serving.clusterId()) {
+      requireNotBeyondRestore(own.get());
+    } else if (serving.members().stream()
+        .noneMatch(member -> member.getID() == own.get().nodeId())) {
+      requireContained();
+    } else if (!node.directories().isInUse()) {
+      requireNotAhead();
+      requireNotForced(own.get());
+    }
+  }
+
+  private Optional<Workshop.Ending> findEnding() throws IOException {
+    return node.workshop().findEnding(node.machine().place(), UncommittedTail.DROP);
+  }
+
+  private long revision() {
+    return serving.findRevision().orElse(serving.status().getHeader().getRevision());
+  }
+
+  /// Members that started empty have the old ids, and raft would take their log for this one's.
+  private void requireNotAhead() throws IOException {
+    if (node.directories().logEnd() > serving.status().getRaftIndex()) {
+      requireReached(findEnding().map(Workshop.Ending::revision).orElse(0L));
+    }
+  }
+
+  private void requireReached(long here) {
+    long there = revision();
+    if (here > there) {
+      throw lacking(here, "it at " + there + ": it has started empty, or from old copies");
+    }
+  }
+
+  /// A member that was forced has removed this one, and may have lacked its last writes.
+  private void requireContained() throws IOException {
+    Optional<Workshop.Ending> ending = findEnding();
+    if (ending.isEmpty()) {
+      return;
+    }
+    requireReached(ending.get().revision());
+    for (KeyValue put : ending.get().puts()) {
+      // A revision that is compacted there cannot be compared.
+      if (RollCall.tried(
+              () ->
+                  serving.ask(
+                      Rpc.RANGE,
+                      RangeRequest.newBuilder()
+                          .setKey(put.getKey())
+                          .setRevision(put.getModRevision())
+                          .build()))
+          .filter(answer -> !answer.getKvsList().equals(List.of(put)))
+          .isPresent()) {
+        throw lacking(
+            ending.get().revision(),
+            "that revision "
+                + put.getModRevision()
+                + " reads differently there: it was forced from a member that was behind");
+      }
+    }
+  }
+
+  /// `fireweed restore` knows no disks. A plan has its own way to tell of one that came too late.
+  private void requireNotBeyondRestore(WalMetadata own) throws IOException {
+    Catalog catalog = node.backups().catalog();
+    Optional<RestoreRecord> restore =
+        catalog.restores().values().stream()
+            .filter(
+                record ->
+                    record.clusterId() == serving.clusterId()
+                        && catalog.folders().stream()
+                            .anyMatch(
+                                folder ->
+                                    folder.id().equals(record.history())
+                                        && folder
+                                            .findClusterId()
+                                            .equals(Optional.of(own.clusterId()))))
+            .findFirst();
+    if (restore.isPresent() && !node.plans().replaced().containsKey(own.clusterId())) {
+      long here = findEnding().map(Workshop.Ending::revision).orElse(0L);
+      if (here > restore.get().revision()) {
+        throw lacking(here, "that it was restored from revision " + restore.get().revision());
+      }
+    }
+  }
+
+  /// A member that was forced keeps its ids, and would start as a cluster of one again.
+  private void requireNotForced(WalMetadata own) throws IOException {
+    if (node.directories()
+            .findRoster()
+            .filter(
+                roster ->
+                    roster.voters().stream().map(Peer::id).toList().equals(List.of(own.nodeId())))
+            .isPresent()
+        && serving.id() != own.nodeId()) {
+      throw new RefusedException(
+          node.machine().place().dataDir()
+              + ": expected a member of the cluster at "
+              + serving.endpoint()
+              + ", found a cluster of one, as after --force-new-cluster",
+          "to join, and lose the writes that it took alone: fireweed node join --directory ignore. To keep those instead, stop the others, start this one, and replace them");
+    }
+  }
+
+  private static RefusedException lacking(long here, String found) {
+    return new Flaw(
+            "expected a cluster that has revision " + here + " as this disk does, found " + found,
+            "a recovery takes the furthest disk, and names the writes that it leaves out; stop etcd on every machine, then on each: fireweed node recover. To join, and lose what only this disk has, add --directory ignore")
+        .refusal();
+  }
+}
