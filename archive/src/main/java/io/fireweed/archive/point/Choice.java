@@ -112,7 +112,8 @@ final class Choice {
                                     && name.time().isAfter(time)
                                     && (name.to() == revision || name.kind() == ObjectKind.BASE)))
                 .toList();
-        yield to(revision, findBest(revision, then).isPresent() ? then : folders);
+        Optional<Route> route = findBest(revision, then);
+        yield route.isPresent() ? route.get() : to(revision, folders);
       }
     };
   }
@@ -125,13 +126,10 @@ final class Choice {
         .limit(1);
   }
 
-  private static Optional<Route> findBest(long revision, List<Folder> among) {
-    return among.stream()
-        .flatMap(folder -> new Reach(folder).routes(revision).stream())
-        .max(
-            Comparator.comparing((Route route) -> route.base().to() <= revision)
-                .thenComparing(route -> route.provenByNames() == revision)
-                .thenComparing(Shortfall.FURTHER));
+  private Optional<Route> findBest(long revision, List<Folder> among) throws IOException {
+    return Nearness.findBest(
+        catalog,
+        among.stream().flatMap(folder -> new Reach(folder).routes(revision).stream()).toList());
   }
 
   private Route to(long revision, List<Folder> among) throws IOException {
@@ -217,12 +215,13 @@ final class Choice {
   }
 
   /// {@return how a replayed route falls short of what was asked for}
-  List<String> losses(Replay replay) {
+  List<String> losses(Replay replay) throws IOException {
     return losses(replay.route(), replay.baseAccounts(), replay.lacksAccounts());
   }
 
   /// @param hasOtherAccounts whether its last segment followed a base with other users or roles
-  List<String> losses(Route route, String baseAccounts, boolean hasOtherAccounts) {
+  List<String> losses(Route route, String baseAccounts, boolean hasOtherAccounts)
+      throws IOException {
     long revision = route.revision();
     List<String> losses = new ArrayList<>(splits(revision));
     boolean lacksAccounts = hasOtherAccounts;
@@ -262,8 +261,22 @@ final class Choice {
     }
     if (lacksAccounts) {
       losses.add(Shortfall.toldAccounts(route));
+    } else {
+      Nearness.findChange(catalog, route, baseAccounts)
+          .ifPresent(end -> losses.add(toldChange(route, end)));
     }
     return losses;
+  }
+
+  private static String toldChange(Route route, ObjectName end) {
+    long before =
+        route.needed().stream()
+            .filter(name -> name.timeMillis() != 0 && name.to() <= route.revision())
+            .mapToLong(ObjectName::to)
+            .max()
+            .orElse(route.base().to());
+    return "users or roles changed between the runs at revisions %d and %d, perhaps before this point; it has those of the earlier run"
+        .formatted(before, end.to());
   }
 
   /// {@return why a revision that was asked for as the newest may be that of only some members}

@@ -233,6 +233,7 @@ final class ModelMachine {
                 Label.of(ObjectKind.SEGMENT, before.revision(), cluster.revision, serial, now())
                     .with("link-before", before.link()))
             .with("accounts", head.orElseThrow().accounts())
+            .with("accounts-seen", cluster.accounts)
             .with("content", NOTHING.digest())
             .with("bytes", rows.size()),
         SegmentReader.body(NOTHING, new ByteArrayInputStream(rows.toByteArray())));
@@ -244,7 +245,7 @@ final class ModelMachine {
     ObjectName stored = repository.put(path(), label, body, site.scratch).name();
     head = head.map(last -> last.after(stored, label));
     site.sources.put(path(), cluster);
-    site.savedAccounts.put(stored, label.text("accounts"));
+    site.savedAccounts.put(stored, label.find("accounts-seen").orElse(label.text("accounts")));
     site.saved.computeIfAbsent(path(), _ -> new ArrayList<>()).add(stored);
   }
 }

@@ -188,7 +188,11 @@ final class ModelSite {
         try {
           read(route);
           String accounts = savedAccounts.get(route.base());
-          boolean differ = !accounts.equals(savedAccounts.get(route.needed().getLast()));
+          boolean differ =
+              route.needed().reversed().stream()
+                  .filter(name -> name.to() <= route.revision())
+                  .limit(1)
+                  .anyMatch(name -> !accounts.equals(savedAccounts.get(name)));
           return new Answer.Point(line, route, choice.losses(route, accounts, differ));
         } catch (Unusable unusable) {
           choice.leaveAside(route.folder(), unusable::isAbout, List.of(unusable.told()));
