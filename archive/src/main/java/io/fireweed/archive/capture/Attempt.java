@@ -1,7 +1,6 @@
 package io.fireweed.archive.capture;
 
 import io.fireweed.archive.Room;
-import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectName;
@@ -70,6 +69,9 @@ final class Attempt {
             .findHead()
             .map(continuity::findContradiction)
             .orElse(Optional.of("it was this machine's first backup"));
+    if (beginning.isEmpty()) {
+      beginning = Rivals.findReturn(run, continuity);
+    }
     if (cluster.wasBeyond(now.revision())) {
       run.doubt(cluster, member, member + " lacks revisions that the others have");
     } else if (beginning.isPresent() && writer.findHead().isPresent()) {
@@ -462,15 +464,19 @@ final class Attempt {
         Accounts.isOfLists(staleness.accounts()) && !accountsNow().equals(staleness.accounts());
     Optional<HistoryRecord> begun = Optional.empty();
     if (beginning.isPresent()) {
-      Catalog others = Catalog.read(run.job().repository(), run.job().cluster().name() + "/");
+      Ends others = new Ends(run.readCatalog(), run.workspace());
       begun =
           Optional.of(
               new Lineage(
                       others,
                       new Continuity(run.keys(), Reading.take(now.member(), run.clock())),
                       taken)
-                  .record(writer.findHead(), beginning.get(), now.answered()));
+                  .record(
+                      writer.findHead(), writer.findRemoved(), beginning.get(), now.answered()));
       run.began(begun.get());
+      if (writer.findHead().isPresent()) {
+        others.keep(writer.head());
+      }
     }
     List<String> rivals = begun.map(Rivals::of).orElseGet(() -> writer.head().rivals());
     Position position = isLinked ? writer.head().position() : taken.start(run.keys());

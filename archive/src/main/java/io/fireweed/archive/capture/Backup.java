@@ -205,7 +205,7 @@ public final class Backup {
 
   private void expire(Keep keep) throws IOException {
     try {
-      Catalog all = Catalog.read(run.job().repository(), run.job().cluster().name() + "/");
+      Catalog all = run.readCatalog();
       Expiry expiry = new Expiry(all, run.clock().instant());
       for (Folder folder :
           all.folders().stream()

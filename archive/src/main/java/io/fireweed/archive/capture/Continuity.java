@@ -2,6 +2,7 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.RowSource;
@@ -84,8 +85,13 @@ record Continuity(Keys keys, Reading now) {
     if (head.revision() <= taken.revision()) {
       return taken.tip(keys, head.revision()).hasRowsOf(head.position());
     }
-    try (WatchRows rows = new WatchRows(now, head.position())) {
-      return hasRowsOf(head, rows);
+    return watchesRowsOf(head.position());
+  }
+
+  /// {@return whether a watch gives that revision as it was saved; nothing if it cannot}
+  Optional<Boolean> watchesRowsOf(Position saved) throws IOException {
+    try (WatchRows rows = new WatchRows(now, saved)) {
+      return Chain.tip(keys, rows, saved.revision(), now::compactRevisionNow).hasRowsOf(saved);
     } catch (Overtaken unknown) {
       return Optional.empty();
     }

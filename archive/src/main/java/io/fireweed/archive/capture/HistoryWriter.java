@@ -56,6 +56,9 @@ final class HistoryWriter {
   private final List<StoredObject> stored = new ArrayList<>();
   private Optional<Head> head = Optional.empty();
 
+  /// This machine's last head, if its history is gone from the repository.
+  private Optional<Head> removed = Optional.empty();
+
   /// While a base is on its way without which they restore nothing: the segments after it.
   private Optional<List<PackedObject>> held = Optional.empty();
 
@@ -121,6 +124,7 @@ final class HistoryWriter {
         return;
       }
       notes.accept("history " + one.history() + " is gone from the repository");
+      removed = removed.or(() -> Optional.of(one));
     }
   }
 
@@ -143,6 +147,10 @@ final class HistoryWriter {
 
   Optional<Head> findHead() {
     return head;
+  }
+
+  Optional<Head> findRemoved() {
+    return removed;
   }
 
   Head head() {

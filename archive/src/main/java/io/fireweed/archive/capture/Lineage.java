@@ -10,36 +10,48 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// How a new history stands to those that the repository has, of every machine.
 ///
 /// Only a machine beside the living cluster can find that out, so it is written down for readers.
 final class Lineage {
   private final Catalog catalog;
+  private final Ends ends;
   private final Continuity continuity;
   private final TakenSnapshot taken;
   private final List<String> agrees = new ArrayList<>();
   private final Map<String, Long> contradicts = new HashMap<>();
 
+  /// Those whose newest rows the cluster has. A restored one has them too, so it is no agreement.
+  private final Set<String> alike = new HashSet<>();
+
   /// @param continuity with a reading that was taken after the catalog
   /// @param taken the first base
-  Lineage(Catalog catalog, Continuity continuity, TakenSnapshot taken) {
+  Lineage(Ends ends, Continuity continuity, TakenSnapshot taken) {
     this.taken = taken;
-    this.catalog = catalog;
+    this.ends = ends;
+    this.catalog = ends.catalog();
     this.continuity = continuity;
   }
 
   /// @param parent the head that the cluster has contradicted
-  HistoryRecord record(Optional<Head> parent, String cause, Instant time) throws IOException {
+  /// @param removed this machine's last head, if its history is gone from the repository
+  HistoryRecord record(Optional<Head> parent, Optional<Head> removed, String cause, Instant time)
+      throws IOException {
     long revision = taken.revision();
     parent.ifPresent(head -> contradicts.put(head.history(), head.seenRevision()));
     for (Folder folder : catalog.folders()) {
       if (folder.head().isPresent() || folder.findNewest().isPresent()) {
         judge(folder);
       }
+    }
+    if (removed.isPresent() && continuity.continues(removed.get(), taken).orElse(true)) {
+      carryOver(removed.get().rivals());
     }
     inherit();
     long clusterId = continuity.now().member().clusterId();
@@ -78,21 +90,47 @@ final class Lineage {
         contradicts.containsKey(folder.id())
             || folder.knownRevision() > now.revision()
             || folder.findClusterId().filter(id -> id != now.member().clusterId()).isPresent();
+    Optional<Head> head = ends.findHead(folder);
     Optional<Boolean> isSame =
         isOther
             ? Optional.of(false)
-            : folder.head().isPresent()
-                ? continuity.continues(folder.head().get(), taken)
-                : Optional.empty();
+            : head.isPresent() ? continuity.continues(head.get(), taken) : Optional.empty();
     if (isSame.orElse(false)) {
       agrees.add(folder.id());
+    } else if (isSame.isEmpty()) {
+      isSame = ends.isIn(folder, taken);
+    }
+    if (isSame.orElse(false)) {
+      alike.add(folder.id());
     } else if (isSame.isPresent()) {
-      contradicts.merge(folder.id(), folder.knownRevision(), Math::max);
+      contradict(folder);
+    }
+  }
+
+  private void contradict(Folder folder) {
+    contradicts.merge(folder.id(), folder.knownRevision(), Math::max);
+  }
+
+  /// Removing the backups of a cluster does not make it the one that it contradicted.
+  private void carryOver(List<String> rivals) {
+    if (rivals.stream().noneMatch(alike::contains)) {
+      catalog.folders().stream()
+          .filter(folder -> rivals.contains(folder.id()))
+          .forEach(this::contradict);
     }
   }
 
   /// A history that has ended has no head to ask about; the machine that saw it end has told.
   private void inherit() {
+    // Any cluster seems to go on from an empty one, but not one that the empty one contradicted.
+    catalog.folders().stream()
+        .filter(folder -> folder.head().filter(Rivals::isOfEmptyCluster).isPresent())
+        .filter(
+            folder ->
+                folder.record().stream()
+                    .anyMatch(
+                        record -> agrees.stream().anyMatch(record.contradicts()::containsKey)))
+        .forEach(this::contradict);
     List<HistoryRecord> told =
         catalog.folders().stream()
             .filter(folder -> folder.head().isPresent() && !contradicts.containsKey(folder.id()))

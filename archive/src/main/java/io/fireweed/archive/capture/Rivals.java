@@ -3,10 +3,13 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Position;
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /// The histories that the saved cluster contradicts, and that no restore has left behind.
 ///
@@ -22,6 +25,34 @@ final class Rivals {
         .toList();
   }
 
+  /// {@return whether its cluster had written nothing, so that no row tells it from another}
+  static boolean isOfEmptyCluster(Head head) {
+    return head.revision() <= 1;
+  }
+
+  /// {@return why an empty history does not go on: the cluster that it contradicted is back}
+  static Optional<String> findReturn(Run run, Continuity continuity) throws IOException {
+    Head head = run.writer().head();
+    Reading now = continuity.now();
+    if (!isOfEmptyCluster(head) || head.rivals().isEmpty() || now.revision() == head.revision()) {
+      return Optional.empty();
+    }
+    Ends ends = new Ends(run.readCatalog(), run.workspace());
+    for (Folder folder : ends.catalog().folders()) {
+      Optional<Position> end =
+          head.rivals().contains(folder.id()) ? ends.findPosition(folder) : Optional.empty();
+      long revision = end.map(Position::revision).orElse(0L);
+      if (revision > 1
+          && revision >= now.compactRevision()
+          && revision <= now.revision()
+          && now.revision() - revision <= Attempt.MAX_WATCHED_REVISIONS
+          && continuity.watchesRowsOf(end.orElseThrow()).orElse(false)) {
+        return Optional.of("the keys of history " + folder.id() + " were back");
+      }
+    }
+    return Optional.empty();
+  }
+
   /// Forgets those of the head that are gone, and tells of the others.
   static void check(Run run) {
     List<String> noted = run.writer().head().rivals();
@@ -29,32 +60,49 @@ final class Rivals {
       return;
     }
     try {
-      List<Folder> standing = standing(run, noted);
+      Catalog catalog = run.readCatalog();
+      List<Folder> standing = standing(catalog, noted);
       List<String> left = standing.stream().map(Folder::history).distinct().sorted().toList();
       run.writer().change(head -> head.withRivals(left));
       if (!left.isEmpty()) {
         long highest = standing.stream().mapToLong(Folder::knownRevision).max().orElseThrow();
-        run.problem(problem(run, left, ", saved up to revision " + highest));
+        run.problem(
+            problem(
+                run, left, ", saved up to revision " + highest, mayBeBack(run, catalog, highest)));
       }
     } catch (Fault | IOException unread) {
       run.note("the other histories could not be read: " + unread.getMessage());
-      run.problem(problem(run, noted, ""));
+      run.problem(problem(run, noted, "", ""));
     }
   }
 
-  private static List<Folder> standing(Run run, List<String> noted) throws IOException {
-    Catalog catalog = Catalog.read(run.job().repository(), run.job().cluster().name() + "/");
+  private static List<Folder> standing(Catalog catalog, List<String> noted) throws IOException {
     Lines lines = new Lines(catalog);
     return catalog.folders().stream()
         .filter(folder -> noted.contains(folder.history()) && !lines.isReplaced(folder))
         .toList();
   }
 
-  private static Problem problem(Run run, List<String> histories, String reach) {
+  /// {@return a line of hint, if a history that began empty may have gone on with the old cluster}
+  private static String mayBeBack(Run run, Catalog catalog, long highest) {
+    Head head = run.writer().head();
+    boolean beganEmpty =
+        catalog.folders().stream()
+            .flatMap(folder -> folder.record().stream())
+            .anyMatch(record -> record.id().equals(head.history()) && record.revision() <= 1);
+    return beganEmpty && head.revision() >= highest
+        ? "hint: if etcd only started without its disk, and has it again, delete the backups made since; the next run compares anew: fireweed expire REPO --history "
+            + head.history()
+            + " --confirm\n"
+        : "";
+  }
+
+  private static Problem problem(Run run, List<String> histories, String reach, String also) {
     return new Problem(
         "expected the cluster of history %s%s, found another at revision %d, which no recorded restore has made; both are kept"
             .formatted(String.join(", ", histories), reach, run.writer().head().revision()),
         "if it was wiped, stop its members and restore; see what there is with: fireweed points REPO\n"
+            + also
             + "hint: if you want the new cluster, give it another cluster.name; or delete the old backups for good: fireweed expire REPO --history "
             + String.join(",", histories)
             + " --confirm");

@@ -1,6 +1,7 @@
 package io.fireweed.archive.capture;
 
 import io.fireweed.archive.Progress;
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.format.fault.CorruptException;
@@ -67,6 +68,11 @@ final class Run {
 
   LiveCluster reach() throws IOException {
     return LiveCluster.reach(job.cluster().client(), writer.findHead());
+  }
+
+  /// {@return what the repository has of this cluster by now}
+  Catalog readCatalog() throws IOException {
+    return Catalog.read(job.repository(), job.cluster().name() + "/");
   }
 
   Turn turn(long dbBytes) throws IOException {

@@ -141,10 +141,17 @@ public final class RowLedger implements AutoCloseable {
   ///
   /// That is all that can be compared when the other was compacted beyond the revision.
   public boolean hasSurvivorsOf(RowLedger later, long revision) {
+    return hasSurvivorsOf(later, 0, revision);
+  }
+
+  /// {@return the same for the rows of the revisions after `from`}
+  public boolean hasSurvivorsOf(RowLedger later, long from, long revision) {
     BitSet living = later.living(Math.max(revision, later.compactRevision));
     int end = later.countUpTo(revision);
     int own = 0;
-    for (int i = living.nextSetBit(0); i >= 0 && i < end; i = living.nextSetBit(i + 1)) {
+    for (int i = living.nextSetBit(later.countUpTo(from));
+        i >= 0 && i < end;
+        i = living.nextSetBit(i + 1)) {
       while (own < count && !holdsAt(own, later.longAt(i, MAIN), later.intAt(i, SUB))) {
         own++;
       }

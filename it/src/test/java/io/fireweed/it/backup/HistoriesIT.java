@@ -11,10 +11,12 @@ import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.WatchStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -127,6 +129,80 @@ class HistoriesIT {
         machine.command().requireSuccess();
       }
     }
+  }
+
+  /// Without the work directory the old rows tell: those of a base, or of a segment.
+  @ParameterizedTest
+  @CsvSource({"xyxy!, false, ''", "xycd!, true, ''", "xycd!, true, a", "xycd, true, ''"})
+  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "many starts")
+  void removingTheBackupsOfAWipedClusterDoesNotMakeItTheOldOne(
+      String after, boolean losesWork, String inBase) throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      if (!inBase.isEmpty()) {
+        write(site, inBase);
+        saver.backup();
+      }
+      write(site, "ab".substring(inBase.length()));
+      String real = saver.backup().history();
+      site.lose();
+      site.start();
+      saver.backup();
+      write(site, after + "....");
+      expire(saver, saver.backup().history());
+      if (losesWork) {
+        new LocalDisk().deleteTree(saver.workDir);
+      }
+
+      assertThat(saver.backup().problems()).singleElement().asString().contains(real);
+
+      assertThat(saver.read("points", "", "--max-age", "1h").exitCode()).isEqualTo(3);
+      assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
+    }
+  }
+
+  /// After a compaction the return does not show, until the hint has been followed.
+  @ParameterizedTest
+  @ValueSource(strings = {"c", "cd!"})
+  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "many starts")
+  void clusterThatGetsItsDiskBackIsTheOldOneOnceTheEmptyHistoriesAreRemoved(String after)
+      throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      Saver other = new Saver(folder, site.urls());
+      other.id = "two";
+      write(site, "ab");
+      String real = saver.backup().history();
+      other.backup();
+      site.close();
+      Path disk = Files.move(site.member(0).directory(), folder.resolve("disk"));
+      site.start();
+      String empty = saver.backup().history() + "," + other.backup().history();
+      site.lose();
+      Files.move(disk, site.member(0).directory());
+      site.start();
+      write(site, after);
+
+      for (Saver machine : List.of(saver, other)) {
+        BackupReport report = machine.backup();
+        String told = report.problems().getFirst().toString();
+        if (after.endsWith("!")) {
+          assertThat(told).contains("--history " + report.history());
+        } else {
+          assertThat(told).contains(empty.split(",")).doesNotContain(real);
+        }
+      }
+      expire(saver, empty);
+
+      assertThat(saver.backup().problems()).isEmpty();
+      assertThat(other.backup().problems()).isEmpty();
+      saver.read("points", "", "--max-age", "1h").requireSuccess();
+      assertThat(saver.contents("@latest").pairs()).contains("a=1", "c=1");
+    }
+  }
+
+  private static void expire(Saver saver, String histories) throws IOException {
+    saver.read("expire", "", "--history", histories, "--confirm").requireSuccess();
   }
 
   private static void write(Site site, String steps) {
