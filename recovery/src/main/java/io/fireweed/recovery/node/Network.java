@@ -1,6 +1,5 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.client.ClientOptions;
@@ -32,7 +31,7 @@ interface Network {
   interface Line {
     <Q, A> A ask(Rpc<Q, A> rpc, Q request, Duration limit);
 
-    /// As [HeadCheck#findContradiction].
+    /// {@return why its cluster is not the one that the head has saved}
     Optional<String> findContradiction(Head head, Keys keys) throws IOException;
   }
 
