@@ -129,7 +129,7 @@ public final class Expiry {
       throw new RefusedException(
           repository.store().location()
               + ": expected the top of a repository, found a folder in it or above it",
-          "name folders after it: fireweed expire REPO CLUSTER/MACHINE ...");
+          "name the top of the repository, then folders: fireweed expire DIR CLUSTER/MACHINE");
     }
     for (ObjectStore.Entry plan : repository.store().list(PLANS)) {
       if (plan.tier() == ObjectStore.Tier.ARCHIVED) {

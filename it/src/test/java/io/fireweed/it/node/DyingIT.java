@@ -151,7 +151,8 @@ class DyingIT extends Scenarios {
                   Optional.empty(),
                   new Decisions(List.of(), List.of(), UncommittedTail.KEEP),
                   Orders.Directory.ASK,
-                  List.of(),
+                  // Inside this process it has no address of its own.
+                  List.of(box.peerUrl),
                   Orders.Access.SHARED,
                   Orders.Kin.OF_THE_BACKUPS),
               new Backups(
