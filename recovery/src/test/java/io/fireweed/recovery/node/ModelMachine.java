@@ -61,6 +61,7 @@ final class ModelMachine {
 
   boolean isDestroyed;
   boolean isAtWork;
+  boolean isToldAddress;
 
   /// Whether it has gone through a plan to its end.
   boolean isDone;

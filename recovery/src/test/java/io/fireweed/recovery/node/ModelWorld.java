@@ -206,9 +206,12 @@ final class ModelWorld {
     }
   }
 
+  /// `--peer-urls` moves a name to the machine on which it is given.
   void removing(ModelMachine caller, Peer member) {
-    assertThat(member.peerUrls())
-        .as("%s removes another machine's member", caller)
-        .isEqualTo(caller.peer(0).peerUrls());
+    if (!(caller.isToldAddress && member.name().equals(caller.name))) {
+      assertThat(member.peerUrls())
+          .as("%s removes another machine's member", caller)
+          .isEqualTo(caller.peer(0).peerUrls());
+    }
   }
 }

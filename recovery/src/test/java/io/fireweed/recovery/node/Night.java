@@ -458,6 +458,7 @@ final class Night {
               && !isMorning
               && machine.configuredName.equals(machine.name)
               && oneIn(2);
+      machine.isToldAddress = takesAny;
       Orders orders =
           new Orders(
               role,
