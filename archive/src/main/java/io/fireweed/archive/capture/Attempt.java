@@ -52,6 +52,9 @@ final class Attempt {
   /// Why a new history begins, if one does.
   private Optional<String> beginning;
 
+  /// Whether that is only to record other histories, while the cluster goes on from the head.
+  private boolean isParentTrue;
+
   /// Whether a snapshot may be taken only to spare the member.
   private boolean hasChoice;
 
@@ -69,6 +72,9 @@ final class Attempt {
             .findHead()
             .map(continuity::findContradiction)
             .orElse(Optional.of("it was this machine's first backup"));
+    if (beginning.isEmpty()) {
+      beginning = Split.findOtherSide(cluster, member, writer.head());
+    }
     if (beginning.isEmpty()) {
       beginning = Rivals.findReturn(run, continuity);
     }
@@ -126,6 +132,13 @@ final class Attempt {
           .ifPresent(print -> writer.change(head -> head.withFingerprint(print)));
     }
     run.workspace().keep(SURROUNDINGS, surroundings.encode());
+  }
+
+  /// Saves the cluster as a new history, whose record tells which others it contradicts.
+  void beginAnew(String cause) throws IOException {
+    isParentTrue = beginning.isEmpty();
+    beginning = beginning.or(() -> Optional.of(cause));
+    carryOut();
   }
 
   /// Saves new revisions, if a watch is all that it takes.
@@ -472,7 +485,11 @@ final class Attempt {
                       new Continuity(run.keys(), Reading.take(now.member(), run.clock())),
                       taken)
                   .record(
-                      writer.findHead(), writer.findRemoved(), beginning.get(), now.answered()));
+                      writer.findHead(),
+                      isParentTrue,
+                      writer.findRemoved(),
+                      beginning.get(),
+                      now.answered()));
       run.began(begun.get());
       if (writer.findHead().isPresent()) {
         others.keep(writer.head());

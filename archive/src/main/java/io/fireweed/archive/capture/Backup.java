@@ -118,6 +118,9 @@ public final class Backup {
         new Attempt(run, cluster, member).carryOut();
         inspect(cluster, member);
         Split.check(run, cluster, member, earlier);
+        if (run.writer().head().isSplit() || earlier.filter(Head::isSplit).isPresent()) {
+          recordOtherSide(member);
+        }
         return;
       } catch (MemberFailure failure) {
         boolean isHopeless =
@@ -130,6 +133,22 @@ public final class Backup {
           Waiting.pause(PAUSE);
         }
       }
+    }
+  }
+
+  /// An alarm ends with the split. What other machines saved of the other side stays.
+  private void recordOtherSide(LiveMember saved) throws IOException {
+    Optional<String> cause = Rivals.findUnrecorded(run, saved);
+    if (cause.isEmpty()) {
+      return;
+    }
+    Optional<Head> before = run.writer().findHead();
+    run.writer().publish("");
+    try (LiveCluster cluster = run.reach()) {
+      LiveMember member = cluster.voters().getFirst();
+      new Attempt(run, cluster, member).beginAnew(cause.get());
+      inspect(cluster, member);
+      Split.check(run, cluster, member, before);
     }
   }
 

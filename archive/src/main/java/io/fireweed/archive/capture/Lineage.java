@@ -39,12 +39,20 @@ final class Lineage {
     this.continuity = continuity;
   }
 
-  /// @param parent the head that the cluster has contradicted
+  /// @param parent this machine's head
+  /// @param isParentTrue false if the cluster has contradicted that
   /// @param removed this machine's last head, if its history is gone from the repository
-  HistoryRecord record(Optional<Head> parent, Optional<Head> removed, String cause, Instant time)
+  HistoryRecord record(
+      Optional<Head> parent,
+      boolean isParentTrue,
+      Optional<Head> removed,
+      String cause,
+      Instant time)
       throws IOException {
     long revision = taken.revision();
-    parent.ifPresent(head -> contradicts.put(head.history(), head.seenRevision()));
+    parent
+        .filter(_ -> !isParentTrue)
+        .ifPresent(head -> contradicts.put(head.history(), head.seenRevision()));
     for (Folder folder : catalog.folders()) {
       if (folder.head().isPresent() || folder.findNewest().isPresent()) {
         judge(folder);

@@ -88,6 +88,15 @@ final class LiveCluster implements AutoCloseable {
     if (voters().isEmpty()) {
       throw proxies.isEmpty() ? noVoter() : Proxies.refusal(proxies.getFirst());
     }
+    saved.filter(head -> head.clusterId() == clusterId).ifPresent(this::keepSide);
+  }
+
+  /// While the saved side of a split has a leader, the other is no source and no witness. It is
+  /// still among those [#answering].
+  private void keepSide(Head saved) {
+    if (voters().stream().anyMatch(one -> one.follows() && !Split.mayBeApart(saved, one))) {
+      members.values().removeIf(one -> Split.mayBeApart(saved, one));
+    }
   }
 
   private long choose(List<LiveMember> given, Optional<Head> saved) {

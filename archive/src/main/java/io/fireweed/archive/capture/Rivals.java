@@ -8,8 +8,10 @@ import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Position;
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// The histories that the saved cluster contradicts, and that no restore has left behind.
 ///
@@ -51,6 +53,37 @@ final class Rivals {
       }
     }
     return Optional.empty();
+  }
+
+  /// {@return why a new history must record that other machines have saved another cluster}
+  ///
+  /// A linearizable read gives every revision that was saved of this cluster before it. Without a
+  /// record, readers would take the other side of a split for the newer part of this one.
+  static Optional<String> findUnrecorded(Run run, LiveMember member) throws IOException {
+    Head head = run.writer().head();
+    Catalog catalog = run.readCatalog();
+    long revision = member.revision();
+    Lines lines = new Lines(catalog);
+    Set<String> recorded = new HashSet<>(head.rivals());
+    for (Folder folder : catalog.folders()) {
+      Set<String> denied =
+          folder.record().map(record -> record.contradicts().keySet()).orElse(Set.of());
+      if (folder.id().equals(head.history())) {
+        recorded.add(folder.id());
+        recorded.addAll(denied);
+      } else if (denied.contains(head.history())) {
+        recorded.add(folder.id());
+      }
+    }
+    return catalog.folders().stream()
+        .filter(folder -> folder.head().isPresent() || folder.findNewest().isPresent())
+        .filter(folder -> folder.knownRevision() > revision)
+        .filter(folder -> !recorded.contains(folder.id()) && !lines.isReplaced(folder))
+        .findFirst()
+        .map(
+            folder ->
+                "the cluster was split, and stood at revision %d after history %s had saved %d"
+                    .formatted(revision, folder.id(), folder.knownRevision()));
   }
 
   /// Forgets those of the head that are gone, and tells of the others.

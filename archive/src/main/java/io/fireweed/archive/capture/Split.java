@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -62,6 +63,28 @@ final class Split {
     return split.problems();
   }
 
+  /// {@return whether a member is not known to be of the side that a head holds}
+  ///
+  /// During the alarm that goes for new members too, since either side can add them.
+  static boolean mayBeApart(Head saved, LiveMember member) {
+    return saved.apart().contains(member.id())
+        || (saved.isSplit() && !saved.side().isEmpty() && !saved.side().contains(member.id()));
+  }
+
+  /// {@return why a member must not extend a history: it is of the other side of a split}
+  static Optional<String> findOtherSide(LiveCluster cluster, LiveMember member, Head saved) {
+    if (!mayBeApart(saved, member)) {
+      return Optional.empty();
+    }
+    Split split = new Split(cluster, member);
+    cluster.answering().stream()
+        .filter(other -> other.follows() && !mayBeApart(saved, other))
+        .forEach(split::compare);
+    return split.agreeing.size() > 1
+        ? Optional.empty()
+        : Optional.of("only the other side of a split cluster answered");
+  }
+
   /// Asks also where earlier runs saw members, and notes all in the head.
   ///
   /// @param earlier the head with which the run began
@@ -73,13 +96,16 @@ final class Split {
         split.addresses(same.map(Head::addresses).orElse(Map.of()), run.clock().instant());
     cluster.greetFormer(addresses.keySet());
     split.hear(cluster.answering());
-    same.ifPresent(head -> split.miss(head.apart()));
+    if (same.isPresent()) {
+      split.recall(same.get(), run.writer().head());
+    }
     split.problems().forEach(run::problem);
     run.writer()
         .change(
             head ->
                 head.withAlarms(Alarm.Kind.SPLIT, split.findings)
                     .withApart(split.apart)
+                    .withSide(split.side())
                     .withAddresses(addresses));
   }
 
@@ -182,6 +208,26 @@ final class Split {
 
   private static List<String> ids(Set<Long> members) {
     return members.stream().map(id -> new MemberId(id).toString()).sorted().toList();
+  }
+
+  /// Takes over from an earlier run who was apart, or who is now that the side has changed.
+  private void recall(Head earlier, Head now) {
+    boolean goesOn = earlier.history().equals(now.history());
+    boolean hasChangedSides =
+        !goesOn && mayBeApart(earlier, own) && Collections.disjoint(earlier.side(), agreeing);
+    Set<Long> others = hasChangedSides ? earlier.side() : earlier.apart();
+    if (goesOn || earlier.isSplit()) {
+      miss(others);
+      // One that this side does not list is no alarm, but may return with a quorum of its own.
+      others.stream().filter(id -> !agreeing.contains(id)).forEach(apart::add);
+    }
+  }
+
+  private Set<Long> side() {
+    return cluster.listOf(own).stream()
+        .map(Member::getID)
+        .filter(id -> !apart.isEmpty() && !apart.contains(id))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// Silence mends nothing: such a member has writes of its own, and may start again.

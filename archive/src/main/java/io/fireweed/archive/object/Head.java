@@ -271,6 +271,20 @@ public final class Head {
     return new Head(label.withAll("apart", members.stream().map(Long::toUnsignedString).toList()));
   }
 
+  /// {@return the members of the saved side, while any are [#apart]}
+  public Set<Long> side() {
+    return numbers("side");
+  }
+
+  public Head withSide(Set<Long> members) {
+    return new Head(label.withAll("side", members.stream().map(Long::toUnsignedString).toList()));
+  }
+
+  /// {@return whether its last run found members that disagree, or missed one that did}
+  public boolean isSplit() {
+    return alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.SPLIT);
+  }
+
   /// {@return the client URLs that members have had, each with the time when it was last listed}
   public Map<String, Instant> addresses() {
     Map<String, Instant> addresses = new TreeMap<>();

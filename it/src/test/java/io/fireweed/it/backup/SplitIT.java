@@ -2,6 +2,7 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.ClusterPlan;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members that should be one cluster and are not, and troubles that only look like it.
 class SplitIT {
@@ -67,8 +69,50 @@ class SplitIT {
           Member.PATIENCE,
           site.member(1)::lastWords,
           () -> site.member(1).running().etcdctl("member", "remove", id).exitCode() == 0);
-      old.command().requireSuccess();
+      String other = forced.head().history();
+      assertThat(old.command().err()).contains("expected the cluster of history " + other);
       assertThat(old.head().alarms()).isEmpty();
+      assertThat(old.read("points", "", "--max-age", "1h").err()).contains("contradict each other");
+      assertThat(old.restore("@latest").exitCode()).isEqualTo(4);
+
+      old.read("expire", "", "--history", other, "--confirm").requireSuccess();
+      old.command().requireSuccess();
+      all.command().requireSuccess();
+      assertThat(old.contents("@latest").pairs()).containsExactly("a=1");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "more splits")
+  void otherSideNeverExtendsTheHistory(boolean keepsOneMember) throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+      site.client().put("a", "1");
+      Saver saver = machine("all", site.urls());
+      String history = saver.backup().history();
+      split(site);
+      assertThat(saver.backup().problems()).isNotEmpty();
+      site.member(1).kill();
+
+      if (keepsOneMember) {
+        assertThat(saver.command().exitCode()).isNotZero();
+        assertThat(saver.head().revision()).isEqualTo(2);
+        assertThat(saver.head().isSplit()).isTrue();
+        assertThat(saver.restore("@latest").exitCode()).isEqualTo(3);
+        return;
+      }
+      site.member(2).kill();
+      for (int run = 0; run < 2; run++) {
+        assertThat(saver.command().err()).contains("expected the cluster of history " + history);
+      }
+      assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
+
+      String forced = saver.head().history();
+      bringBack(site);
+      site.members().forEach(Member::catchUp);
+      assertThat(saver.backup().history()).isEqualTo(forced);
+      assertThat(saver.head().isSplit()).isTrue();
+      assertThat(saver.folders()).map(Folder::knownRevision).containsExactlyInAnyOrder(2L, 3L);
     }
   }
 
