@@ -198,38 +198,68 @@ public final class Clocks {
 
   /// {@return the first object by which one cluster was past a revision, long before the other was
   /// found still at it} They are two, or a clock is wrong.
-  static Optional<ObjectName> findOutrunning(Folder lower, Folder higher) {
+  ///
+  /// @param lag by how much the clock of the higher is known to be behind
+  static Optional<ObjectName> findOutrunning(Folder lower, Folder higher, Duration lag) {
     long revision = lower.knownRevision();
-    Instant before = lower.reached().minus(SLACK);
+    Instant before = lower.reached().minus(SLACK).minus(lag);
     return higher.data().stream()
         .filter(
             name -> name.to() > revision && name.timeMillis() != 0 && name.time().isBefore(before))
         .findFirst();
   }
 
-  /// {@return whether a clock is behind by times from when two folders were of one cluster}
+  /// {@return whether one cluster outran the other by more than a clock that is behind explains}
   ///
   /// @param common up to which revision their rows are known to be the same; or 0
-  static boolean isBehind(Folder one, Folder other, long common) {
+  static boolean hasOutrun(Folder higher, Folder lower, long common) {
+    return findOutrunning(lower, higher, Duration.ZERO).isPresent()
+        && findOutrunning(lower, higher, sharedLag(higher, lower, common)).isPresent();
+  }
+
+  /// {@return how far a clock is behind by times from when two folders were of one cluster; or
+  /// zero}
+  ///
+  /// @param common up to which revision their rows are known to be the same; or 0
+  private static Duration sharedLag(Folder one, Folder other, long common) {
+    Diary own = Diary.of(one);
+    Diary theirs = Diary.of(other);
     Stream<Stamp> beginning =
         other.record().stream()
             .filter(_ -> one.vouchesFor(other) || other.vouchesFor(one))
             .map(record -> new Stamp(record.revision(), record.time()));
     Stream<Stamp> past =
-        Diary.of(other).notBeyond().headMap(common).entrySet().stream()
+        theirs.notBeyond().headMap(common).entrySet().stream()
             .map(entry -> new Stamp(entry.getKey(), entry.getValue()));
     NavigableMap<Long, Instant> earliest = new TreeMap<>();
-    for (Stamp sighting : Diary.of(one).seen().reversed()) {
+    for (Stamp sighting : own.seen().reversed()) {
       if (earliest.isEmpty() || sighting.time().isBefore(earliest.firstEntry().getValue())) {
         earliest.put(sighting.revision(), sighting.time());
       }
     }
-    return findEarlyBeginning(one, other).isPresent()
-        || Stream.concat(beginning, past)
-            .anyMatch(
+    Stream<Duration> refuted =
+        Stream.concat(beginning, past)
+            .flatMap(
                 below ->
                     Stream.ofNullable(earliest.higherEntry(below.revision()))
-                        .anyMatch(seen -> seen.getValue().plus(SLACK).isBefore(below.time())));
+                        .map(seen -> Duration.between(seen.getValue(), below.time())));
+    Duration proven =
+        Stream.concat(findEarlyBeginning(one, other).stream(), refuted)
+            .max(Comparator.naturalOrder())
+            .orElse(Duration.ZERO);
+    if (proven.compareTo(SLACK) <= 0) {
+      return Duration.ZERO;
+    }
+    // What is proven falls short by as long as the cluster was idle. When both came to one
+    // revision tells the rest.
+    return own.watched().headMap(common, true).reversed().entrySet().stream()
+        .flatMap(
+            mine ->
+                Stream.ofNullable(theirs.watched().get(mine.getKey()))
+                    .map(time -> Duration.between(mine.getValue(), time)))
+        .findFirst()
+        .filter(lag -> lag.compareTo(proven) > 0)
+        .orElse(proven);
   }
 
   private static Instant later(Instant one, Instant other) {

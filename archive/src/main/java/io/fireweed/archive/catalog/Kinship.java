@@ -180,8 +180,7 @@ final class Kinship {
     if (rows == Rows.DIFFERENT || (rows == Rows.SHUT && haveOtherTips(lower, higher, revision))) {
       return Verdict.CONTRADICTING;
     }
-    if (Clocks.findOutrunning(lower, higher).isPresent()
-        && !Clocks.isBehind(higher, lower, rows == Rows.EQUAL ? revision : 0)) {
+    if (Clocks.hasOutrun(higher, lower, rows == Rows.EQUAL ? revision : 0)) {
       return Verdict.OUTRUN;
     }
     boolean isKnown =

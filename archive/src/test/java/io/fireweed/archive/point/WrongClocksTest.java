@@ -70,4 +70,29 @@ class WrongClocksTest extends ModelScene {
     a.save();
     assertThat(refusal(at(before))).contains("--history");
   }
+
+  @Test
+  void aClockThatIsBehindExcusesACloneForNoMoreThanThat() throws IOException {
+    ModelMachine clone = site.machine("clone", site.write(prod.cloned(), 3));
+    clone.clockError = Duration.ofMinutes(-10);
+    clone.save();
+    site.pass(Duration.ofHours(2));
+    a.save();
+    assertThat(refusal(site.latest())).contains("machine a found revision 3");
+    assertThat(site.monitor().problems()).singleElement().asString().contains("two clusters");
+  }
+
+  @Test
+  void aClockThatFellBehindLaterIsMeasuredAtARevisionThatBothCameTo() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    site.pass(Duration.ofHours(5));
+    advance(a, 1);
+    b.clockError = Duration.ofHours(-3);
+    site.pass(Duration.ofHours(2));
+    advance(a, 1);
+    b.save();
+    site.pass(Duration.ofHours(2));
+    a.save();
+    requireSound(advance(b, 1));
+  }
 }
