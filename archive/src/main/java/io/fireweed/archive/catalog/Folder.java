@@ -63,6 +63,11 @@ public record Folder(
         : "machine " + Bytes.ofUtf8(machine());
   }
 
+  /// {@return whether both are one folder or branch, whatever was left out of either}
+  boolean isSameAs(Folder other) {
+    return path.equals(other.path) && id.equals(other.id);
+  }
+
   public String headPath() {
     return above(path) + Head.NAME;
   }

@@ -188,6 +188,33 @@ public final class Lines {
     return List.copyOf(doubts);
   }
 
+  /// {@return why the revision of a route may be another cluster's than the one that went on}
+  ///
+  /// Nothing parts a folder from one that passed it in a hole, and nothing joins them either.
+  public Optional<String> findUncompared(Line line, Route route) throws IOException {
+    List<Line> known = group(line.folders());
+    for (Line own : known) {
+      if (own.folders().stream().anyMatch(route.folder()::isSameAs)) {
+        long end = own.folders().stream().mapToLong(Folder::savedRevision).max().orElseThrow();
+        return line.folders().stream()
+            .filter(other -> other.savedRevision() > end && hasHoleAt(other, route.revision()))
+            .findFirst()
+            .map(
+                other ->
+                    "%s has a hole at this revision, so nothing shows that it saved the same cluster as %s; if that one is meant, add --history %s"
+                        .formatted(
+                            other.told(),
+                            route.folder().told(),
+                            Bytes.ofUtf8(route.folder().id())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean hasHoleAt(Folder folder, long revision) {
+    return folder.holders(revision).isEmpty() && Meeting.findHole(folder, revision).isPresent();
+  }
+
   /// {@return why lines are kept apart that are not known to contradict each other}
   public List<String> reasons(List<Line> lines) throws IOException {
     List<String> reasons = new ArrayList<>();
@@ -265,8 +292,7 @@ public final class Lines {
   private Line around(Folder first) throws IOException {
     List<Folder> kin = new ArrayList<>();
     for (Folder folder : folders) {
-      if (!(folder.path() + folder.id()).equals(first.path() + first.id())
-          && !kinship.between(first, folder).parts()) {
+      if (!folder.isSameAs(first) && !kinship.between(first, folder).parts()) {
         kin.add(folder);
       }
     }

@@ -43,21 +43,9 @@ record Meeting(long revision, List<Excuse> excuses) {
     if (revision < folder.firstRevision()) {
       return Optional.of(new Excuse(folder, 0, List.of()));
     }
-    for (ObjectName hole : folder.all(ObjectKind.HOLE).reversed()) {
-      if (hole.from() < revision) {
-        // Revisions between the hole and its base are in that base, where they cannot be compared.
-        List<ObjectName> shownBy =
-            revision <= hole.to()
-                ? List.of(hole)
-                : folder.all(ObjectKind.BASE).stream()
-                    .filter(base -> base.serial() == hole.serial() + 1 && revision < base.to())
-                    .findFirst()
-                    .map(base -> List.of(hole, base))
-                    .orElse(List.of());
-        if (!shownBy.isEmpty()) {
-          return Optional.of(new Excuse(folder, hole.from(), shownBy));
-        }
-      }
+    Optional<Excuse> hole = findHole(folder, revision);
+    if (hole.isPresent()) {
+      return hole;
     }
     for (ObjectName mark : folder.all(ObjectKind.EXPIRY)) {
       if (mark.from() <= revision
@@ -73,6 +61,27 @@ record Meeting(long revision, List<Excuse> excuses) {
                 .max()
                 .orElse(0);
         return Optional.of(new Excuse(folder, Math.max(held, mark.from() - 1), List.of(mark)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// {@return the hole that took a revision which a folder does not hold}
+  static Optional<Excuse> findHole(Folder folder, long revision) {
+    for (ObjectName hole : folder.all(ObjectKind.HOLE).reversed()) {
+      if (hole.from() < revision) {
+        // Revisions between the hole and its base are in that base, where they cannot be compared.
+        List<ObjectName> shownBy =
+            revision <= hole.to()
+                ? List.of(hole)
+                : folder.all(ObjectKind.BASE).stream()
+                    .filter(base -> base.serial() == hole.serial() + 1 && revision < base.to())
+                    .findFirst()
+                    .map(base -> List.of(hole, base))
+                    .orElse(List.of());
+        if (!shownBy.isEmpty()) {
+          return Optional.of(new Excuse(folder, hole.from(), shownBy));
+        }
       }
     }
     return Optional.empty();

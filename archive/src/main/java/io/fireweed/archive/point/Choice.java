@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Clocks;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
@@ -40,6 +41,7 @@ final class Choice {
       "see what this and other histories hold with: fireweed points REPO";
 
   private final Catalog catalog;
+  private final Lines lines;
   private final Line line;
   private final Moment asked;
   private final Moment moment;
@@ -49,7 +51,8 @@ final class Choice {
 
   private final List<String> findings = new ArrayList<>();
 
-  Choice(Catalog catalog, Line line, Moment moment) {
+  Choice(Catalog catalog, Lines lines, Line line, Moment moment) {
+    this.lines = lines;
     this.catalog = catalog;
     this.line = line;
     this.asked = moment;
@@ -258,6 +261,9 @@ final class Choice {
         }
       }
       case Moment.AtRevision _ -> {}
+    }
+    if (!(moment instanceof Moment.Latest)) {
+      lines.findUncompared(line, route).ifPresent(losses::add);
     }
     if (lacksAccounts) {
       losses.add(Shortfall.toldAccounts(route));

@@ -52,7 +52,7 @@ public final class PointBuilder {
   /// @throws CorruptException if nothing that was asked for holds
   public BuiltPoint build() throws IOException {
     Line line = lines.choose(request.moment(), request.history());
-    Choice choice = new Choice(catalog, line, request.moment());
+    Choice choice = new Choice(catalog, lines, line, request.moment());
     // Each round that fails leaves an object or a folder aside.
     while (true) {
       Route route = choice.route();
@@ -66,7 +66,7 @@ public final class PointBuilder {
             dissent.isPresent() ? Optional.empty() : findStranger(line, replay);
         if (stranger.isPresent()) {
           line = apart(line, route.folder(), stranger.get());
-          choice = new Choice(catalog, line, request.moment());
+          choice = new Choice(catalog, lines, line, request.moment());
         } else if (request.moment() instanceof Moment.Proven
             && replay.testimony().provenUpTo(route.revision()) < route.revision()) {
           long proven = replay.testimony().provenUpTo(route.revision());

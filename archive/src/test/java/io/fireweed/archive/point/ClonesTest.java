@@ -8,6 +8,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Tips;
 import io.fireweed.archive.point.ModelMachine.Run;
+import io.fireweed.archive.point.ModelSite.Answer;
 import io.fireweed.archive.point.ModelSite.Secrecy;
 import java.io.IOException;
 import java.time.Duration;
@@ -190,6 +191,48 @@ class ClonesTest extends ModelScene {
       startChain(b);
       site.expireNow();
       site.pass(Duration.ofDays(2));
+    }
+  }
+
+  private void passInAHole(int count) throws IOException {
+    site.write(prod, count).compact();
+    a.save();
+  }
+
+  @Test
+  void aPointOfACloneThatProductionPassedInAHoleSaysSo() throws IOException {
+    ModelMachine clone = advance(site.machine("clone", prod.cloned()).save(), 5);
+    site.pass(Duration.ofMinutes(2));
+    a.save();
+    refusal(site.latest());
+    passInAHole(12);
+    Moment moment = new Moment.AtRevision(7);
+    assertThat(point(at(moment)).losses())
+        .singleElement()
+        .asString()
+        .contains("machine a has a hole", "--history " + clone.history());
+    requireWhole(site.restore(moment, Optional.of(clone.history())), 7);
+    assertThat(site.restore(moment, Optional.of(a.history()))).isInstanceOf(Answer.Failed.class);
+    requireWhole(at(new Moment.AtRevision(3)), 3);
+  }
+
+  @Test
+  void aHoleAfterAMachineIsGoneIsNoAlarmForTheNewestPoint() throws IOException {
+    advance(site.machine("gone", prod).save(), 5);
+    passInAHole(7);
+    requireSound(a);
+  }
+
+  @Test
+  void aMachineThatWasComparedAfterAHoleFillsIt() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    advance(site.machine("gone", prod).save(), 5);
+    advance(b, 2);
+    prod.compact();
+    advance(a, 1);
+    b.save();
+    for (long revision = 3; revision <= prod.revision; revision++) {
+      requireWhole(at(new Moment.AtRevision(revision)), revision);
     }
   }
 }

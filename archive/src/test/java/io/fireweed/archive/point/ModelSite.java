@@ -181,8 +181,9 @@ final class ModelSite {
   Answer restore(Moment moment, Optional<String> history) throws IOException {
     Catalog catalog = catalog();
     try {
-      Line line = new Lines(catalog).choose(moment, history);
-      Choice choice = new Choice(catalog, line, moment);
+      Lines lines = new Lines(catalog);
+      Line line = lines.choose(moment, history);
+      Choice choice = new Choice(catalog, lines, line, moment);
       while (true) {
         Route route = choice.route();
         try {
