@@ -62,6 +62,28 @@ public final class Alarms {
     return splits;
   }
 
+  /// {@return why a split of a line might not show} That is told in heads only, so a lost one
+  /// counts until another machine has run since, or has saved more.
+  public static List<String> unheard(Catalog catalog, Line line) {
+    List<Head> heads = line.folders().stream().flatMap(folder -> folder.head().stream()).toList();
+    return line.folders().stream()
+        .filter(catalog::hasLostHead)
+        .filter(folder -> heads.stream().noneMatch(head -> standsIn(head, folder)))
+        .map(
+            folder ->
+                "no head of %s can be read, so a split of the cluster or a loss of its newest objects would not show"
+                    .formatted(folder.told()))
+        .distinct()
+        .toList();
+  }
+
+  /// The first base of a machine is there before its head, and newer than the others' last run.
+  private static boolean standsIn(Head head, Folder folder) {
+    Instant nextRun = head.reached().plus(head.run()).plus(head.every());
+    return head.revision() > folder.savedRevision()
+        || nextRun.plus(Clocks.SLACK).isAfter(folder.reached());
+  }
+
   /// By revisions as well as by times, since a clock may be wrong.
   private static boolean isOutlived(Folder folder, Line line) {
     Head head = folder.head().orElseThrow();

@@ -30,12 +30,22 @@ import java.util.stream.Collectors;
 ///
 /// @param repository with the link key, if an identity could tell it
 /// @param damage heads and records that could not be read
-public record Catalog(Repository repository, List<Folder> folders, List<String> damage) {
+/// @param headless the paths of the folders whose head is lost, damaged or archived
+public record Catalog(
+    Repository repository, List<Folder> folders, List<String> damage, Set<String> headless) {
+  /// An empty file in a history's folder: the head of its machine was removed with a later history.
+  public static final String ENDED = "ended";
+
   private static final int MAX_KEY_TRIES = 20;
 
   public Catalog {
     folders = List.copyOf(folders);
     damage = List.copyOf(damage);
+    headless = Set.copyOf(headless);
+  }
+
+  public Catalog(Repository repository, List<Folder> folders, List<String> damage) {
+    this(repository, folders, damage, Set.of());
   }
 
   /// Lists a place, and reads its heads and the records of its histories.
@@ -104,7 +114,33 @@ public record Catalog(Repository repository, List<Folder> folders, List<String> 
                     new TreeMap<>(ObjectName.ORDER),
                     Optional.empty(),
                     Optional.of(head))));
-    return new Catalog(opened, folders, damage);
+    return new Catalog(opened, folders, damage, headless(folders, entries));
+  }
+
+  /// A machine's last history has a head, unless an operator has removed that, or copied less than
+  /// a cluster's folder. A bucket's rule takes the head after the bases.
+  private static Set<String> headless(List<Folder> folders, List<ObjectStore.Entry> entries) {
+    Set<String> ended =
+        entries.stream()
+            .map(ObjectStore.Entry::name)
+            .filter(name -> Folder.lastName(name).equals(ENDED))
+            .map(Folder::above)
+            .collect(Collectors.toSet());
+    return folders.stream()
+        .filter(folder -> !folder.machine().isEmpty() && !ended.contains(folder.path()))
+        .filter(
+            folder ->
+                folders.stream()
+                    .filter(other -> other.headPath().equals(folder.headPath()))
+                    .noneMatch(other -> other.head().isPresent() || other.follows(folder)))
+        .filter(folder -> !folder.online().all(ObjectKind.BASE).isEmpty())
+        .map(Folder::path)
+        .collect(Collectors.toSet());
+  }
+
+  /// {@return whether the head that should name a folder cannot be read}
+  boolean hasLostHead(Folder folder) {
+    return headless.contains(folder.path());
   }
 
   private static void sort(
@@ -273,7 +309,8 @@ public record Catalog(Repository repository, List<Folder> folders, List<String> 
                                 !fitting.getFirst().startsWith(other + "/")
                                     && !fitting.contains(other)
                                     && text.startsWith(repository.where(other + "/"))))
-            .toList());
+            .toList(),
+        headless);
   }
 
   /// {@return the restores that were recorded, the oldest first; damaged records are left out}

@@ -151,6 +151,11 @@ public record Folder(
     return record.filter(own -> own.agrees().contains(other.history())).isPresent();
   }
 
+  /// {@return whether its machine began it when the cluster contradicted another}
+  boolean follows(Folder other) {
+    return record.flatMap(HistoryRecord::parent).equals(Optional.of(other.history()));
+  }
+
   /// {@return whether no head, base or segment of it can be read}
   boolean isDormant() {
     return head.isEmpty() && archived.containsAll(data());

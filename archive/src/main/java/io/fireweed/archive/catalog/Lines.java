@@ -71,17 +71,32 @@ public final class Lines {
 
   /// {@return whether a restored cluster has taken the place of that folder's}
   public boolean isReplaced(Folder folder) {
+    return successors(folder).anyMatch(next -> hasEndedBy(folder, next));
+  }
+
+  /// {@return the folders of restored clusters that found one where it still is}
+  private Stream<Folder> successors(Folder folder) {
     long known = folder.knownRevision();
     return folders.stream()
         .filter(other -> other.savedRevision() > 0 || catalog.isContradicted(other))
-        .flatMap(other -> other.record().stream())
-        .anyMatch(
-            record ->
-                record.replaces().getOrDefault(folder.history(), -1L) >= known
-                    && folder
-                        .head()
-                        .filter(head -> head.reached().isAfter(record.time().plus(CLOCK_SLACK)))
-                        .isEmpty());
+        .filter(
+            other ->
+                other
+                    .record()
+                    .filter(
+                        record -> record.replaces().getOrDefault(folder.history(), -1L) >= known)
+                    .isPresent());
+  }
+
+  /// Only its head shows that an idle cluster lives on beside a trial restore. Without that, a
+  /// machine of the old cluster must have gone over to the restored one.
+  private boolean hasEndedBy(Folder folder, Folder next) {
+    if (catalog.hasLostHead(folder)) {
+      return folders.stream()
+          .anyMatch(old -> next.follows(old) && old.findClusterId().equals(folder.findClusterId()));
+    }
+    Instant begun = next.record().orElseThrow().time();
+    return folder.head().filter(head -> head.reached().isAfter(begun.plus(CLOCK_SLACK))).isEmpty();
   }
 
   private Stream<HistoryRecord> records() {
@@ -221,6 +236,13 @@ public final class Lines {
     for (int i = 0; i < lines.size(); i++) {
       for (Line before : lines.subList(0, i)) {
         findReason(before, lines.get(i)).ifPresent(reasons::add);
+      }
+      for (Folder folder : lines.get(i).folders()) {
+        if (catalog.hasLostHead(folder) && successors(folder).findAny().isPresent()) {
+          reasons.add(
+              "history %s may have ended with a restore, but what would show it is gone, archived or damaged: the head of %s"
+                  .formatted(Bytes.ofUtf8(folder.id()), folder.told()));
+        }
       }
     }
     return reasons;

@@ -178,6 +178,7 @@ public record Overview(
     Route route = best.get();
     Shortfall shortfall = new Shortfall(catalog, line, route);
     List<String> losses = new ArrayList<>(shortfall.losses());
+    losses.addAll(Alarms.unheard(catalog, line));
     Optional<Head> head = route.folder().head();
     Optional<String> accounts =
         head.filter(own -> own.base().equals(route.base())).map(Head::accounts);

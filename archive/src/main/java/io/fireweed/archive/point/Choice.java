@@ -293,10 +293,13 @@ final class Choice {
           case Moment.AtTime _ -> revision >= line.knownRevision();
           case Moment.AtRevision _ -> false;
         };
-    return Alarms.splits(line).stream()
-        .filter(split -> isNewest && split.standing() == Alarms.Standing.RAISED)
-        .map(Choice::told)
-        .toList();
+    Stream<String> seen =
+        Alarms.splits(line).stream()
+            .filter(split -> split.standing() == Alarms.Standing.RAISED)
+            .map(Choice::told);
+    return isNewest
+        ? Stream.concat(seen, Alarms.unheard(catalog, line).stream()).toList()
+        : List.of();
   }
 
   static String told(Alarms.Told split) {

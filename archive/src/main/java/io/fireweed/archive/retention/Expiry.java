@@ -16,6 +16,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -344,8 +345,27 @@ public final class Expiry {
               + failure.getMessage(),
           failure);
     }
-    if (change.scope() == Scope.HISTORY && folder.head().isPresent()) {
-      repository.store().delete(folder.headPath());
+    if (change.scope() == Scope.HISTORY) {
+      forget(folder);
     }
+  }
+
+  /// The histories that stay must not look as if their head was lost.
+  private void forget(Folder removed) throws IOException {
+    ObjectStore store = repository.store();
+    if (store.exists(removed.path() + Catalog.ENDED)) {
+      store.delete(removed.path() + Catalog.ENDED);
+    }
+    if (removed.head().isEmpty()) {
+      return;
+    }
+    for (Folder other : catalog.folders()) {
+      if (other.headPath().equals(removed.headPath())
+          && !other.path().equals(removed.path())
+          && !store.list(other.path()).isEmpty()) {
+        store.put(other.path() + Catalog.ENDED, Bytes.EMPTY);
+      }
+    }
+    store.delete(removed.headPath());
   }
 }

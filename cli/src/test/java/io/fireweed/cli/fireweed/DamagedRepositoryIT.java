@@ -225,7 +225,8 @@ class DamagedRepositoryIT {
     BackedUp repo = copy("encrypted");
     Path head = repo.root.resolve("prod/a/head");
     Files.writeString(head, Files.readString(head).replaceFirst(pattern, replacement));
-    assertThat(repo.ls("latest").requireExit(0).err()).contains("warning: ", "no head");
+    assertThat(repo.ls("latest").requireExit(3).err())
+        .contains("warning: ", "no head of machine a");
     repo.verify().requireExit(3);
   }
 

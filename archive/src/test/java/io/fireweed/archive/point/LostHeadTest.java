@@ -1,0 +1,96 @@
+package io.fireweed.archive.point;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.retention.Expiry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// What only a head could tell is not taken to be fine once that head is lost.
+class LostHeadTest extends ModelScene {
+  private void loseHead() {
+    site.store.delete("prod/a/head");
+  }
+
+  private void remove(String history) throws IOException {
+    Expiry expiry = new Expiry(site.catalog(), site.now);
+    for (Folder one : site.catalog().folders()) {
+      if (one.id().equals(history)) {
+        expiry.apply(expiry.planRemoval(one));
+      }
+    }
+  }
+
+  @Test
+  void aTrialRestoreDoesNotReplaceAnIdleClusterWhoseHeadIsLost() throws IOException {
+    site.machine("b", prod).save();
+    ModelMachine staging =
+        site.machine("staging", site.restored(point(site.latest()), 1_000)).save();
+    site.pass(Duration.ofSeconds(10));
+    a.save();
+    refusal(site.latest());
+    loseHead();
+    assertThat(refusal(site.latest())).contains(staging.history(), "the head of machine a");
+    assertThat(site.monitor().problems()).isNotEmpty();
+  }
+
+  @Test
+  void aRestoreStandsIfAMachineOfTheOldClusterWentOverToIt() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    b.cluster = site.restored(point(site.latest()), 1_000);
+    b.save();
+    loseHead();
+    requireSound(b);
+  }
+
+  @Test
+  void aSplitIsNotForgottenWithItsHead() throws IOException {
+    prod.splits = List.of("m1 is at revision 72");
+    a.save();
+    loseHead();
+    assertThat(point(site.latest()).losses())
+        .singleElement()
+        .asString()
+        .contains("no head of machine a");
+    assertThat(site.monitor().problems()).isEqualTo(point(site.latest()).losses());
+    requireWhole(at(new Moment.AtRevision(3)), 3);
+    prod.splits = List.of();
+    requireSound(a.save());
+  }
+
+  @Test
+  void onlyAMachineThatRanSinceMakesUpForALostHead() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    site.pass(Duration.ofHours(1));
+    advance(a, 1);
+    loseHead();
+    assertThat(point(site.latest()).losses()).hasSize(1);
+    requireSound(b.save());
+  }
+
+  @Test
+  void theFirstRunOfASecondMachineIsNoAlarmBeforeItsHead() throws IOException {
+    site.pass(Duration.ofSeconds(29));
+    ModelMachine b = advance(site.machine("b", prod), 1);
+    site.store.delete("prod/b/head");
+    requireSound(b);
+  }
+
+  @Test
+  void aHeadThatWentWithARemovedHistoryIsNotMissed() throws IOException {
+    String old = a.history();
+    a.cluster = new ModelCluster(2);
+    a.save();
+    requireWhole(site.restore(new Moment.Latest(), Optional.of(old)), 3);
+    remove(a.history());
+    requireWhole(site.latest(), 3);
+    assertThat(site.monitor().problems()).isEmpty();
+    remove(old);
+    assertThat(site.store.names("prod/")).isEmpty();
+  }
+}
