@@ -17,6 +17,7 @@ import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoWriter;
+import java.util.List;
 import java.util.Optional;
 
 /// A short text that changes when users or roles do.
@@ -26,6 +27,9 @@ import java.util.Optional;
 /// show a changed password.
 final class Accounts {
   private static final String BY_REVISION = "revision:";
+
+  /// Each user and role costs a call that goes through the log.
+  private static final int MAX_DETAILED = 16;
 
   private Accounts() {}
 
@@ -37,26 +41,45 @@ final class Accounts {
       return BY_REVISION + status.getAuthRevision() + (status.getEnabled() ? ":on" : ":off");
     }
     ProtoWriter all = new ProtoWriter().varint(1, isOn(cluster.options(), member) ? 1 : 0);
-    for (String user :
-        member.ask(Rpc.USER_LIST, AuthUserListRequest.getDefaultInstance()).getUsersList()) {
+    return "lists:" + digest(all, member, keys, Integer.MAX_VALUE);
+  }
+
+  /// {@return a digest of the lists, where `accounts` is only a revision}
+  ///
+  /// A cluster that was put back from a copy reaches the same revision with other changes.
+  static Optional<String> findRoster(String accounts, LiveMember member, Keys keys) {
+    return isOfLists(accounts)
+        ? Optional.empty()
+        : Optional.of(digest(new ProtoWriter(), member, keys, MAX_DETAILED));
+  }
+
+  /// @param maxDetailed of more users and roles than this, only the names are asked for
+  private static String digest(ProtoWriter all, LiveMember member, Keys keys, int maxDetailed) {
+    List<String> users =
+        member.ask(Rpc.USER_LIST, AuthUserListRequest.getDefaultInstance()).getUsersList();
+    List<String> roles =
+        member.ask(Rpc.ROLE_LIST, AuthRoleListRequest.getDefaultInstance()).getRolesList();
+    boolean isDetailed = users.size() + roles.size() <= maxDetailed;
+    for (String user : users) {
       all.utf8(2, user);
-      member
-          .ask(Rpc.USER_GET, AuthUserGetRequest.newBuilder().setName(user).build())
-          .getRolesList()
-          .forEach(role -> all.utf8(3, role));
+      if (isDetailed) {
+        member
+            .ask(Rpc.USER_GET, AuthUserGetRequest.newBuilder().setName(user).build())
+            .getRolesList()
+            .forEach(role -> all.utf8(3, role));
+      }
     }
-    for (String role :
-        member.ask(Rpc.ROLE_LIST, AuthRoleListRequest.getDefaultInstance()).getRolesList()) {
+    for (String role : roles) {
       all.utf8(4, role);
       // Releases differ in what they say that root may do.
-      if (!role.equals("root")) {
+      if (isDetailed && !role.equals("root")) {
         member
             .ask(Rpc.ROLE_GET, AuthRoleGetRequest.newBuilder().setRole(role).build())
             .getPermList()
             .forEach(right -> all.bytes(5, Bytes.of(right.toByteArray())));
       }
     }
-    return "lists:" + keys.digest("accounts", all.toBytes()).slice(0, 16).toHex();
+    return keys.digest("accounts", all.toBytes()).slice(0, 16).toHex();
   }
 
   /// {@return why the users and roles of a base may not be those of now}

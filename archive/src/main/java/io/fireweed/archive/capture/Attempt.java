@@ -91,7 +91,7 @@ final class Attempt {
             : Optional.empty();
     this.leases = new Leases(cluster, now, known.map(Surroundings::leases).orElse(new TreeMap<>()));
     this.surroundings = Survey.take(cluster, now, known);
-    this.staleness = Staleness.of(accountsNow(), run.keys(), surroundings);
+    this.staleness = Staleness.of(accountsNow(), member, run.keys(), surroundings);
   }
 
   private String accountsNow() {
@@ -228,7 +228,7 @@ final class Attempt {
     Head head = writer.head();
     return now.revision() > head.revision()
         || !head.hasSurroundings(surroundings.digest())
-        || !head.accountsSaved().equals(staleness.accounts());
+        || !head.accountsSaved().equals(staleness.accountsSeen(head));
   }
 
   private Surroundings surroundingsWith(Set<Long> usedLeases) throws IOException {
@@ -251,7 +251,7 @@ final class Attempt {
   private Head seeing(Head head) {
     return staleness
         .noted(head)
-        .seeing(now.revision(), now.status().getRaftAppliedIndex(), staleness.accounts());
+        .seeing(now.revision(), now.status().getRaftAppliedIndex(), staleness.accountsSeen(head));
   }
 
   private void reached() {

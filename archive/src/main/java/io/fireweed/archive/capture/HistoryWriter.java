@@ -314,6 +314,7 @@ final class HistoryWriter {
       if (record.isEmpty()
           && start.position().equals(after.position())
           && start.accounts().equals(after.accounts())
+          && start.accountsSeen().equals(after.accountsSeen())
           && start.findBaseWanted().isEmpty()) {
         // The old base serves until the new one is there. The next segment shares its serial, so
         // that none is missed if it never arrives.

@@ -12,15 +12,18 @@ import java.util.stream.Stream;
 /// What only a base holds, or is read with, as it is now. No event tells that it has changed.
 ///
 /// @param accounts see [Accounts]
+/// @param roster see [Accounts#findRoster]
 /// @param recipients a digest of them; nothing without encryption
 /// @param release the oldest among the members, such as `3.5`
-record Staleness(String accounts, Optional<String> recipients, String release) {
+record Staleness(
+    String accounts, Optional<String> roster, Optional<String> recipients, String release) {
   /// In place of a digest: no one set of recipients reads the base and all after it.
   private static final String MIXED = "mixed";
 
-  static Staleness of(String accounts, Keys keys, Surroundings around) {
+  static Staleness of(String accounts, LiveMember member, Keys keys, Surroundings around) {
     return new Staleness(
         accounts,
+        Accounts.findRoster(accounts, member, keys),
         keys.findRecipientsDigest(),
         around.versions().values().stream()
             .map(version -> version.replaceFirst("^(\\d+\\.\\d+).*", "$1"))
@@ -31,8 +34,21 @@ record Staleness(String accounts, Optional<String> recipients, String release) {
   /// {@return the label of a base that is taken now}
   Label into(Label base) {
     return base.with("accounts", accounts)
+        .withAll("roster", roster.map(digest -> accounts + " " + digest).stream().toList())
         .withAll("recipients", recipients.stream().toList())
         .with("release", release);
+  }
+
+  /// {@return what stands for the users and roles of now, beside the base of a head}
+  ///
+  /// Readers compare it among machines and releases, so it has the roster only where nothing else
+  /// would show the change.
+  String accountsSeen(Head head) {
+    return head.accounts().equals(accounts)
+            && head.findRoster().isPresent()
+            && !head.findRoster().equals(roster)
+        ? accounts + ":" + roster.orElse("")
+        : accounts;
   }
 
   /// {@return the head before anything is encrypted to the recipients of now}
@@ -44,7 +60,12 @@ record Staleness(String accounts, Optional<String> recipients, String release) {
 
   /// {@return why the head's base does not do any more}
   Optional<String> findReason(Head head) {
-    return Accounts.findChange(head.accounts(), accounts)
+    return Accounts.findChange(head.accounts(), accountsSeen(head))
+        .or(
+            () ->
+                roster
+                    .filter(_ -> head.findRoster().isEmpty())
+                    .map(_ -> "the last one does not tell its users and roles"))
         .or(() -> findOtherRecipients(head))
         .or(
             () ->

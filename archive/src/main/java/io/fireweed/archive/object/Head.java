@@ -89,6 +89,7 @@ public final class Head {
             .with("base", name.text())
             .with("base-member", stored.number("member"))
             .with("accounts", stored.text("accounts"))
+            .withAll("roster", stored.all("roster"))
             .withAll("recipients", stored.all("recipients"))
             .withAll("release", stored.all("release"))
             .with("base-tried", 0)
@@ -223,6 +224,17 @@ public final class Head {
   /// {@return the same for those that the newest object knows of}
   public String accountsSaved() {
     return label.find("accounts-saved").orElseGet(this::accounts);
+  }
+
+  /// {@return a digest of the users and roles in the base, where [#accounts] only counts changes}
+  ///
+  /// It is noted with those, since an earlier release takes a base and leaves this as it is.
+  public Optional<String> findRoster() {
+    String start = accounts() + " ";
+    return label
+        .find("roster")
+        .filter(line -> line.startsWith(start))
+        .map(line -> line.substring(start.length()));
   }
 
   /// {@return what stands for the recipients of the base and all after it}

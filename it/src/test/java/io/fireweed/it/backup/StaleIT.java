@@ -27,9 +27,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What one run remembers for the next, and how it can change without an event.
@@ -72,6 +76,63 @@ class StaleIT {
       assertThat(saver.head().alarms()).isEmpty();
       saver.restore("@rev:" + revision).requireSuccess();
       assertThat(saver.restore("@" + after).exitCode()).isEqualTo(3);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"user add fired:pw, user add hired:pw", "user grant-role u a, user grant-role u b"})
+  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "three starts")
+  void copyThatReachesTheSameAuthRevisionByOtherChangesGivesABase(String lost, String kept)
+      throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      List.of("user add u:pw", "role add a", "role add b").forEach(site::etcdctl);
+      site.client().put("a", "1");
+      site.member(0).stop();
+      site.close();
+      Path data = site.member(0).directory();
+      try (Stream<Path> files = Files.walk(data)) {
+        for (Path file : files.toList()) {
+          Files.copy(file, folder.resolve("copy").resolve(data.relativize(file)));
+        }
+      }
+      site.start();
+      site.etcdctl(lost);
+      String history = saver.backup().history();
+      site.lose();
+      Files.move(folder.resolve("copy"), data);
+      site.start();
+      site.etcdctl(kept);
+      IntStream.range(0, 30).forEach(i -> site.client().put("b", "v" + i));
+
+      saver.store = HookedStore.calling(StaleIT::refuseBases);
+      assertThatThrownBy(saver::backup).hasMessageContaining("no bases");
+      assertThat(saver.restore("@latest").err()).contains("users or roles changed");
+
+      saver.store = UnaryOperator.identity();
+      assertThat(saver.backup().base()).isPresent();
+      saver.restore("@latest").requireSuccess();
+      assertThat(saver.backup().stored()).isEmpty();
+      assertThat(saver.head().history()).isEqualTo(history);
+    }
+  }
+
+  @Test
+  void headWithoutARosterCostsOneBaseAndNoAlarm() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      saver.backup();
+      Label head = saver.head().label(Instant.now(), "").withAll("roster", List.of());
+      Files.write(folder.resolve("repo/prod/one/head"), head.encode(saver.keys).toArray());
+      new LocalDisk().deleteTree(saver.workDir);
+      site.client().put("a", "1");
+      site.client().put("a", "2");
+
+      assertThat(saver.backup().base()).isPresent();
+
+      assertThat(saver.backup().base()).isEmpty();
+      saver.restore("@rev:2").requireSuccess();
+      saver.read("points", "", "--max-age", "1h").requireSuccess();
     }
   }
 
