@@ -312,8 +312,9 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> implements Rec
         (watcher, due) -> {
           if (due) {
             group.tellProgress(watcher);
+          } else {
+            progress.replace(watcher, true);
           }
-          progress.replace(watcher, true);
         });
   }
 }

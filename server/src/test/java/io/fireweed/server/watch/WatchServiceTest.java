@@ -86,6 +86,8 @@ class WatchServiceTest {
       long before = countProgress(session, progress, response -> isProgress(response, 0));
       server.peer.write(put("a", "1"));
       countProgress(session, progress, response -> response.getEventsCount() == 1);
+      // An occasion that began before the event may still be told.
+      countProgress(session, progress, response -> isProgress(response, 0));
       long after = countProgress(session, progress, response -> isProgress(response, 0));
       assertThat(after - before).isOne();
       assertThat(countProgress(session, progress, response -> isProgress(response, 0)))
