@@ -36,22 +36,22 @@ class AzuriteIT extends BucketContract {
 
   @Test
   void anArchivedBlobIsListedAsSuchAndCanBeWrittenAgain() throws IOException {
-    store.put("cold/a", ONE);
+    store.put("archived/a", ONE);
     new AzureAccess(
             BucketUrl.parse(store.location(), List.of("account", "endpoint")),
             new Variables(environment))
         .client()
-        .getBlobClient("place/cold/a")
+        .getBlobClient("place/archived/a")
         .setAccessTier(AccessTier.ARCHIVE);
-    assertThat(store.list("cold/"))
+    assertThat(store.list("archived/"))
         .extracting(ObjectStore.Entry::tier)
         .containsExactly(ObjectStore.Tier.ARCHIVED);
-    assertThat(store.exists("cold/a")).isTrue();
-    assertThatThrownBy(() -> store.open("cold/a"))
+    assertThat(store.exists("archived/a")).isTrue();
+    assertThatThrownBy(() -> store.open("archived/a"))
         .isInstanceOf(NotFoundException.class)
         .hasMessageContaining("archived");
-    store.put("cold/a", ONE);
-    assertThat(read(store, "cold/a")).isEqualTo(ONE);
+    store.put("archived/a", ONE);
+    assertThat(read(store, "archived/a")).isEqualTo(ONE);
   }
 
   @Test
