@@ -118,14 +118,20 @@ final class MemberCheck {
   }
 
   /// {@return the member of this machine: by its address, else by its directory, else by its name}
-  private Optional<Peer> findOwn(List<Peer> members, Optional<Peer> held) {
+  private Optional<Peer> findOwn(List<Peer> members, Optional<Peer> held) throws IOException {
     List<Peer> here = members.stream().filter(network::isLocal).toList();
     Optional<Peer> named =
         members.stream().filter(member -> member.name().equals(machine.name())).findFirst();
+    // Behind NAT only its process shows a member whose directory is mistyped.
+    boolean runsHere =
+        named.isPresent()
+            && here.isEmpty()
+            && held.isEmpty()
+            && check.findProcess(named.get()).isPresent();
     Optional<Peer> own =
         here.size() == 1
             ? Optional.of(here.getFirst())
-            : held.or(() -> named.filter(here::contains));
+            : held.or(() -> named.filter(one -> runsHere || here.contains(one)));
     // One that was added, and has not started yet, has no name.
     boolean isUnnamed =
         own.filter(member -> member.name().equals(Long.toHexString(member.id()))).isPresent();
