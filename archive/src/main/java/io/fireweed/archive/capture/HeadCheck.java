@@ -40,10 +40,6 @@ public final class HeadCheck {
         || now.revision() - head.revision() > Attempt.MAX_WATCHED_REVISIONS) {
       return false;
     }
-    try (WatchRows rows = new WatchRows(now, head.position())) {
-      return !continuity.hasRowsOf(head, rows).orElse(true);
-    } catch (Overtaken unknown) {
-      return false;
-    }
+    return !continuity.watchesRowsOf(head.position()).orElse(true);
   }
 }
