@@ -1,10 +1,13 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.client.CallWords;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Peer;
@@ -63,23 +66,27 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     }
     requireReached(ending.get().revision());
     for (KeyValue put : ending.get().puts()) {
-      // A revision that is compacted there cannot be compared.
-      if (RollCall.tried(
-              () ->
-                  serving.ask(
-                      Rpc.RANGE,
-                      RangeRequest.newBuilder()
-                          .setKey(put.getKey())
-                          .setRevision(put.getModRevision())
-                          .build()))
-          .filter(answer -> !answer.getKvsList().equals(List.of(put)))
-          .isPresent()) {
+      if (readsDifferently(put)) {
         throw lacking(
             ending.get().revision(),
             "that revision "
                 + put.getModRevision()
                 + " reads differently there: it was forced from a member that was behind");
       }
+    }
+  }
+
+  /// A revision that is compacted there cannot be compared. Silence is no agreement.
+  private boolean readsDifferently(KeyValue put) {
+    RangeRequest request =
+        RangeRequest.newBuilder().setKey(put.getKey()).setRevision(put.getModRevision()).build();
+    try {
+      return !serving.ask(Rpc.RANGE, request).getKvsList().equals(List.of(put));
+    } catch (Fault failure) {
+      if (CallWords.isAbout(failure, EtcdError.COMPACTED)) {
+        return false;
+      }
+      throw failure;
     }
   }
 
