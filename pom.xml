@@ -16,6 +16,7 @@
   <modules>
     <module>fixtures</module>
     <module>format</module>
+    <module>host</module>
     <module>raft</module>
     <module>api</module>
     <module>storage</module>
@@ -78,6 +79,11 @@
       <dependency>
         <groupId>io.fireweed</groupId>
         <artifactId>fireweed-format</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-host</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

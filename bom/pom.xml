@@ -38,6 +38,11 @@
       </dependency>
       <dependency>
         <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
         <artifactId>fireweed-raft</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -53,6 +53,7 @@
               <exclude>io.fireweed:fireweed-fixtures</exclude>
               <exclude>org.junit.*:*</exclude>
               <exclude>org.opentest4j:*</exclude>
+              <exclude>io.fireweed:fireweed-archive</exclude>
               <!-- Annotations that nothing reads at run time. -->
               <exclude>org.apiguardian:*</exclude>
               <exclude>org.jspecify:*</exclude>
@@ -72,13 +73,6 @@
               <excludes>
                 <exclude>**/DeclaredExtension.class</exclude>
               </excludes>
-            </filter>
-            <filter>
-              <artifact>io.fireweed:fireweed-archive</artifact>
-              <includes>
-                <include>io/fireweed/archive/*</include>
-                <include>io/fireweed/archive/verify/**</include>
-              </includes>
             </filter>
             <filter>
               <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
@@ -130,8 +124,8 @@
               <shadedPattern>io.fireweed.shaded.io.fireweed.api.</shadedPattern>
             </relocation>
             <relocation>
-              <pattern>io.fireweed.archive.</pattern>
-              <shadedPattern>io.fireweed.shaded.io.fireweed.archive.</shadedPattern>
+              <pattern>io.fireweed.host.</pattern>
+              <shadedPattern>io.fireweed.shaded.io.fireweed.host.</shadedPattern>
             </relocation>
             <relocation>
               <pattern>io.fireweed.client.</pattern>

@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-host</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
       <artifactId>fireweed-client</artifactId>
     </dependency>
     <dependency>

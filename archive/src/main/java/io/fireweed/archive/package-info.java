@@ -5,15 +5,11 @@
 /// | `store` | named bytes on a disk, in S3, in Azure, behind rclone |
 /// | `object` | names, labels, compression and encryption of objects |
 /// | `rows` | revisions as files, the links over them, HashKV without a db |
-/// | `verify` | what a snapshot file is worth |
 /// | `catalog` | what a repository holds, and which line of history a point names |
 /// | `point` | a db built from a base and segments; the check of a whole repository |
 /// | `retention` | what expires |
 /// | `settings` | `fireweed.yaml` |
 /// | `capture` | one run of a backup beside a living cluster |
-///
-/// Here is what they share with `recovery`: [Progress] hears how far a long step has come,
-/// [Waiting] goes on with the answer of another thread.
 @NullMarked
 package io.fireweed.archive;
 

@@ -1,6 +1,5 @@
 package io.fireweed.archive.capture;
 
-import io.fireweed.archive.Room;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectName;
@@ -12,6 +11,7 @@ import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Room;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

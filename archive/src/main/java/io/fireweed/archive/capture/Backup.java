@@ -1,7 +1,5 @@
 package io.fireweed.archive.capture;
 
-import io.fireweed.archive.Progress;
-import io.fireweed.archive.Waiting;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Alarm;
@@ -17,6 +15,8 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.FileSystemException;

@@ -1,9 +1,9 @@
 package io.fireweed.archive.capture;
 
-import io.fireweed.archive.Progress;
-import io.fireweed.archive.Waiting;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.SequentialFile;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package io.fireweed.archive.capture;
 
-import io.fireweed.archive.Room;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
@@ -16,6 +15,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.host.Room;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,6 @@
 package io.fireweed.archive.capture;
 
 import io.fireweed.api.rpc.StatusResponse;
-import io.fireweed.archive.Progress;
-import io.fireweed.archive.Room;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.format.disk.AtomicFile;
@@ -10,6 +8,8 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Room;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package io.fireweed.archive.capture;
 
 import io.fireweed.api.rpc.StatusResponse;
-import io.fireweed.archive.Room;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.object.Alarm;
@@ -26,6 +25,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Room;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.api.rpc.LeaseLeasesRequest;
 import io.fireweed.api.rpc.LeaseTimeToLiveRequest;
-import io.fireweed.archive.Waiting;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;

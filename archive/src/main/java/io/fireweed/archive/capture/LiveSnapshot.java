@@ -1,8 +1,5 @@
 package io.fireweed.archive.capture;
 
-import io.fireweed.archive.Progress;
-import io.fireweed.archive.Waiting;
-import io.fireweed.archive.verify.Examination;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.SnapshotTransfer;
@@ -10,6 +7,9 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.SequentialFile;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Waiting;
+import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

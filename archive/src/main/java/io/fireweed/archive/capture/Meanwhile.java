@@ -1,7 +1,7 @@
 package io.fireweed.archive.capture;
 
-import io.fireweed.archive.Waiting;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

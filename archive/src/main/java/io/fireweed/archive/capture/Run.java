@@ -1,11 +1,11 @@
 package io.fireweed.archive.capture;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.hash.StatusHash;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;

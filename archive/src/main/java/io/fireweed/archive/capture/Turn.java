@@ -1,9 +1,9 @@
 package io.fireweed.archive.capture;
 
-import io.fireweed.archive.Waiting;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,6 +1,5 @@
 package io.fireweed.archive.capture;
 
-import io.fireweed.archive.Waiting;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.format.checksum.Sha256Trailer;
@@ -11,6 +10,7 @@ import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

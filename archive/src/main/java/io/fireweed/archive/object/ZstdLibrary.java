@@ -1,8 +1,8 @@
 package io.fireweed.archive.object;
 
 import com.github.luben.zstd.util.Native;
-import io.fireweed.archive.TemporaryFolders;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.TemporaryFolders;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;

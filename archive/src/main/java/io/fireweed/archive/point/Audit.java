@@ -1,6 +1,5 @@
 package io.fireweed.archive.point;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Reach;
@@ -14,9 +13,10 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.verify.Examination;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.host.Progress;
+import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.fireweed.archive.point;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.rows.Surroundings;
-import io.fireweed.archive.verify.Examination;
+import io.fireweed.host.verify.Examination;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.fireweed.archive.point;
 
-import io.fireweed.archive.Waiting;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.fireweed.archive.point;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
@@ -14,9 +13,10 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
-import io.fireweed.archive.verify.Examination;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.host.Progress;
+import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

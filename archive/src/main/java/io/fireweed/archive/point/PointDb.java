@@ -1,8 +1,6 @@
 package io.fireweed.archive.point;
 
-import io.fireweed.archive.Waiting;
 import io.fireweed.archive.rows.RowLedger;
-import io.fireweed.archive.verify.Examination;
 import io.fireweed.format.bbolt.BulkOptions;
 import io.fireweed.format.bbolt.BulkWriter;
 import io.fireweed.format.bbolt.Cursor;
@@ -16,6 +14,8 @@ import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Waiting;
+import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;

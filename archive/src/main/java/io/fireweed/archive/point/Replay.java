@@ -1,6 +1,5 @@
 package io.fireweed.archive.point;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.OpenObject;
@@ -15,6 +14,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.fireweed.archive.point;
 
-import io.fireweed.archive.Room;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.host.Room;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,7 +1,5 @@
 package io.fireweed.archive.point;
 
-import io.fireweed.archive.Progress;
-import io.fireweed.archive.Waiting;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
@@ -11,6 +9,8 @@ import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.fireweed.archive.store;
 
-import io.fireweed.archive.Waiting;
+import io.fireweed.host.Waiting;
 import java.io.EOFException;
 import java.io.FileInputStream;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.fireweed.archive.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fireweed.archive.Waiting;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Waiting;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.HttpURLConnection;

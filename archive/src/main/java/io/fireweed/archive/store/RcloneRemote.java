@@ -1,7 +1,7 @@
 package io.fireweed.archive.store;
 
-import io.fireweed.archive.TemporaryFolders;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.TemporaryFolders;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

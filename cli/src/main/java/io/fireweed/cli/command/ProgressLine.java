@@ -1,7 +1,7 @@
 package io.fireweed.cli.command;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.cli.print.Humanize;
+import io.fireweed.host.Progress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.function.LongSupplier;

@@ -1,6 +1,5 @@
 package io.fireweed.cli.etcdctl;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.archive.capture.LiveSnapshot;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -25,6 +24,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.hash.StatusHash;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

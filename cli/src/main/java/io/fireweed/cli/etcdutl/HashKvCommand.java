@@ -1,6 +1,5 @@
 package io.fireweed.cli.etcdutl;
 
-import io.fireweed.archive.verify.Examination;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -17,6 +16,7 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.fireweed.cli.etcdutl;
 
-import io.fireweed.archive.verify.Examination;
-import io.fireweed.archive.verify.Examination.Contents;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
@@ -15,6 +13,8 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.host.verify.Examination;
+import io.fireweed.host.verify.Examination.Contents;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

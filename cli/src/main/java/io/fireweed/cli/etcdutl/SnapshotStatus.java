@@ -1,7 +1,5 @@
 package io.fireweed.cli.etcdutl;
 
-import io.fireweed.archive.Waiting;
-import io.fireweed.archive.verify.Examination;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -19,6 +17,8 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.StatusHash;
+import io.fireweed.host.Waiting;
+import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.archive.verify.Examination;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
@@ -28,6 +27,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.verify.Examination;
 import io.fireweed.recovery.inspect.Recognition;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.archive.Room;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
@@ -18,6 +17,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.host.Room;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;

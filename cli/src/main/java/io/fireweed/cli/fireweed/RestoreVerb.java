@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.cli.command.Action;
@@ -19,6 +18,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.HumanText;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.directory.RevisionCeiling;
 import io.fireweed.recovery.restore.ArchiveRestore;
 import io.fireweed.recovery.restore.Bump;

@@ -1,6 +1,5 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -17,6 +16,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.EntryRange;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.Salvage;
 import io.fireweed.recovery.salvage.SalvagePlan;

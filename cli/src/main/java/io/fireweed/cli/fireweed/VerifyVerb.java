@@ -1,8 +1,6 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.point.PointRequest;
-import io.fireweed.archive.verify.Verification;
-import io.fireweed.archive.verify.VerifyReport;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -24,6 +22,8 @@ import io.fireweed.format.schema.SnapshotImage.Digest;
 import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.StatusHash;
+import io.fireweed.host.verify.Verification;
+import io.fireweed.host.verify.VerifyReport;
 import io.fireweed.recovery.history.History;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,6 +1,5 @@
 package io.fireweed.cli.packed;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
@@ -18,6 +17,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.fireweed.cli.print;
 
-import io.fireweed.archive.verify.Examination.Keyspace;
+import io.fireweed.host.verify.Examination.Keyspace;
 import io.fireweed.recovery.restore.Bump;
 import java.io.PrintStream;
 

@@ -39,6 +39,7 @@ class CodeRulesTest {
             ROOT + "storage..",
             ROOT + "client..",
             ROOT + "archive..",
+            ROOT + "host..",
             ROOT + "recovery..",
             ROOT + "testkit..")
         .should()

@@ -37,22 +37,32 @@ class ModulesTest {
   static List<Arrows> arrows() {
     return List.of(
         new Arrows("format", List.of()),
+        new Arrows("host", List.of("format")),
         new Arrows("raft", List.of("format.raftlog", "format.wire", "format.fault")),
         new Arrows("api", List.of()),
         new Arrows("storage", List.of("format", "api")),
         new Arrows("server", List.of("storage", "raft", "api", "format")),
         new Arrows("fixtures", List.of()),
         new Arrows("client", List.of("format", "api")),
-        new Arrows("archive", List.of("format", "client", "api")),
-        new Arrows("recovery", List.of("archive", "storage", "format", "client", "api")),
+        new Arrows("archive", List.of("host", "format", "client", "api")),
+        new Arrows("recovery", List.of("archive", "host", "storage", "format", "client", "api")),
         new Arrows(
-            "cli", List.of("recovery", "archive", "server", "storage", "format", "client", "api")),
+            "cli",
+            List.of("recovery", "archive", "host", "server", "storage", "format", "client", "api")),
         // Shipped without the rest of its module.
-        new Arrows("testkit.embedded", List.of("server", "recovery", "archive", "format")),
+        new Arrows("testkit.embedded", List.of("server", "recovery", "host", "format")),
         new Arrows(
             "testkit",
             List.of(
-                "server", "recovery", "archive", "storage", "raft", "format", "api", "fixtures")));
+                "server",
+                "recovery",
+                "archive",
+                "host",
+                "storage",
+                "raft",
+                "format",
+                "api",
+                "fixtures")));
   }
 
   @ParameterizedTest

@@ -2,7 +2,6 @@ package io.fireweed.it.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
@@ -26,6 +25,7 @@ import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.host.Progress;
 import io.fireweed.it.hint.TriedHints;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

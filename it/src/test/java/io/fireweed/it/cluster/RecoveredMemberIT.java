@@ -3,7 +3,6 @@ package io.fireweed.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.Terminal;
@@ -27,6 +26,7 @@ import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.wal.RestoreRelease;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalWriter;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.restore.Bump;
 import io.fireweed.recovery.restore.Placement;
 import io.fireweed.recovery.restore.Proof;

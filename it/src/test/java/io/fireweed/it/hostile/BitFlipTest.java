@@ -2,9 +2,9 @@ package io.fireweed.it.hostile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.verify.Verification;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.host.verify.Verification;
 import io.fireweed.it.hostile.Tool.Said;
 import java.io.IOException;
 import java.nio.file.Path;

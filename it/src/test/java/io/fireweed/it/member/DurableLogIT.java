@@ -3,7 +3,6 @@ package io.fireweed.it.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
@@ -21,6 +20,7 @@ import io.fireweed.format.wal.StrictWal;
 import io.fireweed.format.wal.WalContents;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoWriter;
+import io.fireweed.host.Progress;
 import io.fireweed.raft.Config;
 import io.fireweed.raft.Limits;
 import io.fireweed.raft.Node;

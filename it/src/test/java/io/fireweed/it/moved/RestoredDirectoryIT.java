@@ -2,12 +2,12 @@ package io.fireweed.it.moved;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.host.Progress;
 import io.fireweed.it.moved.Contents.Shell;
 import io.fireweed.it.served.Subject;
 import io.fireweed.recovery.restore.Proof;

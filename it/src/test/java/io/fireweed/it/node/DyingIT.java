@@ -2,7 +2,6 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
@@ -15,6 +14,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LayeredDisk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.host.Progress;
 import io.fireweed.it.backup.HookedStore;
 import io.fireweed.it.manual.Slow;
 import io.fireweed.recovery.node.Backups;

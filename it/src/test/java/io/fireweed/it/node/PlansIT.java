@@ -3,11 +3,11 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.Progress;
 import io.fireweed.it.manual.Slow;
 import io.fireweed.recovery.node.Backups;
 import io.fireweed.recovery.node.Drafting;

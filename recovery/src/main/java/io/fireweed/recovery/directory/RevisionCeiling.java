@@ -1,6 +1,5 @@
 package io.fireweed.recovery.directory;
 
-import io.fireweed.archive.verify.Examination;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
@@ -21,6 +20,7 @@ import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalSurvey;
 import io.fireweed.format.wire.Origin;
+import io.fireweed.host.verify.Examination;
 import io.fireweed.recovery.salvage.HiddenBump;
 import io.fireweed.recovery.salvage.Inquest;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.fireweed.recovery.drill;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Map;

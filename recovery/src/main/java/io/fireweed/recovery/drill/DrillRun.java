@@ -1,7 +1,5 @@
 package io.fireweed.recovery.drill;
 
-import io.fireweed.archive.verify.Verification;
-import io.fireweed.archive.verify.VerifyReport;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
@@ -14,6 +12,8 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.SnapshotImage.Digest;
 import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.hash.StatusHash;
+import io.fireweed.host.verify.Verification;
+import io.fireweed.host.verify.VerifyReport;
 import io.fireweed.recovery.directory.DirectoryState;
 import io.fireweed.recovery.restore.MembersFile;
 import io.fireweed.recovery.restore.Placement;

@@ -1,6 +1,6 @@
 package io.fireweed.recovery.drill;
 
-import io.fireweed.archive.Progress;
+import io.fireweed.host.Progress;
 
 /// Hears what a drill is doing.
 public interface DrillWatch extends Progress {

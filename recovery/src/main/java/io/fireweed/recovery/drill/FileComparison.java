@@ -1,8 +1,5 @@
 package io.fireweed.recovery.drill;
 
-import io.fireweed.archive.Progress;
-import io.fireweed.archive.verify.Verification;
-import io.fireweed.archive.verify.VerifyReport;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
@@ -23,6 +20,9 @@ import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.host.verify.Verification;
+import io.fireweed.host.verify.VerifyReport;
 import io.fireweed.recovery.restore.Placement;
 import io.fireweed.recovery.restore.RestorePlan;
 import java.io.IOException;

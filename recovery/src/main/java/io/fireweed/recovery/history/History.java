@@ -1,6 +1,5 @@
 package io.fireweed.recovery.history;
 
-import io.fireweed.archive.verify.Examination;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.LeafPage;
@@ -23,6 +22,7 @@ import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
+import io.fireweed.host.verify.Examination;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;

@@ -1,6 +1,5 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
@@ -17,6 +16,7 @@ import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;

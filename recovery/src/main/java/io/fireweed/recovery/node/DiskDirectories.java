@@ -1,6 +1,5 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.Room;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.rows.Surroundings;
@@ -22,6 +21,7 @@ import io.fireweed.format.wal.LenientWal;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalWriter;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Room;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Roster;
 import java.io.IOException;

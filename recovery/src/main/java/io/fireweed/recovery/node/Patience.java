@@ -1,7 +1,7 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.Waiting;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;

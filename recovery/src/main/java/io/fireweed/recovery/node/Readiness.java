@@ -1,6 +1,5 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.archive.capture.Sighting;
 import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
@@ -19,6 +18,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;

@@ -1,9 +1,9 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.Room;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.host.Room;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;

@@ -1,7 +1,6 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.StatusResponse;
-import io.fireweed.archive.Waiting;
 import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -9,6 +8,7 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
+import io.fireweed.host.Waiting;
 import io.fireweed.recovery.plan.Address;
 import java.io.IOException;
 import java.io.InterruptedIOException;

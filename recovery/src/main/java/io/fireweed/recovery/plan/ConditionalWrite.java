@@ -1,10 +1,10 @@
 package io.fireweed.recovery.plan;
 
-import io.fireweed.archive.Waiting;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CyclicBarrier;

@@ -1,13 +1,13 @@
 package io.fireweed.recovery.restore;
 
-import io.fireweed.archive.Progress;
-import io.fireweed.archive.Waiting;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.Draft;
 import io.fireweed.format.disk.SequentialFile;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

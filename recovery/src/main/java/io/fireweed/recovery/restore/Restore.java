@@ -1,9 +1,5 @@
 package io.fireweed.recovery.restore;
 
-import io.fireweed.archive.Progress;
-import io.fireweed.archive.Room;
-import io.fireweed.archive.Waiting;
-import io.fireweed.archive.verify.Examination;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
@@ -12,6 +8,10 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Room;
+import io.fireweed.host.Waiting;
+import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.fireweed.recovery.restore;
 
-import io.fireweed.archive.verify.Examination.Keyspace;
+import io.fireweed.host.verify.Examination.Keyspace;
 import java.util.List;
 
 /// What a restore has done.

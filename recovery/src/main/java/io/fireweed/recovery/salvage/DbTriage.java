@@ -1,6 +1,5 @@
 package io.fireweed.recovery.salvage;
 
-import io.fireweed.archive.verify.Examination;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.CheckReport;
 import io.fireweed.format.bbolt.Checker;
@@ -26,6 +25,7 @@ import io.fireweed.format.schema.check.SchemaReport;
 import io.fireweed.format.schema.hash.KeyHistory;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.verify.Examination;
 import io.fireweed.storage.membership.StoredMembership;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.fireweed.recovery.salvage;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.wal.LogPiece;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package io.fireweed.recovery.salvage;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
@@ -11,6 +10,7 @@ import io.fireweed.format.snap.SnapName;
 import io.fireweed.format.wal.EntryCursor;
 import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wal.WalFinding;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.salvage.BaseCandidate.Lineage;
 import io.fireweed.recovery.salvage.BaseCandidate.Source;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.fireweed.recovery.salvage;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.raftlog.ConfChange;
 import io.fireweed.format.raftlog.Entry;
@@ -8,6 +7,7 @@ import io.fireweed.format.raftlog.EntryType;
 import io.fireweed.format.wal.EntryCursor;
 import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wire.Origin;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.fireweed.recovery.salvage;
 
-import io.fireweed.archive.Progress;
-import io.fireweed.archive.Waiting;
 import io.fireweed.format.bbolt.CheckReport;
 import io.fireweed.format.bbolt.Checker;
 import io.fireweed.format.bbolt.Db;
@@ -24,6 +22,8 @@ import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.schema.hash.StatusVisitor;
 import io.fireweed.format.wal.EntryCursor;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Waiting;
 import io.fireweed.recovery.salvage.BaseCandidate.Lineage;
 import io.fireweed.recovery.salvage.BaseCandidate.Source;
 import io.fireweed.recovery.salvage.SalvageReport.Replayed;

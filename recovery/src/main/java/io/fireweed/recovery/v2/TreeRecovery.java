@@ -1,6 +1,5 @@
 package io.fireweed.recovery.v2;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
@@ -19,6 +18,7 @@ import io.fireweed.format.v2.StoreReader;
 import io.fireweed.format.v2.StoreReplay;
 import io.fireweed.format.wal.PaddingDisk;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.salvage.BaseCandidate;
 import io.fireweed.recovery.salvage.BaseCandidate.Source;
 import io.fireweed.recovery.salvage.Inquest;

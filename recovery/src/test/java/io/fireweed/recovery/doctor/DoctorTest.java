@@ -3,7 +3,6 @@ package io.fireweed.recovery.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbOptions;
@@ -21,6 +20,7 @@ import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MetaKey;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.doctor.Diagnosis.Verdict;
 import io.fireweed.recovery.restore.MembersFile;
 import io.fireweed.recovery.restore.Proof;

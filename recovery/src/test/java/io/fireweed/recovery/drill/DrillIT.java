@@ -3,7 +3,6 @@ package io.fireweed.recovery.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
@@ -15,6 +14,7 @@ import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.drill.DrillReport.Verdict;
 import io.fireweed.recovery.restore.Placement;
 import java.io.IOException;

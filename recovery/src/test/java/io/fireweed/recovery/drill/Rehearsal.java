@@ -1,8 +1,5 @@
 package io.fireweed.recovery.drill;
 
-import io.fireweed.archive.Progress;
-import io.fireweed.archive.verify.Verification;
-import io.fireweed.archive.verify.VerifyReport;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.DbOptions;
@@ -10,6 +7,9 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.bbolt.WriteTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.host.Progress;
+import io.fireweed.host.verify.Verification;
+import io.fireweed.host.verify.VerifyReport;
 import io.fireweed.recovery.restore.MembersFile;
 import io.fireweed.recovery.restore.Placement;
 import io.fireweed.recovery.restore.Proof;

@@ -2,11 +2,11 @@ package io.fireweed.recovery.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.peers.NewCluster;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.fireweed.recovery.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -14,6 +13,7 @@ import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MetaKey;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.fireweed.recovery.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Checker;
@@ -15,6 +14,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.fireweed.recovery.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
@@ -13,6 +12,7 @@ import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.fireweed.recovery.salvage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.Fixtures.Fixture;
 import io.fireweed.format.bbolt.Db;
@@ -19,6 +18,7 @@ import io.fireweed.format.schema.MetaKey;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.directory.DirectoryState;
 import io.fireweed.recovery.salvage.BaseCandidate.Source;
 import java.io.IOException;

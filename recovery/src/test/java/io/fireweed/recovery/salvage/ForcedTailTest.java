@@ -2,7 +2,6 @@ package io.fireweed.recovery.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.raftlog.ConfChange;
@@ -16,6 +15,7 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalWriter;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.fireweed.recovery.salvage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
@@ -23,6 +22,7 @@ import io.fireweed.format.wal.LogMark;
 import io.fireweed.format.wal.WalSurvey;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,11 +1,11 @@
 package io.fireweed.testkit.embedded;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.UnforcedDisk;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.restore.Proof;
 import io.fireweed.recovery.restore.Restore;
 import io.fireweed.recovery.restore.RestoreOutcome;

@@ -1,10 +1,10 @@
 package io.fireweed.testkit.members;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.Loss;
 import io.fireweed.recovery.salvage.Salvage;

@@ -1,6 +1,5 @@
 package io.fireweed.testkit.members;
 
-import io.fireweed.archive.Progress;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.UnavailableException;
@@ -8,6 +7,7 @@ import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.restore.Bump;
 import io.fireweed.recovery.restore.Placement;
 import io.fireweed.recovery.restore.Proof;

@@ -1,4 +1,4 @@
-package io.fireweed.archive.verify;
+package io.fireweed.host.verify;
 
 import io.fireweed.format.bbolt.CheckReport;
 import io.fireweed.format.schema.SnapshotImage.Digest;

@@ -1,6 +1,5 @@
-package io.fireweed.archive.verify;
+package io.fireweed.host.verify;
 
-import io.fireweed.archive.Waiting;
 import io.fireweed.format.bbolt.CheckReport;
 import io.fireweed.format.bbolt.Checker;
 import io.fireweed.format.bbolt.ReadTx;
@@ -13,6 +12,7 @@ import io.fireweed.format.schema.check.SchemaReport;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.schema.hash.StatusVisitor;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

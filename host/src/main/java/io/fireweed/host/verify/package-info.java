@@ -4,6 +4,6 @@
 /// digest, structure of the pages, meaning of the rows, and the hashes by which it can be compared
 /// with a live member. Nothing damaged is ever called good.
 @NullMarked
-package io.fireweed.archive.verify;
+package io.fireweed.host.verify;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.fireweed.archive;
+package io.fireweed.host;
 
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;

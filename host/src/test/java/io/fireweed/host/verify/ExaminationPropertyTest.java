@@ -1,4 +1,4 @@
-package io.fireweed.archive.verify;
+package io.fireweed.host.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.fireweed.archive.verify;
+package io.fireweed.host.verify;
 
 import io.fireweed.format.bbolt.BucketHeader;
 import io.fireweed.format.bbolt.DbVisitor;

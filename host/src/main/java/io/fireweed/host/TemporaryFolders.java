@@ -1,4 +1,4 @@
-package io.fireweed.archive;
+package io.fireweed.host;
 
 import java.io.File;
 import java.nio.file.Files;

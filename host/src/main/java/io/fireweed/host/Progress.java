@@ -1,4 +1,4 @@
-package io.fireweed.archive;
+package io.fireweed.host;
 
 /// Hears how far a long step has come. Calls are cheap and may come from several threads.
 @FunctionalInterface

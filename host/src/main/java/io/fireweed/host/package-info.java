@@ -1,0 +1,12 @@
+/// What every tool needs of the machine that it runs on.
+///
+/// | type | job |
+/// |---|---|
+/// | [Waiting] | waits for another thread, or for time to pass |
+/// | [Progress] | hears how far a long step has come |
+/// | [Room], [TemporaryFolders] | where a file fits |
+/// | `verify` | what a snapshot file is worth |
+@NullMarked
+package io.fireweed.host;
+
+import org.jspecify.annotations.NullMarked;
