@@ -19,6 +19,7 @@
     <module>host</module>
     <module>raft</module>
     <module>api</module>
+    <module>net</module>
     <module>storage</module>
     <module>server</module>
     <module>client</module>
@@ -84,6 +85,11 @@
       <dependency>
         <groupId>io.fireweed</groupId>
         <artifactId>fireweed-host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-net</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

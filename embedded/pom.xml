@@ -128,6 +128,10 @@
               <shadedPattern>io.fireweed.shaded.io.fireweed.host.</shadedPattern>
             </relocation>
             <relocation>
+              <pattern>io.fireweed.net.</pattern>
+              <shadedPattern>io.fireweed.shaded.io.fireweed.net.</shadedPattern>
+            </relocation>
+            <relocation>
               <pattern>io.fireweed.client.</pattern>
               <shadedPattern>io.fireweed.shaded.io.fireweed.client.</shadedPattern>
             </relocation>

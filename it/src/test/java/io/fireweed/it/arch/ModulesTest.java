@@ -40,20 +40,32 @@ class ModulesTest {
         new Arrows("host", List.of("format")),
         new Arrows("raft", List.of("format.raftlog", "format.wire", "format.fault")),
         new Arrows("api", List.of()),
+        new Arrows("net", List.of("host", "format", "api")),
         new Arrows("storage", List.of("format", "api")),
-        new Arrows("server", List.of("storage", "raft", "api", "format")),
+        new Arrows("server", List.of("net", "host", "storage", "raft", "api", "format")),
         new Arrows("fixtures", List.of()),
-        new Arrows("client", List.of("format", "api")),
-        new Arrows("archive", List.of("host", "format", "client", "api")),
-        new Arrows("recovery", List.of("archive", "host", "storage", "format", "client", "api")),
+        new Arrows("client", List.of("net", "host", "format", "api")),
+        new Arrows("archive", List.of("net", "host", "format", "client", "api")),
+        new Arrows(
+            "recovery", List.of("net", "archive", "host", "storage", "format", "client", "api")),
         new Arrows(
             "cli",
-            List.of("recovery", "archive", "host", "server", "storage", "format", "client", "api")),
+            List.of(
+                "net",
+                "recovery",
+                "archive",
+                "host",
+                "server",
+                "storage",
+                "format",
+                "client",
+                "api")),
         // Shipped without the rest of its module.
         new Arrows("testkit.embedded", List.of("server", "recovery", "host", "format")),
         new Arrows(
             "testkit",
             List.of(
+                "net",
                 "server",
                 "recovery",
                 "archive",
