@@ -1,6 +1,6 @@
 package io.fireweed.cli.command;
 
-import io.fireweed.cli.print.Humanize;
+import io.fireweed.format.text.Humanize;
 import io.fireweed.host.Progress;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.fireweed.cli.etcdctl;
 
 import io.fireweed.api.rpc.StatusResponse;
-import io.fireweed.cli.print.Humanize;
+import io.fireweed.format.text.Humanize;
 import java.util.Map;
 
 /// How large a member's db is, in bytes.

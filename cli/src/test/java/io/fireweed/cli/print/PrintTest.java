@@ -3,6 +3,7 @@ package io.fireweed.cli.print;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.format.raftlog.EntryRange;
+import io.fireweed.format.text.Humanize;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,8 @@
 /// Text that people write for these programs: [HumanText] in files, [RawWords] in commands.
-/// [ShellWord] quotes a word of a command that they are told to type.
+/// [ShellWord] quotes a word of a command that they are told to type. [Humanize] writes sizes
+/// and counts for them, as etcd's tools do.
 ///
-/// Who may call: whoever reads such text. Depends on nothing.
+/// Who may call: whoever reads or writes such text. Depends on nothing.
 @NullMarked
 package io.fireweed.format.text;
 

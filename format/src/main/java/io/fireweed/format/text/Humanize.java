@@ -1,4 +1,4 @@
-package io.fireweed.cli.print;
+package io.fireweed.format.text;
 
 import java.util.Locale;
 
