@@ -39,7 +39,8 @@
     <build.folder>target</build.folder>
     <lint.arg>-Xlint:all,-processing,-path,-classfile,-try</lint.arg>
     <werror.arg>-Werror</werror.arg>
-    <test.jvm.args></test.jvm.args>
+    <!-- The tests of a module are over before the second compiler has earned what it takes. -->
+    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m</test.jvm.args>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- Most tests wait for processes and disks, so two classes of a module run at a time. -->
     <test.forks>2</test.forks>
@@ -409,7 +410,7 @@
             <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
             <forkedProcessTimeoutInSeconds>${test.fork.seconds}</forkedProcessTimeoutInSeconds>
-            <argLine>-Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:InlineSmallCode=500 -XX:FreqInlineSize=100 ${test.jvm.args}</argLine>
+            <argLine>-Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <includes>
               <include>**/*Test.java</include>
@@ -467,7 +468,6 @@
               <googleJavaFormat>
                 <version>1.35.0</version>
               </googleJavaFormat>
-              <removeUnusedImports/>
             </java>
           </configuration>
         </plugin>
@@ -529,6 +529,22 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Names the jars that ./dev puts on the class path of Maven itself. -->
+      <id>linter</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
     </profile>
     <profile>
       <!-- javac runs inside Maven, where it stays warm. Maven itself may run on 17: then javac and
@@ -597,6 +613,7 @@
         </property>
       </activation>
       <properties>
+        <test.jvm.args>-XX:InlineSmallCode=500 -XX:FreqInlineSize=100</test.jvm.args>
         <test.limit>3 h</test.limit>
         <test.fork.seconds>43200</test.fork.seconds>
       </properties>

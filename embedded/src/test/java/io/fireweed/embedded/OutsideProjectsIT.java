@@ -1,5 +1,6 @@
 package io.fireweed.embedded;
 
+import io.fireweed.fixtures.Slow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `./dev install`, then projects outside the checkout with the lines of the manual. Their
 /// libraries come from Maven Central.
-@EnabledIfSystemProperty(named = "slow", matches = "true")
+@Slow
 class OutsideProjectsIT {
   private static final Path ROOT = Path.of(System.getProperty("fireweed.root", ".."));
   private static final Path SOURCES = ROOT.resolve("embedded/src/test/resources/outside");

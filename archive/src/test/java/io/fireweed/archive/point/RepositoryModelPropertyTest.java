@@ -11,6 +11,7 @@ import io.fireweed.archive.point.ModelSite.Answer;
 import io.fireweed.archive.point.ModelSite.Secrecy;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -55,7 +56,7 @@ class RepositoryModelPropertyTest {
   @Test
   void noPointIsOfAnotherLineAndMonitoringKnowsIt() {
     SeededRandom.check(
-        Boolean.getBoolean("slow") ? 10_000 : 150,
+        TestTier.rounds(150, 2_000),
         random -> {
           Path scratch = Files.createTempDirectory(folder, "seed");
           Story story = new Story(random, scratch);

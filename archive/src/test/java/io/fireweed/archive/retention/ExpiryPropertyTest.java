@@ -19,6 +19,7 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.ObjectStore.Entry;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
@@ -54,7 +55,7 @@ class ExpiryPropertyTest {
   @Test
   void whatMustStayStaysAndTheRestGoes() {
     SeededRandom.check(
-        Boolean.getBoolean("slow") ? 200 : 15,
+        TestTier.rounds(15, 200),
         random -> {
           Shelf shelf = new Shelf();
           int last = random.nextInt(3);

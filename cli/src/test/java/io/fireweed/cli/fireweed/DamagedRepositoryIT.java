@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -98,7 +99,7 @@ class DamagedRepositoryIT {
   @CsvSource({"plain,0", "encrypted,3", "plain-two,6", "encrypted-two,9"})
   void noMishapGivesSuccessWithALoss(String kind, int first) throws IOException {
     SOUND.get(kind).verify().requireExit(0);
-    int step = Boolean.getBoolean("slow") ? 1 : 11;
+    int step = TestTier.step(11, 1);
     int caseCount = SOUND.get(kind).files("").size() * Mishap.values().length;
     List<String> failures = new ArrayList<>();
     for (int i = first % step; i < caseCount; i += step) {

@@ -7,6 +7,7 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.TestTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ class RepositoryGoldenTest extends BackupScene {
   @CsvSource({"plain, removed", "encrypted, flipped"})
   void withoutOneObjectAPointIsTheSameOrFails(String kind, String mishap) throws IOException {
     unpack(kind);
-    for (Path file : repo.files(Boolean.getBoolean("slow") ? "^prod" : "^prod.*txt")) {
+    for (Path file : repo.files(TestTier.isSlow() ? "^prod" : "^prod.*txt")) {
       byte[] sound = Files.readAllBytes(file);
       Files.delete(file);
       if (mishap.equals("flipped")) {

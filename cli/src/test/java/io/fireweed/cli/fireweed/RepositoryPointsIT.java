@@ -21,6 +21,7 @@ import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoWriter;
@@ -38,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -245,7 +245,7 @@ class RepositoryPointsIT extends BackupScene {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  @Slow
   void tenThousandSegmentsNeedLittleHeap() throws IOException {
     RecordedCluster etcd = only("etcd");
     repo.save(etcd, "a");

@@ -9,6 +9,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ class V2StoreIT {
   void aDrawnHistoryEndsAsOnTheServer(String release) {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     SeededRandom.check(
-        Boolean.getBoolean("slow") ? 5 : 1,
+        TestTier.rounds(1, 5),
         random -> {
           Path data = Files.createTempDirectory(folder, "data");
           List<String> tree;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fireweed.fixtures.CrashedCluster;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -192,7 +193,7 @@ class V2VerbsTest {
     Path wal = folder.resolve("v23" + WAL);
     byte[] whole = Files.readAllBytes(wal);
     SeededRandom.check(
-        Boolean.getBoolean("slow") ? 2000 : 100,
+        TestTier.rounds(100, 2000),
         random -> {
           byte[] log = whole.clone();
           int at = random.nextInt(log.length);

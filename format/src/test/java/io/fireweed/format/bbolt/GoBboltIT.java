@@ -9,6 +9,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
@@ -203,7 +204,7 @@ class GoBboltIT {
   @Test
   void etcdWaitsUntilWeCloseTheDb() throws Exception {
     List<EtcdPrograms> installed = EtcdPrograms.assumeAny();
-    int first = Boolean.getBoolean("slow") ? 0 : installed.size() - 1;
+    int first = TestTier.isSlow() ? 0 : installed.size() - 1;
     for (EtcdPrograms programs : installed.subList(first, installed.size())) {
       Path data = directory.resolve("waiting-" + programs.version());
       ClusterPlan plan = ClusterPlan.of(1);

@@ -10,6 +10,7 @@ import io.fireweed.archive.capture.GuardedSnapshot;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
@@ -173,7 +174,7 @@ class HarmIT {
   void manyBytesBehindAreReadFromASnapshotAlsoIfTheDbHasNotGrown() throws IOException {
     saver.client = ClientOptions.of(site.urls().getFirst());
     saver.backup();
-    for (int round = 0; round < (Boolean.getBoolean("slow") ? 2 : 1); round++) {
+    for (int round = 0; round < TestTier.rounds(1, 2); round++) {
       IntStream.range(0, 54).forEach(_ -> site.client().put("a", "v".repeat(1_400_000)));
       awaitUsedBytes(bytes -> bytes > 75_000_000);
 

@@ -6,6 +6,8 @@ import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.served.Ask;
@@ -16,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -134,7 +135,7 @@ class HistoriesIT {
   /// Without the work directory the old rows tell: those of a base, or of a segment.
   @ParameterizedTest
   @CsvSource({"xyxy!, false, ''", "xycd!, true, ''", "xycd!, true, a", "xycd, true, ''"})
-  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "many starts")
+  @Slow
   void removingTheBackupsOfAWipedClusterDoesNotMakeItTheOldOne(
       String after, boolean losesWork, String inBase) throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
@@ -164,7 +165,7 @@ class HistoriesIT {
   /// After a compaction the return does not show, until the hint has been followed.
   @ParameterizedTest
   @ValueSource(strings = {"c", "cd!"})
-  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "many starts")
+  @Slow
   void clusterThatGetsItsDiskBackIsTheOldOneOnceTheEmptyHistoriesAreRemoved(String after)
       throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
@@ -222,7 +223,7 @@ class HistoriesIT {
       Saver saver = new Saver(folder, site.urls());
       List<String> pairs = new ArrayList<>();
       saver.backup();
-      for (int cycle = 0; cycle < (Boolean.getBoolean("slow") ? 10 : 2); cycle++) {
+      for (int cycle = 0; cycle < TestTier.rounds(2, 10); cycle++) {
         site.client().put("k" + cycle, "v");
         pairs.add("k" + cycle + "=v");
         BackupReport last = saver.whenWitnessIsDue().backup();

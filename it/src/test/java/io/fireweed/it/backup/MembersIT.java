@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.Problem;
 import io.fireweed.client.ClientOptions;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.Revision;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,10 +82,7 @@ class MembersIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(
-      named = "slow",
-      matches = "true",
-      disabledReason = "the backup waits 20 s for an election")
+  @Slow
   void lostQuorumIsToldAndLetsTheBackupAge() throws IOException {
     saver.backup();
     Instant reached = saver.head().reached();

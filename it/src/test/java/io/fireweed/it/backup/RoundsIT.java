@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.StoreServer;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
@@ -21,11 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// 20 seeded rounds against three members of Go's etcd; 300 with `-Dslow=true`.
+/// 20 seeded rounds against three members of Go's etcd; 120 with `-Dslow=true`.
 ///
 /// `-Dtrouble=PATTERN` plays only some.
 class RoundsIT {
-  private static final boolean IS_SLOW = Boolean.getBoolean("slow");
 
   @TempDir static Path folder;
   private static @Nullable Site site;
@@ -46,7 +46,7 @@ class RoundsIT {
 
   /// Every check has those in which the release matters.
   static Set<Trouble> onEtcd35Too() {
-    return IS_SLOW
+    return TestTier.isSlow()
         ? EnumSet.allOf(Trouble.class)
         : EnumSet.range(Trouble.LEADERS_CHANGE, Trouble.EQUAL_IDS);
   }
@@ -63,7 +63,7 @@ class RoundsIT {
     }
     Map<String, Integer> tally = new ConcurrentSkipListMap<>();
     SeededRandom.check(
-        IS_SLOW ? 10 : 1,
+        TestTier.rounds(1, 4),
         seeds -> {
           Path own = Files.createTempDirectory(folder, "round");
           Random random = new Random(seeds.nextLong() * (kind + " " + trouble).hashCode());

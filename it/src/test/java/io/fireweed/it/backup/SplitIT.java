@@ -10,6 +10,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
@@ -23,7 +24,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -84,7 +84,7 @@ class SplitIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "more splits")
+  @Slow
   void otherSideNeverExtendsTheHistory(boolean keepsOneMember) throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
       site.client().put("a", "1");
@@ -117,7 +117,7 @@ class SplitIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "a second split")
+  @Slow
   void tokenOfOneSideDoesNotHideTheOther() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_5, 3)) {
       List<Saver> savers =
@@ -178,7 +178,7 @@ class SplitIT {
 
   @ParameterizedTest
   @EnumSource(names = {"GO_3_4", "GO_3_5"})
-  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "many elections")
+  @Slow
   void electionsRestartsAndChangesOfMembersAreNoAlarm(Kind kind) throws Exception {
     try (Site site = new Site(folder, kind, 3, "--strict-reconfig-check=false");
         ExecutorService other = Executors.newSingleThreadExecutor()) {

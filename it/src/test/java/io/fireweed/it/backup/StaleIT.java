@@ -12,6 +12,7 @@ import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
@@ -30,7 +31,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,7 +81,7 @@ class StaleIT {
 
   @ParameterizedTest
   @CsvSource({"user add fired:pw, user add hired:pw", "user grant-role u a, user grant-role u b"})
-  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "three starts")
+  @Slow
   void copyThatReachesTheSameAuthRevisionByOtherChangesGivesABase(String lost, String kept)
       throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_5, 1)) {

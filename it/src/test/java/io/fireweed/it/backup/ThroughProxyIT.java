@@ -6,6 +6,8 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import java.io.IOException;
@@ -15,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -32,7 +33,7 @@ class ThroughProxyIT {
   }
 
   static List<Kind> kinds() {
-    return Kind.sample(List.of(Kind.GO_3_5), List.of(Kind.GO_3_4, Kind.OURS));
+    return TestTier.cases(List.of(Kind.GO_3_5), List.of(Kind.GO_3_4, Kind.OURS));
   }
 
   @ParameterizedTest
@@ -67,7 +68,7 @@ class ThroughProxyIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true", disabledReason = "starts a JVM")
+  @Slow
   void namespaceThatAnswersLikeAMemberSavesNoKey() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());

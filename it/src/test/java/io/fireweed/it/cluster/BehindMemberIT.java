@@ -7,6 +7,7 @@ import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
@@ -33,7 +34,7 @@ class BehindMemberIT {
 
   /// {@return who leads, and who was away}
   static List<List<Kind>> pairs() {
-    return Kind.sample(
+    return TestTier.cases(
         List.of(
             List.of(OURS, OURS),
             List.of(GO_3_5, OURS),

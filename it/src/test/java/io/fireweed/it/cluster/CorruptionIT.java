@@ -3,13 +3,13 @@ package io.fireweed.it.cluster;
 import static io.fireweed.it.cluster.Kind.GO_3_5;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.api.rpc.AlarmMember;
 import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.AlarmType;
 import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Client;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,8 +43,9 @@ class CorruptionIT {
 
   @ParameterizedTest
   @MethodSource("roles")
+  @Slow
   void everyCheckFindsAnAlteredValue(List<Kind> roles) throws IOException {
-    assumeTrue(Boolean.getBoolean("slow"), "takes -Dslow=true");
+
     List<Kind> kinds = new ArrayList<>(roles);
     while (kinds.size() < 3) {
       kinds.add(roles.contains(OURS) ? GO_3_5 : OURS);

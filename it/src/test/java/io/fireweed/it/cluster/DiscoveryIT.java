@@ -6,6 +6,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewCluster;
@@ -54,7 +55,7 @@ class DiscoveryIT {
   }
 
   static List<Kind> partners() {
-    return Kind.sample(List.of(Kind.GO_3_5), List.of(Kind.GO_3_4));
+    return TestTier.cases(List.of(Kind.GO_3_5), List.of(Kind.GO_3_4));
   }
 
   @ParameterizedTest

@@ -5,10 +5,10 @@ import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster that began at 3.7 goes down release by release, until Go's 3.5 takes its directories.
@@ -48,7 +48,7 @@ class DowngradeIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  @Slow
   void aCancelledDowngradeIsTakenBack() {
     try (Cluster cluster = Cluster.found(temporary, List.of(OURS), "--downgrade-check-time=1h")) {
       Member member = cluster.members().getFirst();

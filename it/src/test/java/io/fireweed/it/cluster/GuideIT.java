@@ -8,6 +8,7 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.client.RangeQuery;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ class GuideIT {
   @TempDir Path temporary;
 
   static List<Kind> kinds() {
-    return Kind.sample(List.of(Kind.OURS), List.of(Kind.GO_3_5));
+    return TestTier.cases(List.of(Kind.OURS), List.of(Kind.GO_3_5));
   }
 
   @ParameterizedTest

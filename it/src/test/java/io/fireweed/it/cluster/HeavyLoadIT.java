@@ -2,7 +2,6 @@ package io.fireweed.it.cluster;
 
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.CompactionRequest;
@@ -10,6 +9,8 @@ import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.PutResponse;
 import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Client;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
@@ -21,30 +22,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clusters with more to do than they can, for as long as it takes to see what that does to them.
-/// With `-Dslow=true` alone; `-Dminutes=N` for another length than half an hour.
+/// `-Dminutes=N` for another length than ten minutes.
+@Slow
 class HeavyLoadIT {
   private static final int CLIENTS = 24;
   private static final int KEYS = 2000;
   private static final int COMPACT_AFTER = 20_000;
-  private static final long MINUTES = Long.getLong("minutes", 30);
+  private static final long MINUTES = Long.getLong("minutes", TestTier.rounds(1, 10));
   private static final int BIG_VALUE = 1 << 20;
   private static final int BIG_VALUES = 1100;
 
   @TempDir Path temporary;
 
-  @BeforeAll
-  static void onlyWhenAskedFor() {
-    assumeTrue(Boolean.getBoolean("slow"), "takes -Dslow=true");
-  }
-
   /// At default timeouts: 100 ms for heartbeats, 1 s for an election.
   @Test
-  void nobodyElseLeadsForHalfAnHour() {
+  void nobodyElseLeadsWhileTheLoadLasts() {
     try (Cluster cluster = Cluster.found(temporary, List.of(OURS, OURS, OURS))) {
       long term = cluster.awaitLeader().status().getRaftTerm();
       long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES);

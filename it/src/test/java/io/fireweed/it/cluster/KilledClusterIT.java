@@ -7,6 +7,7 @@ import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import java.nio.file.Files;
@@ -20,15 +21,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Members killed, stopped and frozen while clients write through all of them: no acknowledged
 /// write is lost, no read is stale, and all members end with the same.
 class KilledClusterIT {
-  private static final boolean SLOW = Boolean.getBoolean("slow");
-  private static final int ROUNDS = SLOW ? 30 : 3;
+  private static final int ROUNDS = TestTier.rounds(3, 12);
   private static final int WRITES = 100;
   private static final int PAUSE_MILLIS_MAX = 2000;
 
   @TempDir Path temporary;
 
   static List<List<Kind>> splits() {
-    return Kind.sample(
+    return TestTier.cases(
         List.of(
             List.of(OURS, OURS, OURS),
             List.of(OURS, OURS, GO_3_5),

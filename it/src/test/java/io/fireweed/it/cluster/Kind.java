@@ -3,10 +3,8 @@ package io.fireweed.it.cluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.it.served.OurPrograms;
 import io.fireweed.it.served.Subject;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /// A program that can be a member.
 public enum Kind {
@@ -26,13 +24,6 @@ public enum Kind {
   private static final Map<Kind, EtcdPrograms> FOUND = new ConcurrentHashMap<>();
 
   private final Subject subject;
-
-  /// {@return the cases of every check, and with `-Dslow=true` the rest, controls among them}
-  public static <T> List<T> sample(List<T> always, List<T> rest) {
-    return Boolean.getBoolean("slow")
-        ? Stream.concat(always.stream(), rest.stream()).toList()
-        : always;
-  }
 
   Kind(Subject subject) {
     this.subject = subject;

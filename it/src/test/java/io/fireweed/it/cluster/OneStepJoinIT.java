@@ -10,6 +10,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.TestTier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +30,7 @@ class OneStepJoinIT {
   @TempDir Path work;
 
   static List<List<Kind>> pairs() {
-    return Kind.sample(
+    return TestTier.cases(
         List.of(List.of(Kind.GO_3_5, Kind.GO_3_5)),
         List.of(List.of(Kind.OURS, Kind.OURS), List.of(Kind.GO_3_4, Kind.OURS)));
   }

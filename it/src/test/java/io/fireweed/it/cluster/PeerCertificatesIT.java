@@ -3,10 +3,10 @@ package io.fireweed.it.cluster;
 import static io.fireweed.it.cluster.Kind.GO_3_5;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.conformance.Authority;
 import io.fireweed.it.conformance.Authority.Identity;
 import java.io.IOException;
@@ -68,8 +68,9 @@ class PeerCertificatesIT {
 
   /// Trap 15.
   @Test
+  @Slow
   void whoIsRefusedForItsAddressSaysWhereToLook() throws IOException {
-    assumeTrue(Boolean.getBoolean("slow"), "takes -Dslow=true");
+
     Authority authority = Authority.create(temporary, "peers");
     try (TappedCluster net = new TappedCluster(temporary, "https", List.of(GO_3_5, OURS))) {
       Member go = net.cluster().members().getFirst();

@@ -4,12 +4,12 @@ import static io.fireweed.it.cluster.Kind.GO_3_4;
 import static io.fireweed.it.cluster.Kind.GO_3_5;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.CodedInputStream;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import io.fireweed.it.served.Ask;
@@ -22,13 +22,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The traps of docs/peer-protocol.md that need whole clusters. With `-Dslow=true` alone.
+@Slow
 class PeerTrapsIT {
   private static final List<Kind> MIXED = List.of(OURS, GO_3_5, GO_3_4);
 
@@ -43,11 +43,6 @@ class PeerTrapsIT {
   private static final String SNAPSHOT = "POST /raft/snapshot";
 
   @TempDir Path temporary;
-
-  @BeforeAll
-  static void onlyWhenAskedFor() {
-    assumeTrue(Boolean.getBoolean("slow"), "takes -Dslow=true");
-  }
 
   @Test
   void streamsOutlastSilenceLossAndCuts() throws IOException {

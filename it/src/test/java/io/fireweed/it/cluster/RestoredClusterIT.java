@@ -7,6 +7,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,7 +29,7 @@ class RestoredClusterIT {
   record Origin(Kind restorer, List<Kind> members) {}
 
   static List<Origin> origins() {
-    return Kind.sample(
+    return TestTier.cases(
         List.of(
             new Origin(Kind.OURS, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
             new Origin(Kind.OURS, List.of(Kind.GO_3_4, Kind.GO_3_4, Kind.GO_3_4)),
@@ -67,7 +68,7 @@ class RestoredClusterIT {
   }
 
   static List<Arguments> replaced() {
-    return Kind.sample(
+    return TestTier.cases(
         List.of(Arguments.of(Kind.GO_3_4, Kind.OURS), Arguments.of(Kind.GO_3_4, Kind.GO_3_4)),
         List.of(Arguments.of(Kind.GO_3_5, Kind.GO_3_4)));
   }

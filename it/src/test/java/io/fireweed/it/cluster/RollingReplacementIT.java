@@ -4,6 +4,7 @@ import static io.fireweed.it.cluster.Kind.GO_3_5;
 import static io.fireweed.it.cluster.Kind.GO_3_7;
 import static io.fireweed.it.cluster.Kind.OURS;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ class RollingReplacementIT {
 
   /// {@return whose cluster it is, and by whom it is replaced}
   static List<Arguments> pairs() {
-    return Kind.sample(
+    return TestTier.cases(
         List.of(Arguments.of(GO_3_5, OURS), Arguments.of(GO_3_7, OURS)),
         List.of(Arguments.of(GO_3_5, GO_3_5)));
   }
@@ -51,7 +52,7 @@ class RollingReplacementIT {
   void membersAreReplacedByEmptyOnes(Kind etcd, Kind other) {
     replaceAll(
         etcd,
-        Kind.sample(List.of(other), List.of(etcd)),
+        TestTier.cases(List.of(other), List.of(etcd)),
         (cluster, next) -> {
           for (Member member : List.copyOf(cluster.members())) {
             cluster.leave(member);

@@ -8,6 +8,7 @@ import io.fireweed.fixtures.NameServer;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.conformance.Authority;
 import io.fireweed.server.door.PemFiles;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,8 +34,9 @@ class SrvDiscoveryIT {
   /// 3.4.23 does not start without records for TLS.
   @ParameterizedTest
   @CsvSource({"_etcd-server, GO_3_5", "_etcd-server-ssl, GO_3_4"})
+  @Slow
   void membersOfAllKindsAgreeOnTheCluster(String service, Kind third) throws Exception {
-    Assumptions.assumeTrue(Boolean.getBoolean("slow"), "runs with -Dslow=true");
+
     OwnNames names = OwnNames.assume(work, "127.0.0.1 localhost m1.a.test m2.a.test m3.a.test\n");
     // As a public authority would: trusted by the machine, and for the domain, not for the hosts.
     Authority authority = Authority.create(work, "ca");

@@ -2,6 +2,7 @@ package io.fireweed.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbOptions;
 import io.fireweed.format.bbolt.WriteTx;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What is left of a lease after a restart, where it was written down.
@@ -91,7 +91,7 @@ class LeaseCheckpointsIT {
 
   /// What a member that wrote checkpoints left holds for one that does not, too.
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  @Slow
   void whatIsWrittenDownHoldsWhoeverReadsIt() throws IOException {
     try (Server server = start()) {
       grant(server, 1);

@@ -27,6 +27,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -42,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The gateway and the gRPC proxy, beside Go's.
@@ -211,7 +211,7 @@ class ProxiesIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  @Slow
   void watchesSeeEveryRevisionOnceWhileEachMemberIsKilled() throws IOException {
     ClusterPlan plan = ClusterPlan.of(3);
     try (EtcdCluster cluster = EtcdCluster.start(Subject.ETCD_3_5.programs(), plan, folder);
@@ -271,7 +271,7 @@ class ProxiesIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  @Slow
   void slowReaderLeavesTheSharedWatchAndMissesNothing() throws IOException {
     try (Server member = member();
         ProxyProcess proxy =
@@ -310,7 +310,7 @@ class ProxiesIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  @Slow
   void registersBesideGosProxy() throws IOException {
     try (Server member = member()) {
       String[] flags = {
@@ -357,7 +357,7 @@ class ProxiesIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  @Slow
   void servesOpenShiftsMetricsAndLendsNobodyItsName() throws IOException {
     Authority authority = Authority.create(folder, "ca");
     Authority.Identity named = authority.issue("peer");
@@ -434,7 +434,7 @@ class ProxiesIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  @Slow
   void knowsGosFlagsAndRefusesInItsWords() {
     for (String command : List.of("gateway", PROXY)) {
       assertThat(run(Subject.OURS, command, "--help").requireSuccess().out())

@@ -20,6 +20,8 @@ import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.PutResponse;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Refusal;
@@ -32,7 +34,6 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -74,7 +75,7 @@ class SignedTokensIT {
 
   /// The other test takes a key of another kind.
   static List<String> methods() {
-    return Boolean.getBoolean("slow")
+    return TestTier.isSlow()
         ? List.of("RS256", "RS512", "PS384", "ES256", "HS256", "EdDSA")
         : List.of("RS256");
   }
@@ -176,7 +177,7 @@ class SignedTokensIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  @Slow
   void whoCannotSignGivesNoToken() {
     KeyFiles keys = KeyFiles.create("PS384", temporary);
     server =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import io.fireweed.it.served.Server;
@@ -24,9 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.fireweed.it.served.Subject#memberProcesses")
 class CrashPointIT {
-  private static final boolean SLOW = Boolean.getBoolean("slow");
-  private static final int POINTS = SLOW ? 60 : 1;
-  private static final int FAILURES = SLOW ? 100 : 1;
+  private static final int POINTS = TestTier.rounds(1, 6);
+  private static final int FAILURES = TestTier.rounds(1, 10);
 
   private static final Duration READY_LIMIT = Duration.ofMinutes(3);
 

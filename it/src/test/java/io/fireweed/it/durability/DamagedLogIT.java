@@ -3,6 +3,7 @@ package io.fireweed.it.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import io.fireweed.it.served.Server;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// what follows a hole and says nothing, so it is not asked.
 class DamagedLogIT {
   private static final int SECTOR = 512;
-  private static final int ROUNDS = Boolean.getBoolean("slow") ? 400 : 4;
+  private static final int ROUNDS = TestTier.rounds(4, 40);
   private static final int WRITES = 400;
 
   @TempDir Path temporary;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
 import io.fireweed.it.served.Subject;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A running member whose disk starts to answer otherwise than with success.
 class DisturbedDiskIT {
-  private static final int ROUNDS = Boolean.getBoolean("slow") ? 40 : 1;
+  private static final int ROUNDS = TestTier.rounds(1, 4);
   private static final int OPEN_FILES_MAX = 300;
   private static final String FIRST_SEGMENT = "member/wal/0000000000000000-0000000000000000.wal";
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -29,16 +30,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FullMemberIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final int PUTS_MAX = 3_000;
-  private static final boolean SLOW = Boolean.getBoolean("slow");
 
   @TempDir Path temporary;
 
   static List<String> sizes() {
-    return SLOW ? List.of("66m", "75m", "90m", "140m") : List.of("66m", "90m");
+    return TestTier.isSlow() ? List.of("66m", "75m", "90m", "140m") : List.of("66m", "90m");
   }
 
   static List<Integer> files() {
-    return SLOW ? List.of(4, 8, 10, 12) : List.of(4, 10);
+    return TestTier.isSlow() ? List.of(4, 8, 10, 12) : List.of(4, 10);
   }
 
   @ParameterizedTest

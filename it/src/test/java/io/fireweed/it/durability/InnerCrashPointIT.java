@@ -7,6 +7,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
 import io.fireweed.it.served.Subject;
@@ -26,7 +27,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// A member killed in the middle of a snapshot, a new segment, a compaction, a defrag, or while it
 /// comes up: at each call that changes the disk there, or at some with no `-Dslow=true`.
 class InnerCrashPointIT {
-  private static final boolean SLOW = Boolean.getBoolean("slow");
   private static final int DRAWN = 2;
   private static final int DRAWN_AT_MOST = 5;
   private static final int POINTS_MAX = 60;
@@ -46,7 +46,7 @@ class InnerCrashPointIT {
         1,
         random -> {
           int reached = 0;
-          if (SLOW) {
+          if (TestTier.isSlow()) {
             for (String call : phase.calls()) {
               reached += all(phase, call);
             }
@@ -121,7 +121,7 @@ class InnerCrashPointIT {
         random -> {
           List<String> calls = List.of("fdatasync", "fsync", "pwrite64", "ftruncate");
           int drawn = random.nextInt(calls.size());
-          for (String call : SLOW ? calls : List.of(calls.get(drawn))) {
+          for (String call : TestTier.isSlow() ? calls : List.of(calls.get(drawn))) {
             starts(random, call);
           }
         });
@@ -137,8 +137,8 @@ class InnerCrashPointIT {
       Phase.SNAPSHOT.act(client, ledger);
       server.kill();
     }
-    int first = SLOW ? 1 : 1 + random.nextInt(DRAWN_AT_MOST);
-    int last = SLOW ? POINTS_MAX : first;
+    int first = TestTier.isSlow() ? 1 : 1 + random.nextInt(DRAWN_AT_MOST);
+    int last = TestTier.isSlow() ? POINTS_MAX : first;
     for (int at = first; at <= last; at++) {
       boolean reached;
       try (RealEtcd traced =

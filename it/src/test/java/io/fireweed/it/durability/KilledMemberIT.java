@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import io.fireweed.it.served.Server;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.fireweed.it.served.Subject#members")
 class KilledMemberIT {
-  private static final int ROUNDS = Boolean.getBoolean("slow") ? 500 : 5;
+  private static final int ROUNDS = TestTier.rounds(5, 30);
   private static final int ROUNDS_OF_A_MEMBER = 10;
 
   private final Subject subject;

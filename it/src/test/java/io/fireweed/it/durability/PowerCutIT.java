@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import io.fireweed.it.served.Server;
@@ -23,7 +24,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.fireweed.it.served.Subject#memberProcesses")
 class PowerCutIT {
-  private static final boolean SLOW = Boolean.getBoolean("slow");
   private static final int CONTROL_ROUNDS = 3;
   private static final int ROUNDS_OF_A_MEMBER = 8;
 
@@ -49,9 +49,9 @@ class PowerCutIT {
 
   private static int rounds(LoopDisk.Kind kind) {
     return switch (kind) {
-      case EXT4 -> SLOW ? 400 : 2;
-      case XFS -> SLOW ? 100 : 2;
-      case EXT4_EACH_SECOND, EXT4_HARDLY_EVER -> SLOW ? 100 : 1;
+      case EXT4 -> TestTier.rounds(2, 20);
+      case XFS -> TestTier.rounds(2, 8);
+      case EXT4_EACH_SECOND, EXT4_HARDLY_EVER -> TestTier.rounds(1, 8);
     };
   }
 

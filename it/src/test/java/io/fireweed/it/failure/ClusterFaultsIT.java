@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.cluster.Member;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ class ClusterFaultsIT {
             ClusterFaults.class.getName(),
             "--jobs",
             "1"));
-    boolean isSlow = Boolean.getBoolean("slow");
+    boolean isSlow = TestTier.isSlow();
     command.addAll(
         isSlow
             ? List.of("--rounds", "6")

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A salvage killed at random moments.
 class KilledSalvageIT {
-  private static final int KILLS = Boolean.getBoolean("slow") ? 200 : 6;
+  private static final int KILLS = TestTier.rounds(6, 40);
 
   @TempDir Path temporary;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.fault.Traces.Disturbance;
 import io.fireweed.it.fault.Traces.Point;
 import java.io.IOException;
@@ -155,7 +156,7 @@ class SystemCallIT {
   }
 
   private static List<Point> drawn(List<Point> points, Random random) {
-    if (Boolean.getBoolean("slow")) {
+    if (TestTier.isSlow()) {
       return points;
     }
     List<Point> shuffled = new ArrayList<>(points);

@@ -2,6 +2,7 @@ package io.fireweed.it.hostile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.verify.Verification;
@@ -38,7 +39,7 @@ class BitFlipTest {
   /// All that `fireweed verify` does, with the file in memory.
   @Test
   void everyFlippedBitIsNoticedByVerify() {
-    long tried = all(Thoroughness.step(16), BitFlipTest::isSound);
+    long tried = all(TestTier.step(16, 1), BitFlipTest::isSound);
     Thoroughness.tell(BitFlipTest.class, "verify noticed %1$d of %1$d flips".formatted(tried));
   }
 
@@ -85,7 +86,7 @@ class BitFlipTest {
             Patient::restoreThree);
     Random random = Thoroughness.random();
     int tried = 0;
-    for (int at = random.nextInt(64); at < good.length; at += Thoroughness.step(96)) {
+    for (int at = random.nextInt(64); at < good.length; at += TestTier.step(96, 1)) {
       byte[] bad = good.clone();
       bad[at] ^= (byte) (1 << random.nextInt(8));
       patient.become(bad);

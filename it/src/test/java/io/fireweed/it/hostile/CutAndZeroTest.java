@@ -2,6 +2,7 @@ package io.fireweed.it.hostile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.it.hostile.Tool.Said;
 import java.nio.file.Path;
@@ -26,8 +27,8 @@ class CutAndZeroTest {
     Random random = Thoroughness.random();
     int image = good.length - Sha256Trailer.LENGTH;
     Trial trial = new Trial("truncations");
-    int step = Thoroughness.step(256);
-    for (int length = 0; length < 64; length += Thoroughness.step(7)) {
+    int step = TestTier.step(256, 1);
+    for (int length = 0; length < 64; length += TestTier.step(7, 1)) {
       trial.show(Arrays.copyOf(good, length), "cut at " + length);
     }
     for (int length = 64 + random.nextInt(step); length < good.length; length += step) {
@@ -36,7 +37,7 @@ class CutAndZeroTest {
       }
     }
     // Lengths that look whole by their remainder: of a snapshot, and of a plain db.
-    for (int length = 512; length < image; length += 512 * Thoroughness.step(8)) {
+    for (int length = 512; length < image; length += 512 * TestTier.step(8, 1)) {
       trial.show(Arrays.copyOf(good, length), "cut at " + length);
       trial.show(Arrays.copyOf(good, length + 32), "cut at " + (length + 32));
     }
@@ -61,7 +62,7 @@ class CutAndZeroTest {
     byte[] good = SmallSnapshot.real();
     Random random = Thoroughness.random();
     Trial trial = new Trial("appended tails");
-    for (int extra = 1; extra <= 64; extra += Thoroughness.step(5)) {
+    for (int extra = 1; extra <= 64; extra += TestTier.step(5, 1)) {
       byte[] longer = Arrays.copyOf(good, good.length + extra);
       trial.show(longer, extra + " zeros appended");
       for (int i = good.length; i < longer.length; i++) {
@@ -80,7 +81,7 @@ class CutAndZeroTest {
     byte[] good = SmallSnapshot.real();
     Trial trial = new Trial("zeroed sectors");
     for (int size : List.of(512, 4096)) {
-      for (int from = 0; from < good.length; from += 512 * Thoroughness.step(4)) {
+      for (int from = 0; from < good.length; from += 512 * TestTier.step(4, 1)) {
         byte[] bad = good.clone();
         Arrays.fill(bad, from, Math.min(from + size, bad.length), (byte) 0);
         if (!Arrays.equals(bad, good)) {

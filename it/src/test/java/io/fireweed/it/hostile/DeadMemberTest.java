@@ -2,6 +2,7 @@ package io.fireweed.it.hostile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.hostile.DeadMember.Salvaged;
 import io.fireweed.it.hostile.Tool.Said;
 import java.io.IOException;
@@ -220,7 +221,7 @@ class DeadMemberTest {
   @Test
   void noFlippedBitOfTheLogLosesAWriteUnsaid() throws IOException {
     Random random = Thoroughness.random();
-    int step = Thoroughness.step(5);
+    int step = TestTier.step(5, 1);
     int tried = 0;
     int whole = 0;
     DeadMember member = new DeadMember(folder);
@@ -248,7 +249,7 @@ class DeadMemberTest {
   @Test
   void everyTruncationOfTheLogIsSurvived() throws IOException {
     Random random = Thoroughness.random();
-    int step = Thoroughness.step(7);
+    int step = TestTier.step(7, 1);
     int tried = 0;
     int told = 0;
     DeadMember member = new DeadMember(folder);

@@ -2,6 +2,7 @@ package io.fireweed.it.hostile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.hostile.Tool.Said;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -51,7 +52,7 @@ class HostileFlipTest {
     Random random = Thoroughness.random();
     Map<String, Integer> good = new LinkedHashMap<>();
     int tried = 0;
-    int step = Thoroughness.step(150);
+    int step = TestTier.step(150, 8);
     for (int at = random.nextInt(step); at < image.length; at += step) {
       int mask = 1 << random.nextInt(8);
       byte[] bad = image.clone();

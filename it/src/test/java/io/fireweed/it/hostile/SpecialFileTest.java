@@ -3,6 +3,7 @@ package io.fireweed.it.hostile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.hostile.Tool.Said;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -173,7 +174,7 @@ class SpecialFileTest {
                   }
                 });
     try {
-      int rounds = Thoroughness.rounds(40, 1000);
+      int rounds = TestTier.rounds(40, 1000);
       for (int round = 0; round < rounds; round++) {
         for (Said said : all(file)) {
           said.isCivil();

@@ -1,30 +1,21 @@
 package io.fireweed.it.hostile;
 
+import io.fireweed.fixtures.TestTier;
 import java.util.Random;
 import java.util.SplittableRandom;
 
-/// How many of all cases a run tries: a sample at every gate, all of them with `-Dslow=true`.
+/// Which of all cases a run draws, and how to draw them again.
 final class Thoroughness {
-  private static final boolean SLOW = Boolean.getBoolean("slow");
 
   private static final long GATE_SEED = 20261120;
 
   /// The same at every gate, fresh in a slow run. Printed by every test that draws, and given back
   /// with `-Dseed=N`.
   private static final long SEED =
-      Long.getLong("seed", SLOW ? new SplittableRandom().nextLong(1L << 40) : GATE_SEED);
+      Long.getLong(
+          "seed", TestTier.isSlow() ? new SplittableRandom().nextLong(1L << 40) : GATE_SEED);
 
   private Thoroughness() {}
-
-  /// {@return 1 for all cases, else `sampled`: the distance between two cases that are tried}
-  static int step(int sampled) {
-    return SLOW ? 1 : sampled;
-  }
-
-  /// {@return `all` rounds for a slow run, else `sampled`}
-  static int rounds(int sampled, int all) {
-    return SLOW ? all : sampled;
-  }
 
   /// {@return the draw of this run}
   static Random random() {

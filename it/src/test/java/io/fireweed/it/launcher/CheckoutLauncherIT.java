@@ -2,6 +2,7 @@ package io.fireweed.it.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.launcher.Shell.Outcome;
 import io.fireweed.it.launcher.Shell.Started;
@@ -73,7 +74,7 @@ class CheckoutLauncherIT {
     assertThat(real).doesNotExist();
 
     assertThat(shell.run(etcdutl, "version")).isEqualTo(new Outcome(0, VERSION, ""));
-    if (Boolean.getBoolean("slow")) {
+    if (TestTier.isSlow()) {
       newerSourcesBuildAgain(root, etcdutl, shell);
     }
   }

@@ -3,6 +3,7 @@ package io.fireweed.it.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.cluster.Kind;

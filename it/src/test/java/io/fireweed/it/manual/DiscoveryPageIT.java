@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.NameServer;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.OwnNames;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.fireweed.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.cluster.Kind;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +16,7 @@ class EtcdPageIT {
   private static final Page PAGE = Page.of("docs/etcd.md");
 
   static List<Arguments> programs() {
-    return Kind.sample(
+    return TestTier.cases(
         List.of(Arguments.of(Kind.GO_3_5, Kind.OURS)),
         List.of(
             Arguments.of(Kind.OURS, Kind.OURS),

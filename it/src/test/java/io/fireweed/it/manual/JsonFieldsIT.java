@@ -11,6 +11,7 @@ import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.fireweed.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Slow;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,6 +2,7 @@ package io.fireweed.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import java.nio.file.Files;
 import java.nio.file.Path;

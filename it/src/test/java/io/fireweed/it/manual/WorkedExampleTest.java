@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.fixtures.Slow;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.nio.file.Files;

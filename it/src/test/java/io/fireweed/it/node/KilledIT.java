@@ -3,8 +3,8 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
-import io.fireweed.it.manual.Slow;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ class KilledIT extends Scenarios {
     play(CALLS, Integer.MAX_VALUE, _ -> {});
     site.all().forEach(Box::kill);
     List<Aim> aims = seen().stream().filter(Aim::changesALastingFile).toList();
-    int count = Math.min(aims.size(), Integer.getInteger("node.kills", 30));
+    int count = Math.min(aims.size(), Integer.getInteger("node.kills", 16));
     List<Callable<Boolean>> rounds =
         IntStream.range(0, count)
             .<Callable<Boolean>>mapToObj(

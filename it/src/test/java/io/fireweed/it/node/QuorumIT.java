@@ -3,7 +3,7 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.it.manual.Slow;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.recovery.plan.Plan;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -3,9 +3,9 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.it.manual.Slow;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.it.manual.Slow;
+import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

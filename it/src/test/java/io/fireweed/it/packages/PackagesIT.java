@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -18,11 +19,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The packages in the hands of an operator who has the manual and nothing else.
-@EnabledIfSystemProperty(named = "slow", matches = "true")
+@Slow
 class PackagesIT {
   private static final Path ROOT =
       Path.of(System.getProperty("java.io.tmpdir"), "fireweed-debian-root");

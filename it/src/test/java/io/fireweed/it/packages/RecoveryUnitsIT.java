@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -110,7 +110,7 @@ class RecoveryUnitsIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "slow", matches = "true")
+  @Slow
   void theUnitsBringAMemberBackAndTheGuardRefusesItsOldDirectory() throws IOException {
     EtcdPrograms go = EtcdPrograms.assume("3.4");
     ClusterPlan.Member at = ClusterPlan.of(1).members().getFirst();

@@ -1,6 +1,7 @@
 package io.fireweed.it.script;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Server;
 import io.fireweed.it.served.Subject;
 import java.io.IOException;
@@ -14,9 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `-Djudged=ETCD_3_4` puts another server in our member's place.
 class SameAnswersIT {
-  private static final boolean SLOW = Boolean.getBoolean("slow");
-  private static final int ROUNDS = SLOW ? 100 : 3;
-  private static final int STEPS = Integer.getInteger("steps", SLOW ? 3_000 : 600);
+  private static final int ROUNDS = TestTier.rounds(3, 12);
+  private static final int STEPS = Integer.getInteger("steps", TestTier.isSlow() ? 3_000 : 600);
   private static final Subject JUDGED = Subject.valueOf(System.getProperty("judged", "OURS"));
 
   @TempDir Path temporary;

@@ -2,6 +2,7 @@ package io.fireweed.it.served;
 
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.testkit.embedded.EmbeddedEtcd;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -57,17 +58,15 @@ public enum Subject {
     }
   };
 
-  private static final boolean SLOW = Boolean.getBoolean("slow");
-
   /// {@return our member inside this process, which starts soonest, and the newest etcd that is
   /// installed} With every case asked for, all four.
   public static List<Subject> all() {
-    return SLOW ? everyCase() : chosen(newestEtcd(), EMBEDDED);
+    return TestTier.isSlow() ? everyCase() : chosen(newestEtcd(), EMBEDDED);
   }
 
   /// {@return as [#all], with our member as a process: for tests that choose its ports}
   public static List<Subject> oneEtcdAndOurs() {
-    return SLOW ? processes() : chosen(newestEtcd(), OURS);
+    return TestTier.isSlow() ? processes() : chosen(newestEtcd(), OURS);
   }
 
   /// {@return every subject that is a process of its own}
@@ -78,12 +77,12 @@ public enum Subject {
   /// {@return our member, as a process and inside this one} With every case asked for, etcds too:
   /// as controls, see [#survives].
   public static List<Subject> members() {
-    return SLOW ? everyCase() : chosen(OURS, EMBEDDED);
+    return TestTier.isSlow() ? everyCase() : chosen(OURS, EMBEDDED);
   }
 
   /// {@return those of [#members] that are processes of their own}
   public static List<Subject> memberProcesses() {
-    return SLOW ? processes() : chosen(OURS);
+    return TestTier.isSlow() ? processes() : chosen(OURS);
   }
 
   private static List<Subject> everyCase() {

@@ -3,6 +3,7 @@ package io.fireweed.raft.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
@@ -85,7 +86,7 @@ class PeerTrafficIT {
 
   static Stream<Arguments> newerForms() {
     Arguments newest = Arguments.of("3.5", WireRelease.V3_7);
-    return Boolean.getBoolean("slow")
+    return TestTier.isSlow()
         ? Stream.of(
             newest,
             Arguments.of("3.5", WireRelease.V3_6),

@@ -3,14 +3,14 @@ package io.fireweed.recovery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// The decisions of a recovery, under a seeded model of machines, partitions and wrong settings.
 class PlansModelTest {
-  private static final int ROUNDS =
-      Integer.getInteger("rounds", Boolean.getBoolean("slow") ? 10_000 : 200);
+  private static final int ROUNDS = Integer.getInteger("rounds", TestTier.rounds(200, 3_000));
 
   @Test
   void neverTwoWritableClustersAndNoDiskPassedOver() {

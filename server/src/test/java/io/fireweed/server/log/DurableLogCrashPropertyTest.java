@@ -2,6 +2,7 @@ package io.fireweed.server.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.EntryType;
 import io.fireweed.format.raftlog.HardState;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// promised is there, what was not is there wholly or not, and the log goes on.
 /// One seed alone: `./dev quick server DurableLogCrashPropertyTest -Dseed=N`.
 class DurableLogCrashPropertyTest {
-  private static final int SEEDS = Boolean.getBoolean("slow") ? 200 : 8;
+  private static final int SEEDS = TestTier.rounds(8, 200);
   private static final int STEPS = 30;
 
   static LongStream seeds() {

@@ -2,6 +2,7 @@ package io.fireweed.server.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// lacks what was promised is refused if the mark was kept.
 /// One seed alone: `./dev quick server DurableMarkPropertyTest -Dseed=N`.
 class DurableMarkPropertyTest {
-  private static final int SEEDS = Boolean.getBoolean("slow") ? 200 : 8;
+  private static final int SEEDS = TestTier.rounds(8, 200);
   private static final int STEPS = 30;
   private static final int CUTS = 4;
 
