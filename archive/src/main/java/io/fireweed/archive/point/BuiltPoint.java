@@ -41,6 +41,16 @@ public record BuiltPoint(
     return route.revision();
   }
 
+  /// {@return whether it is all that was asked for}
+  public boolean isComplete() {
+    return losses.isEmpty();
+  }
+
+  /// {@return whether a head names its history, so that a loss of the newest objects would show}
+  public boolean hasHead() {
+    return line.folders().stream().anyMatch(folder -> folder.head().isPresent());
+  }
+
   public boolean isProven() {
     return provenRevision == revision() && splits.isEmpty();
   }

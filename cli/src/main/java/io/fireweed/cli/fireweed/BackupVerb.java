@@ -60,7 +60,7 @@ final class BackupVerb {
         List.of(
             Configuration.flag(),
             ThisMachine.idFlag(),
-            Flag.string(RepositoryAccess.CLUSTER, "", "only the cluster of this `name`")),
+            Flag.string(RepositoryFlags.CLUSTER, "", "only the cluster of this `name`")),
         new Command.Body.Leaf(ArgumentCount.exactly(0), BackupVerb::run));
   }
 
@@ -93,7 +93,7 @@ final class BackupVerb {
 
   /// {@return the configured clusters, or the one that the flag names}
   static List<Settings.Cluster> clusters(Invocation call, Settings settings) {
-    String wanted = call.text(RepositoryAccess.CLUSTER);
+    String wanted = call.text(RepositoryFlags.CLUSTER);
     List<Settings.Cluster> chosen =
         settings.clusters().stream()
             .filter(cluster -> wanted.isEmpty() || cluster.name().equalsIgnoreCase(wanted))

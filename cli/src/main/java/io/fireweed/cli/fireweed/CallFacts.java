@@ -7,6 +7,8 @@ import io.fireweed.cli.command.FlagKind;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.point.BadRequestException;
+import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -36,10 +38,10 @@ record CallFacts(Invocation call) {
 
   /// A service has its variables from a file, and the operator's shell has not.
   Optional<String> findIdentity() {
-    return call.isGiven(RepositoryAccess.IDENTITY)
-        ? findGiven(RepositoryAccess.IDENTITY)
+    return call.isGiven(RepositoryFlags.IDENTITY)
+        ? findGiven(RepositoryFlags.IDENTITY)
         : tellable(
-            call.terminal().environment().getOrDefault(RepositoryAccess.IDENTITY_VARIABLE, ""));
+            call.terminal().environment().getOrDefault(RepositoryFlags.IDENTITY_VARIABLE, ""));
   }
 
   /// {@return the file that was named, or the usual one if it is about this repository}
@@ -74,11 +76,11 @@ record CallFacts(Invocation call) {
   private Optional<String> findPlace(int argument) {
     String word = call.arguments().get(argument);
     try {
-      return !word.matches(".*@[^/]*") && RepositoryAccess.isRepository(word)
+      return !word.matches(".*@[^/]*") && OpenRepository.isRepository(word)
           ? Optional.of(word)
-          : RepositoryPoint.findName(call, argument)
+          : PointFlags.findInRepository(call, argument)
               .flatMap(name -> name.location().or(() -> findSettings().map(Settings::repository)));
-    } catch (IOException | Fault | CommandFailure noPlace) {
+    } catch (IOException | Fault | BadRequestException noPlace) {
       return Optional.empty();
     }
   }

@@ -5,7 +5,6 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.etcdutl.RowText;
 import io.fireweed.cli.print.Json;
-import io.fireweed.cli.print.Printable;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.BucketHeader;
 import io.fireweed.format.bbolt.CheckReport;
@@ -26,6 +25,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.text.Humanize;
+import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.recovery.inspect.Recognition;
@@ -222,7 +222,7 @@ final class DbInspection {
     json.end().name("buckets").beginArray();
     for (BucketCount bucket : buckets) {
       json.beginObject();
-      Printable.json(json, "name", bucket.name());
+      KeyPrinter.describe(json, "name", bucket.name());
       json.name("rows").value(bucket.rows()).name("root").value(bucket.root()).end();
     }
     json.end().name("findings").beginArray();

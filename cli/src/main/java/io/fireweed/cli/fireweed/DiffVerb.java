@@ -6,14 +6,14 @@ import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.Json;
-import io.fireweed.cli.print.Printable;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.text.Printable;
 import io.fireweed.recovery.history.KeyDifference;
 import io.fireweed.recovery.history.Moment;
 import io.fireweed.recovery.history.MomentDiff;
+import io.fireweed.recovery.point.OpenPoint;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -28,7 +28,7 @@ final class DiffVerb implements Action {
       FILE@rev:B.
 
       """
-          + PastPoint.DETAILS
+          + PastFlags.DETAILS
           + """
 
           JSON, stable, one object a key: difference (added, removed, changed, touched), key, key_base64,
@@ -54,22 +54,22 @@ final class DiffVerb implements Action {
         "POINT POINT [PREFIX]",
         "Compares the keys of two moments",
         DETAILS,
-        RepositoryPoint.flags(
+        PointFlags.flags(
             Flag.onOff("touched", "list keys too of which only revision, version or lease differ"),
-            PastPoint.hexFlag(),
-            PastPoint.skipHashCheckFlag()),
+            PastFlags.hexFlag(),
+            PastFlags.skipHashCheckFlag()),
         new Command.Body.Leaf(
-            new ArgumentCount.Between(2, 3), UnpackingDisk.through(DiffVerb::new)));
+            new ArgumentCount.Between(2, 3), PointFlags.unpacking(DiffVerb::new)));
   }
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    KeyRange range = KeyRange.ofPrefix(PastPoint.prefix(call, 2));
+    KeyRange range = KeyRange.ofPrefix(PastFlags.prefix(call, 2));
     PrintStream out = call.terminal().out();
     boolean withTouched = call.isOn("touched");
-    try (PastPoint before = PastPoint.open(disk, call, 0);
-        PastPoint after = before.openOther(disk, call, 1);
+    try (OpenPoint before = PastFlags.open(disk, call, 0);
+        OpenPoint after = PastFlags.openBeside(before, disk, call, 1);
         Moment first = before.history().at(before.revision(), range);
         Moment second = after.history().at(after.revision(), range)) {
       MomentDiff counts =
@@ -88,7 +88,7 @@ final class DiffVerb implements Action {
         case TABLE -> summary(counts, out);
         case JSON -> out.println(json(counts, before.revision(), after.revision()));
       }
-      return before.exitCode() == ExitCode.DONE ? after.exitCode() : before.exitCode();
+      return PastFlags.exitCode(before.isComplete() ? after : before);
     }
   }
 
@@ -152,7 +152,7 @@ final class DiffVerb implements Action {
 
   private static void begin(Json json, String word, KeyValue row) {
     json.name("difference").value(word);
-    Printable.json(json, "key", row.key());
+    KeyPrinter.describe(json, "key", row.key());
   }
 
   private static void side(Json json, String name, KeyValue row) {

@@ -53,7 +53,7 @@ final class DoctorVerb implements Action {
         "DIR | -c FILE",
         "Says what is wrong with a data directory, or with the set-up for a recovery",
         DETAILS + "\n" + ReadinessVerb.DETAILS,
-        RepositoryPoint.flags(
+        PointFlags.flags(
             Flag.string("wal-dir", "", "the WAL directory, if it is elsewhere"),
             ThisMachine.idFlag()),
         new Command.Body.Leaf(new ArgumentCount.Between(0, 1), new DoctorVerb()));

@@ -8,13 +8,14 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.client.UserLogin;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.drill.Drill;
 import io.fireweed.recovery.drill.DrillPlan;
 import io.fireweed.recovery.drill.DrillReport;
+import io.fireweed.recovery.point.PointName;
+import io.fireweed.recovery.point.RepositoryPoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,8 +69,8 @@ final class DrillVerb implements Action {
         "drill",
         "[POINT]",
         "Rehearses a recovery and proves it, with a built-in snapshot or yours",
-        DETAILS + "\n" + RepositoryPoint.DETAILS,
-        RepositoryPoint.flags(
+        DETAILS + "\n" + PointFlags.DETAILS,
+        PointFlags.flags(
             Flag.string("etcd", "", "the etcd `program` to start instead of our own, or none"),
             Flag.string("wal-dir", "", "where the log of POINT is, if it is elsewhere"),
             Flag.duration("load", "5s", "how long to write before the loss"),
@@ -78,22 +79,23 @@ final class DrillVerb implements Action {
             Flag.string("user", "", "read back as `name:password`, if the snapshot asks for one"),
             Flag.duration("wait", "2m", "how long the members may take to become healthy")),
         new Command.Body.Leaf(
-            new ArgumentCount.Between(0, 1), UnpackingDisk.through(DrillVerb::new)));
+            new ArgumentCount.Between(0, 1), PointFlags.unpacking(DrillVerb::new)));
   }
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    Optional<RepositoryPoint.Name> name =
-        call.arguments().isEmpty() ? Optional.empty() : RepositoryPoint.findName(call, 0);
+    Optional<PointName.InRepository> name =
+        call.arguments().isEmpty() ? Optional.empty() : PointFlags.findInRepository(call, 0);
     if (name.isEmpty()) {
       return tell(call, format, drill(call, source(call)));
     }
     try (RepositoryPoint point =
-        RepositoryPoint.build(
-            call, name.get(), PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
+        PointFlags.opener(disk, call)
+            .build(name.get(), PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
       DrillReport report = drill(call, new DrillPlan.Source.Given(point.built().file()));
-      return point.exitCode(
+      return PointWorth.exitCode(
+          Optional.of(point.built()),
           tell(
               call,
               format,

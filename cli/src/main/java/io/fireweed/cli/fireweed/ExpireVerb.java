@@ -14,6 +14,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.print.Json;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.text.Humanize;
+import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,14 +71,14 @@ final class ExpireVerb {
         "REPO [FOLDER...] --keep-last N",
         "Removes old backups",
         DETAILS,
-        RepositoryAccess.flags(Stream.concat(rules, others).toArray(Flag[]::new)),
+        RepositoryFlags.flags(Stream.concat(rules, others).toArray(Flag[]::new)),
         new Command.Body.Leaf(new ArgumentCount.Any(), ExpireVerb::run));
   }
 
   private static ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     Optional<Keep> keep = keep(call);
-    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+    try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog catalog = access.catalog();
       List<Folder> folders = chosen(call, catalog);
       Expiry expiry = new Expiry(catalog, Instant.now());
@@ -102,7 +103,7 @@ final class ExpireVerb {
       }
     }
     if (!call.isOn("confirm")) {
-      PastPoint.note(call, "a dry run: nothing was changed; to do it, add --confirm");
+      RemarkPrinter.note(call, "a dry run: nothing was changed; to do it, add --confirm");
     }
     return ExitCode.DONE;
   }

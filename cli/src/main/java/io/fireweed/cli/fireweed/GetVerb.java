@@ -6,14 +6,14 @@ import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.Json;
-import io.fireweed.cli.print.Printable;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.point.OpenPoint;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.HexFormat;
@@ -25,7 +25,7 @@ final class GetVerb implements Action {
       Shows one key as it stood at a revision.
 
       """
-          + PastPoint.DETAILS
+          + PastFlags.DETAILS
           + """
 
           JSON, stable: key, key_base64, create_revision, mod_revision, version, lease (hexadecimal, 0
@@ -50,28 +50,29 @@ final class GetVerb implements Action {
         "POINT KEY",
         "Shows one key at any revision",
         DETAILS,
-        RepositoryPoint.flags(
-            PastPoint.revisionFlag(),
+        PointFlags.flags(
+            PastFlags.revisionFlag(),
             Flag.onOff("value-only", "write the bytes of the value only"),
-            PastPoint.hexFlag(),
-            PastPoint.skipHashCheckFlag()),
-        new Command.Body.Leaf(ArgumentCount.exactly(2), UnpackingDisk.through(GetVerb::new)));
+            PastFlags.hexFlag(),
+            PastFlags.skipHashCheckFlag()),
+        new Command.Body.Leaf(ArgumentCount.exactly(2), PointFlags.unpacking(GetVerb::new)));
   }
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    Bytes key = PastPoint.key(call, 1);
+    Bytes key = PastFlags.key(call, 1);
     PrintStream out = call.terminal().out();
-    try (PastPoint point = PastPoint.open(disk, call, 0)) {
+    try (OpenPoint point = PastFlags.open(disk, call, 0)) {
       KeyValue row =
           point
               .history()
               .find(key, point.revision())
-              .orElseThrow(() -> point.unlessIncomplete(absent(call, key, point.revision())));
+              .orElseThrow(
+                  () -> PastFlags.unlessIncomplete(point, absent(call, key, point.revision())));
       if (call.isOn("value-only")) {
         out.writeBytes(row.value().toArray());
-        return point.exitCode();
+        return PastFlags.exitCode(point);
       }
       switch (format) {
         case TABLE -> print(row, out);
@@ -81,7 +82,7 @@ final class GetVerb implements Action {
           out.println(json.end());
         }
       }
-      return point.exitCode();
+      return PastFlags.exitCode(point);
     }
   }
 

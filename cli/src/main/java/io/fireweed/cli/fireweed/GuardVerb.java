@@ -44,7 +44,7 @@ final class GuardVerb {
         "[-c FILE]",
         "Keeps a member of a replaced cluster from starting",
         DETAILS,
-        RepositoryAccess.flags(ThisMachine.idFlag()),
+        RepositoryFlags.flags(ThisMachine.idFlag()),
         new Command.Body.Leaf(ArgumentCount.exactly(0), GuardVerb::run));
   }
 
@@ -63,7 +63,7 @@ final class GuardVerb {
         guard.remember(plans, Instant.now());
       }
     } catch (IOException | RuntimeException failure) {
-      PastPoint.note(
+      RemarkPrinter.note(
           call, (objection.isEmpty() ? "etcd may start: " : "") + Failures.message(failure));
     }
     if (objection.isPresent()) {
@@ -86,10 +86,10 @@ final class GuardVerb {
     try {
       return reading.get(STORE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException silent) {
-      PastPoint.note(
+      RemarkPrinter.note(
           call, unless + "the store did not answer within " + STORE_LIMIT.toSeconds() + " s");
     } catch (ExecutionException failure) {
-      PastPoint.note(
+      RemarkPrinter.note(
           call, unless + Failures.message(Objects.requireNonNullElse(failure.getCause(), failure)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -9,6 +9,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.RewordingStream;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.recovery.point.BadRequestException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -31,13 +32,18 @@ record Hints(Action verb) implements Action {
           new Invocation(call.path(), call.arguments(), call.afterDash(), call.flags(), terminal));
     } catch (Fault | CommandFailure | IOException | UncheckedIOException failure) {
       return Failures.tell(failure, Dialect.FIREWEED, terminal);
+    } catch (BadRequestException mistake) {
+      return Failures.tell(
+          new CommandFailure(ExitCode.USAGE, String.valueOf(mistake.getMessage())),
+          Dialect.FIREWEED,
+          terminal);
     }
   }
 
   /// {@return where a call that goes through several clusters tells what concerns one of them}
   static Terminal about(String cluster, Invocation call) {
     Map<String, String> given = new HashMap<>(call.flags().given());
-    given.put(RepositoryAccess.CLUSTER, cluster);
+    given.put(RepositoryFlags.CLUSTER, cluster);
     return advising(
         new Invocation(
             call.path(),

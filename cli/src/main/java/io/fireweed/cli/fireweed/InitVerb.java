@@ -76,7 +76,7 @@ final class InitVerb {
     Optional<Settings> settings =
         call.arguments().isEmpty() || call.isGiven(Configuration.FLAG)
             ? Optional.of(Configuration.read(call))
-            : RepositoryAccess.usualSettings(call, call.arguments().getFirst());
+            : RepositoryFlags.usualSettings(call, call.arguments().getFirst());
     String location =
         call.arguments().isEmpty()
             ? settings.orElseThrow().repository()
@@ -94,7 +94,7 @@ final class InitVerb {
         requireUnused(store);
       }
       boolean isNew = !repository.isInitialized();
-      StoreProbe.run(store, call.terminal().err());
+      RepositoryFlags.probe(call, store);
       handOver(call, format, kit, isNew);
       repository.initialize(Instant.now());
       call.terminal()

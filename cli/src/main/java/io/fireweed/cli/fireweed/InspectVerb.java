@@ -7,7 +7,6 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.Json;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.raftlog.RaftSnapshot;
@@ -63,7 +62,7 @@ final class InspectVerb implements Action {
             Flag.string("bucket", "", "a db: show the rows of a bucket"),
             Flag.onOff("records", "a WAL: list every record"),
             Flag.uint("limit", 0, "stop after that many lines of a list, 0 for all")),
-        new Command.Body.Leaf(ArgumentCount.exactly(1), UnpackingDisk.through(InspectVerb::new)));
+        new Command.Body.Leaf(ArgumentCount.exactly(1), PointFlags.unpacking(InspectVerb::new)));
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.cli.print.Json;
-import io.fireweed.cli.print.Printable;
 import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.text.Printable;
+import io.fireweed.format.wire.Bytes;
+import java.util.Base64;
 
 /// How a row of the history looks, the same in every verb.
 final class KeyPrinter {
@@ -13,7 +15,7 @@ final class KeyPrinter {
 
   /// Adds the members of a row to an open object, the value too.
   static void describe(Json json, KeyValue row) {
-    Printable.json(json, "key", row.key());
+    describe(json, "key", row.key());
     describeState(json, row);
   }
 
@@ -24,7 +26,13 @@ final class KeyPrinter {
     json.name("version").value(row.version());
     json.name("lease").value(lease(row.lease()));
     json.name("value_bytes").value(row.value().length());
-    Printable.json(json, "value", row.value());
+    describe(json, "value", row.value());
+  }
+
+  /// Adds the members `name` (text; left out if the bytes are not UTF-8) and `name_base64`.
+  static void describe(Json json, String name, Bytes bytes) {
+    bytes.findUtf8().ifPresent(text -> json.name(name).value(text));
+    json.name(name + "_base64").value(Base64.getEncoder().encodeToString(bytes.toArray()));
   }
 
   /// {@return the lease id in hexadecimal as etcdctl prints it, `0` for none}

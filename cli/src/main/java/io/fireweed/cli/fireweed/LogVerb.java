@@ -5,13 +5,13 @@ import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.Json;
-import io.fireweed.cli.print.Printable;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.history.KeyEvent;
+import io.fireweed.recovery.point.OpenPoint;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,7 +27,7 @@ final class LogVerb implements Action {
       not be the first event.
 
       """
-          + PastPoint.DETAILS
+          + PastFlags.DETAILS
           + """
 
           JSON, stable, one object an event: revision, sub, event (put or delete), key, key_base64; for
@@ -52,23 +52,23 @@ final class LogVerb implements Action {
         "POINT KEY",
         "Shows the history of one key",
         DETAILS,
-        RepositoryPoint.flags(PastPoint.hexFlag(), PastPoint.skipHashCheckFlag()),
-        new Command.Body.Leaf(ArgumentCount.exactly(2), UnpackingDisk.through(LogVerb::new)));
+        PointFlags.flags(PastFlags.hexFlag(), PastFlags.skipHashCheckFlag()),
+        new Command.Body.Leaf(ArgumentCount.exactly(2), PointFlags.unpacking(LogVerb::new)));
   }
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    Bytes key = PastPoint.key(call, 1);
+    Bytes key = PastFlags.key(call, 1);
     PrintStream out = call.terminal().out();
     AtomicLong shown = new AtomicLong();
-    try (PastPoint point = PastPoint.open(disk, call, 0)) {
+    try (OpenPoint point = PastFlags.open(disk, call, 0)) {
       point
           .history()
           .compactRevision()
           .ifPresent(
               compacted ->
-                  PastPoint.note(
+                  RemarkPrinter.note(
                       call, "events below revision " + compacted + " may be compacted away"));
       point
           .history()
@@ -88,11 +88,12 @@ final class LogVerb implements Action {
                 }
               });
       if (shown.get() == 0) {
-        throw point.unlessIncomplete(
+        throw PastFlags.unlessIncomplete(
+            point,
             new NotFoundException(
                 "key " + Printable.text(key) + ": expected in the history, found no event"));
       }
-      return point.exitCode();
+      return PastFlags.exitCode(point);
     }
   }
 
@@ -121,7 +122,7 @@ final class LogVerb implements Action {
       }
       case KeyEvent.Tombstone(_, var key) -> {
         json.name("event").value("delete");
-        Printable.json(json, "key", key);
+        KeyPrinter.describe(json, "key", key);
       }
     }
     return json.end();

@@ -6,12 +6,12 @@ import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.Json;
-import io.fireweed.cli.print.Printable;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.text.Printable;
 import io.fireweed.recovery.history.Moment;
 import io.fireweed.recovery.history.MomentCursor;
+import io.fireweed.recovery.point.OpenPoint;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,7 +26,7 @@ final class LsVerb implements Action {
       often they were written since they were created, the size of the value, the key.
 
       """
-          + PastPoint.DETAILS
+          + PastFlags.DETAILS
           + """
 
           JSON, stable, one object a key: key, key_base64, create_revision, mod_revision, version, lease
@@ -50,22 +50,22 @@ final class LsVerb implements Action {
         "POINT [PREFIX]",
         "Lists the keys at any revision",
         DETAILS,
-        RepositoryPoint.flags(
-            PastPoint.revisionFlag(),
+        PointFlags.flags(
+            PastFlags.revisionFlag(),
             Flag.uint("limit", 0, "stop after that many keys, 0 for all"),
             Flag.onOff("values", "show the values too"),
-            PastPoint.hexFlag(),
-            PastPoint.skipHashCheckFlag()),
-        new Command.Body.Leaf(new ArgumentCount.Between(1, 2), UnpackingDisk.through(LsVerb::new)));
+            PastFlags.hexFlag(),
+            PastFlags.skipHashCheckFlag()),
+        new Command.Body.Leaf(new ArgumentCount.Between(1, 2), PointFlags.unpacking(LsVerb::new)));
   }
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    KeyRange range = KeyRange.ofPrefix(PastPoint.prefix(call, 1));
+    KeyRange range = KeyRange.ofPrefix(PastFlags.prefix(call, 1));
     long limit = call.number("limit");
     PrintStream out = call.terminal().out();
-    try (PastPoint point = PastPoint.open(disk, call, 0);
+    try (OpenPoint point = PastFlags.open(disk, call, 0);
         Moment moment = point.history().at(point.revision(), range)) {
       MomentCursor keys = moment.cursor();
       long shown = 0;
@@ -81,9 +81,9 @@ final class LsVerb implements Action {
         }
       }
       if (shown == 0) {
-        PastPoint.note(call, "no key at revision " + point.revision() + " in that range");
+        RemarkPrinter.note(call, "no key at revision " + point.revision() + " in that range");
       }
-      return point.exitCode();
+      return PastFlags.exitCode(point);
     }
   }
 
@@ -104,7 +104,7 @@ final class LsVerb implements Action {
       KeyPrinter.describe(json, keys.row());
       return json.end();
     }
-    Printable.json(json, "key", keys.key());
+    KeyPrinter.describe(json, "key", keys.key());
     json.name("create_revision").value(keys.createRevision());
     json.name("mod_revision").value(keys.modRevision());
     json.name("version").value(keys.version());

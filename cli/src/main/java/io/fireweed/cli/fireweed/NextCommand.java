@@ -63,8 +63,8 @@ record NextCommand(PrintedCommand printed, CallFacts facts, Machine machine) {
     Stream<String> common =
         Stream.of(
             Configuration.FLAG,
-            RepositoryAccess.IDENTITY,
-            RepositoryAccess.CLUSTER,
+            RepositoryFlags.IDENTITY,
+            RepositoryFlags.CLUSTER,
             ThisMachine.ID,
             FROM,
             HISTORY);
@@ -90,7 +90,7 @@ record NextCommand(PrintedCommand printed, CallFacts facts, Machine machine) {
   private Optional<String> findValue(String flag) {
     return switch (flag) {
       case Configuration.FLAG -> facts.findGiven(flag).filter(_ -> !isOfNewRepository());
-      case RepositoryAccess.IDENTITY -> facts.findIdentity();
+      case RepositoryFlags.IDENTITY -> facts.findIdentity();
       case ThisMachine.ID -> facts.findGiven(flag).filter(_ -> machine == Machine.THIS);
       case FROM ->
           facts

@@ -23,6 +23,7 @@ import io.fireweed.recovery.node.Orders;
 import io.fireweed.recovery.node.Outcome;
 import io.fireweed.recovery.node.Patience;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -100,7 +101,7 @@ final class NodeVerbs {
                 "[--all]",
                 "Waits until members are in and equal",
                 WAIT,
-                RepositoryPoint.flags(
+                PointFlags.flags(
                     Flag.onOff("all", "wait for every member"),
                     otherHistoryFlag(),
                     timeoutFlag(),
@@ -111,7 +112,7 @@ final class NodeVerbs {
                 "",
                 "Shows every machine of the newest plan",
                 "As fireweed recover status, for the configured repository.\n",
-                RepositoryAccess.flags(),
+                RepositoryFlags.flags(),
                 new Command.Body.Leaf(
                     ArgumentCount.exactly(0), call -> RecoverVerb.status(call, ""))),
             GuardVerb.command()));
@@ -138,7 +139,7 @@ final class NodeVerbs {
         "[-c FILE]",
         summary,
         details + SHARED,
-        RepositoryPoint.flags(
+        PointFlags.flags(
             Stream.of(
                     RecoverVerb.decisionFlags(),
                     own,
@@ -206,9 +207,9 @@ final class NodeVerbs {
             copy.isPresent() ? Orders.Access.COPY : Orders.Access.SHARED,
             role == Orders.Role.JOIN ? kin(call) : Orders.Kin.OF_THE_BACKUPS);
     Outcome outcome;
-    try (RepositoryAccess access =
-            RepositoryAccess.open(call, copy, Optional.of(Configuration.read(call)));
-        Scratch scratch = RepositoryAccess.scratch(call);
+    try (OpenRepository access =
+            RepositoryFlags.open(call, copy, Optional.of(Configuration.read(call)));
+        Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       outcome =
           new NodeRecovery(
@@ -269,12 +270,12 @@ final class NodeVerbs {
   private static ExitCode await(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     Machine machine = machine(call, Configuration.read(call));
-    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+    try (OpenRepository access = RepositoryFlags.open(call)) {
       Optional<Plans> plans = Optional.empty();
       try {
         plans = Optional.of(new Plans(access.repository(), machine.cluster().name()));
       } catch (Fault | IOException unreachable) {
-        PastPoint.note(
+        RemarkPrinter.note(
             call,
             "going by the members and this directory alone: " + Failures.message(unreachable));
       }

@@ -11,6 +11,7 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +49,7 @@ final class PointsVerb {
         "[REPO]",
         "Shows what a repository can restore",
         DETAILS,
-        RepositoryAccess.flags(
+        RepositoryFlags.flags(
             Flag.duration(MAX_AGE, "0s", "end with 3 if the newest point is older")),
         new Command.Body.Leaf(new ArgumentCount.Between(0, 1), PointsVerb::run));
   }
@@ -59,7 +60,7 @@ final class PointsVerb {
         Optional.of(call.duration(MAX_AGE)).filter(_ -> call.isGiven(MAX_AGE));
     List<String> problems = new ArrayList<>();
     List<String> hints = new ArrayList<>();
-    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+    try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog all = access.catalog();
       all.damage().forEach(text -> call.terminal().err().println("warning: " + text));
       if (call.arguments().isEmpty() && access.cluster().isEmpty()) {

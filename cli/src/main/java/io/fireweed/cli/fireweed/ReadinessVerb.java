@@ -7,6 +7,7 @@ import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.print.Json;
 import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.node.Readiness;
+import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -32,13 +33,13 @@ final class ReadinessVerb {
     WriteOut format = WriteOut.of(call);
     Machine machine = NodeVerbs.machine(call, Configuration.read(call));
     List<Readiness.Item> items;
-    try (RepositoryAccess access = RepositoryAccess.open(call);
-        Scratch scratch = RepositoryAccess.scratch(call);
+    try (OpenRepository access = RepositoryFlags.open(call);
+        Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       items =
           new Readiness(machine, access.repository(), Instant.now())
               .examine(
-                  () -> StoreProbe.run(access.repository().store(), call.terminal().err()),
+                  () -> RepositoryFlags.probe(call, access.repository().store()),
                   RecoverVerb.given(call, "history"),
                   scratch,
                   progress);

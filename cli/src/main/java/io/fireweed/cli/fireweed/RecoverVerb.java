@@ -22,6 +22,7 @@ import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.repository.OpenRepository;
 import io.fireweed.recovery.restore.MembersFile;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
@@ -77,7 +78,7 @@ final class RecoverVerb {
         "[status|cancel] REPO",
         "Writes or shows the plan by which machines recover together",
         DETAILS,
-        RepositoryPoint.flags(Stream.concat(own, decisionFlags()).toArray(Flag[]::new)),
+        PointFlags.flags(Stream.concat(own, decisionFlags()).toArray(Flag[]::new)),
         new Command.Body.Leaf(new ArgumentCount.Between(0, 2), RecoverVerb::run));
   }
 
@@ -130,7 +131,7 @@ final class RecoverVerb {
     };
   }
 
-  private static Plans plans(RepositoryAccess access, Catalog catalog) throws IOException {
+  private static Plans plans(OpenRepository access, Catalog catalog) throws IOException {
     String cluster = catalog.ofCluster(access.cluster()).clusters().getFirst();
     if (cluster.isEmpty() || cluster.contains("/")) {
       throw new RefusedException(
@@ -144,7 +145,7 @@ final class RecoverVerb {
   /// @param id empty for the newest plan, or those that were opened at once
   static ExitCode status(Invocation call, String id) throws IOException {
     PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call));
-    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+    try (OpenRepository access = RepositoryFlags.open(call)) {
       for (Plan plan : newest(plans(access, access.catalog()), id)) {
         printer.print(plan);
       }
@@ -167,7 +168,7 @@ final class RecoverVerb {
 
   private static ExitCode cancel(Invocation call) throws IOException {
     PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call));
-    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+    try (OpenRepository access = RepositoryFlags.open(call)) {
       for (Plan plan : newest(plans(access, sealable(access)), call.text(ID))) {
         if (call.isGiven("lost")) {
           plan.abandon(call.list("lost"));
@@ -181,8 +182,8 @@ final class RecoverVerb {
   }
 
   /// The machines would refuse a step without the seal of an encrypted repository.
-  private static Catalog sealable(RepositoryAccess access) throws IOException {
-    Catalog catalog = access.catalog().ofCluster(access.cluster());
+  private static Catalog sealable(OpenRepository access) throws IOException {
+    Catalog catalog = access.catalogOfOne();
     if (!catalog.repository().keys().hasLinkKey()
         && catalog.folders().stream()
             .flatMap(folder -> folder.findNewest().stream())
@@ -202,7 +203,7 @@ final class RecoverVerb {
     }
     PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call));
     Decisions decisions = decisions(call);
-    try (RepositoryAccess access = RepositoryAccess.open(call)) {
+    try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog catalog = sealable(access);
       Plans plans = plans(access, catalog);
       Optional<Plan> plan = plans.findOpen(Instant.now());
@@ -260,7 +261,7 @@ final class RecoverVerb {
                         "--at expected latest, proven, rev:N or a time, found " + at));
     Optional<List<Peer>> members =
         call.isGiven("members") ? Optional.of(members(call)) : Optional.empty();
-    try (Scratch scratch = RepositoryAccess.scratch(call);
+    try (Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       return new Drafting(new Backups(catalog, plans.cluster(), scratch, progress), plans)
           .draft(moment, given(call, "history"), members, given(call, "founder"), Instant.now());
@@ -273,7 +274,7 @@ final class RecoverVerb {
       if (file.token().isPresent()
           || file.members().stream()
               .anyMatch(member -> member.dir().isPresent() || member.walDir().isPresent())) {
-        PastPoint.note(
+        RemarkPrinter.note(
             call,
             "the token is the plan's id, and directories are those of each machine's configuration");
       }

@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Table;
 import io.fireweed.format.text.Humanize;
@@ -20,9 +21,9 @@ import java.util.Optional;
 final class RestorePrinter {
   private final PrintStream out;
   private final WriteOut format;
-  private final Optional<RepositoryPoint> point;
+  private final Optional<BuiltPoint> point;
 
-  RestorePrinter(PrintStream out, WriteOut format, Optional<RepositoryPoint> point) {
+  RestorePrinter(PrintStream out, WriteOut format, Optional<BuiltPoint> point) {
     this.point = point;
     this.out = out;
     this.format = format;
@@ -111,7 +112,7 @@ final class RestorePrinter {
     out.println(
         "          restoring the same snapshot to the same addresses again needs another --token");
     point.ifPresent(
-        one -> out.println("point     revision " + one.built().revision() + ", " + one.worth()));
+        one -> out.println("point     revision " + one.revision() + ", " + PointWorth.words(one)));
     out.println("bump      " + describe(plan.bump()));
   }
 
@@ -145,7 +146,7 @@ final class RestorePrinter {
     }
     json.end().name("snapshot_revision").value(snapshotRevision);
     json.name("revision").value(revision).name("db_size").value(dbBytes);
-    point.ifPresent(one -> one.describe(json));
+    point.ifPresent(one -> PointWorth.describe(json, one));
     json.name("remarks").beginArray();
     remarks.forEach(remark -> json.value(remark.text()));
     return json.end();

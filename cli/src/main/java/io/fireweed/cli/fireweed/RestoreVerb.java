@@ -1,39 +1,34 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.archive.point.AutoBump;
-import io.fireweed.archive.point.PointRequest;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
-import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.command.ProgressLine;
-import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.RevisionWarning;
 import io.fireweed.format.disk.Disk;
-import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.HumanText;
+import io.fireweed.format.text.RawWords;
 import io.fireweed.host.Progress;
-import io.fireweed.recovery.directory.RevisionCeiling;
-import io.fireweed.recovery.restore.ArchiveRestore;
+import io.fireweed.recovery.point.PointName;
+import io.fireweed.recovery.point.PointOpener;
+import io.fireweed.recovery.point.PointRestore;
+import io.fireweed.recovery.point.RestoreSource;
 import io.fireweed.recovery.restore.Bump;
 import io.fireweed.recovery.restore.MembersFile;
 import io.fireweed.recovery.restore.Proof;
 import io.fireweed.recovery.restore.Remark;
 import io.fireweed.recovery.restore.Restore;
-import io.fireweed.recovery.restore.RestoreOutcome;
 import io.fireweed.recovery.restore.RestorePlan;
 import io.fireweed.recovery.restore.RestorePreview;
 import io.fireweed.recovery.restore.RestoreReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -84,8 +79,8 @@ final class RestoreVerb implements Action {
         "restore",
         "POINT --members MEMBERS --output-dir DIR",
         "Builds all members of a new cluster from a snapshot",
-        DETAILS + "\n" + RepositoryPoint.DETAILS,
-        RepositoryPoint.flags(
+        DETAILS + "\n" + PointFlags.DETAILS,
+        PointFlags.flags(
             Flag.string("members", "", "members.yaml, or `name=url,...`").required(),
             Flag.string("output-dir", ".", "where members without a dir of their own go"),
             Flag.string(
@@ -103,115 +98,58 @@ final class RestoreVerb implements Action {
                 "accept-damage",
                 "restore what is left of a snapshot whose rows are damaged or missing"),
             Flag.onOff("plan", "say what would be done, write nothing")),
-        new Command.Body.Leaf(ArgumentCount.exactly(1), UnpackingDisk.through(RestoreVerb::new)));
+        new Command.Body.Leaf(ArgumentCount.exactly(1), PointFlags.unpacking(RestoreVerb::new)));
   }
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    Optional<RepositoryPoint.Name> name = RepositoryPoint.findName(call, 0);
+    try (PointRestore restore = prepare(call)) {
+      RestorePrinter printer = new RestorePrinter(call.terminal().out(), format, restore.built());
+      RevisionWarning warning =
+          new RevisionWarning(restore.plan().bump(), RevisionWarning.Words.FIREWEED);
+      if (call.isOn("plan")) {
+        RestorePreview preview = restore.preview();
+        printer.print(preview);
+        warning.tell(preview.keyspace(), call.terminal().err());
+        return PointWorth.exitCode(restore.built(), code(preview.remarks()));
+      }
+      RestoreReport report = restore.execute();
+      warning.tell(report.keyspace(), call.terminal().err());
+      printer.print(report);
+      return PointWorth.exitCode(restore.built(), code(report.remarks()));
+    }
+  }
+
+  private PointRestore prepare(Invocation call) throws IOException {
+    PointOpener opener = PointFlags.opener(disk, call);
+    Optional<PointName.InRepository> name = PointFlags.findInRepository(call, 0);
     if (name.isPresent()) {
-      return fromRepository(call, format, name.get());
+      RestorePlan members = plan(call, Path.of("point"), proof(call, false));
+      // A place that is taken is told before a mistake in --bump.
+      new Restore(disk, Progress.NONE).requireFree(members);
+      return PointRestore.of(opener, name.get(), evidence(call), members, givenBump(call, "auto"));
     }
-    RestoreSource source = RestoreSource.of(disk, call, call.pathArgument(0));
-    return restore(
-        call,
-        format,
-        plan(call, source.file(), proof(call, source.isDirectory())).withBump(bump(call, source)),
-        Optional.empty());
+    RestoreSource source =
+        new RestoreSource(disk, call.pathArgument(0), evidence(call), opener.listener());
+    return PointRestore.of(
+        opener,
+        source,
+        plan(call, source.file(), proof(call, source.isDirectory())),
+        givenBump(call, call.isGiven("evidence") ? "auto" : "none"));
   }
 
-  private ExitCode fromRepository(Invocation call, WriteOut format, RepositoryPoint.Name name)
-      throws IOException {
-    // Mistakes are told before gigabytes are fetched.
-    new Restore(disk, Progress.NONE).requireFree(plan(call, Path.of("point"), Proof.DIGEST));
-    Optional<Bump> given = givenBump(call, call.isGiven("bump") ? call.text("bump") : "auto");
-    try (RepositoryPoint point =
-        RepositoryPoint.build(
-            call,
-            name,
-            given.equals(Optional.of(new Bump.None()))
-                ? PointRequest.Shape.AS_IT_WAS
-                : PointRequest.Shape.COMPACTED,
-            call.isOn("accept-damage")
-                ? PointRequest.Dissent.ACCEPTED
-                : PointRequest.Dissent.REFUSED)) {
-      RestoreSource source = RestoreSource.of(disk, call, point.built().file());
-      RestorePlan plan = plan(call, source.file(), proof(call, false));
-      Restore.requireRoom(plan, point.built().contents().status().sizeBytes());
-      ArchiveRestore archive = new ArchiveRestore(point.catalog(), point.built());
-      Bump bump = given.isPresent() ? given.get() : autoBump(call, source, archive, plan);
-      return point.exitCode(restore(call, format, archive.with(plan, bump), Optional.of(point)));
-    }
-  }
-
-  private Bump autoBump(
-      Invocation call, RestoreSource source, ArchiveRestore archive, RestorePlan plan)
-      throws IOException {
-    long surviving =
-        call.isGiven("evidence")
-            ? RevisionCeiling.of(disk, source.file(), source.members(), source.evidence()).proven()
-            : 0;
-    AutoBump bump = archive.bump(plan, surviving, Instant.now());
-    call.terminal().err().println("bump: to revision " + bump.revision() + ": " + bump.reason());
-    if (plan.naming() == RestorePlan.Naming.GIVEN && plan.placements().size() > 1) {
-      call.terminal()
-          .err()
-          .println(
-              "warning: start all members from this one call: another may bump differently under the same token");
-    }
-    return new Bump.To(bump.revision());
-  }
-
-  /// The members stand, so a store that can only be read fails nothing.
-  private static void record(Invocation call, RepositoryPoint point, RestoreReport report) {
-    try {
-      new ArchiveRestore(point.catalog(), point.built())
-          .record(report.plan().cluster().id(), report.revision(), Instant.now());
-    } catch (Fault | IOException failure) {
-      call.terminal()
-          .err()
-          .println(
-              "warning: the restore was not recorded, so backups of the new cluster will count as another history: "
-                  + Failures.message(failure));
-    }
-  }
-
-  private ExitCode restore(
-      Invocation call, WriteOut format, RestorePlan plan, Optional<RepositoryPoint> point)
-      throws IOException {
-    RestorePrinter printer = new RestorePrinter(call.terminal().out(), format, point);
-    RevisionWarning warning = new RevisionWarning(plan.bump(), RevisionWarning.Words.FIREWEED);
-    if (call.isOn("plan")) {
-      RestorePreview preview = new Restore(disk, Progress.NONE).preview(plan);
-      printer.print(preview);
-      warning.tell(preview.keyspace(), call.terminal().err());
-      return code(preview.remarks());
-    }
-    RestoreOutcome outcome;
-    try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      outcome =
-          new Restore(disk, progress).execute(plan, point.map(from -> from.built().examination()));
-    }
-    RestoreReport report = requireRestored(plan, outcome);
-    point.ifPresent(from -> record(call, from, report));
-    warning.tell(report.keyspace(), call.terminal().err());
-    printer.print(report);
-    return code(report.remarks());
+  private static RestoreSource.Evidence evidence(Invocation call) {
+    return new RestoreSource.Evidence(
+        Optional.of(call.list("evidence").stream().map(RawWords::path).toList())
+            .filter(_ -> call.isGiven("evidence")),
+        call.list("wal-dir"));
   }
 
   private static ExitCode code(List<Remark> remarks) {
     return remarks.stream().anyMatch(remark -> remark.kind() == Remark.Kind.DAMAGED)
         ? ExitCode.DAMAGED
         : ExitCode.DONE;
-  }
-
-  private static RestoreReport requireRestored(RestorePlan plan, RestoreOutcome outcome) {
-    return switch (outcome) {
-      case RestoreOutcome.Restored(RestoreReport report) -> report;
-      case RestoreOutcome.DigestMissing missing -> throw missing.refusal(plan.source());
-      case RestoreOutcome.DigestMismatch mismatch -> throw mismatch.refusal(plan.source());
-    };
   }
 
   private static Proof proof(Invocation call, boolean isDirectory) {
@@ -270,37 +208,9 @@ final class RestoreVerb implements Action {
     return members;
   }
 
-  private Bump bump(Invocation call, RestoreSource source) throws IOException {
-    boolean hasEvidence = call.isGiven("evidence");
-    Optional<Bump> given =
-        givenBump(call, hasEvidence && !call.isGiven("bump") ? "auto" : call.text("bump"));
-    if (given.isPresent()) {
-      return given.get();
-    }
-    if (!hasEvidence && source.members().isEmpty()) {
-      throw new RefusedException(
-          "--bump auto expected evidence of the lost cluster, found only the snapshot itself",
-          "name what is left of its data directories with --evidence; if nothing is left:"
-              + " --bump "
-              + RevisionCeiling.MARGIN);
-    }
-    RevisionCeiling ceiling =
-        RevisionCeiling.of(disk, source.file(), source.members(), source.evidence());
-    call.terminal().err().println("bump: " + ceiling.told());
-    if (hasEvidence && ceiling.later().isPresent()) {
-      call.terminal()
-          .err()
-          .println(
-              "warning: "
-                  + ceiling.later().get()
-                  + " goes further than what is restored; to get later writes too:"
-                  + " fireweed salvage DIR... --output FILE");
-    }
-    return new Bump.To(ceiling.target());
-  }
-
-  /// {@return the bump that a word says; nothing for auto}
-  private static Optional<Bump> givenBump(Invocation call, String word) {
+  /// {@return the bump that the flag says, or else `usual`; nothing for auto}
+  private static Optional<Bump> givenBump(Invocation call, String usual) {
+    String word = call.isGiven("bump") ? call.text("bump") : usual;
     if (call.isGiven("evidence") && !word.equals("auto")) {
       throw usage("--evidence", "--bump auto, which looks at it", "--bump " + word);
     }

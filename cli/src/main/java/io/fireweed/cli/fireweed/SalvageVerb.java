@@ -8,7 +8,6 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
-import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
@@ -78,8 +77,7 @@ final class SalvageVerb implements Action {
             walDirFlag(),
             Flag.onOff("plan", "decide and print, but write nothing")),
         new Command.Body.Leaf(
-            new ArgumentCount.Between(1, MAX_DIRECTORIES),
-            UnpackingDisk.through(SalvageVerb::new)));
+            new ArgumentCount.Between(1, MAX_DIRECTORIES), PointFlags.unpacking(SalvageVerb::new)));
   }
 
   static Flag uncommittedFlag() {

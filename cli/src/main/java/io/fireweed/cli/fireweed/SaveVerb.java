@@ -24,6 +24,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,7 +75,7 @@ final class SaveVerb {
             Flag.string("key", "", "the client's key `file`"),
             Flag.string("user", "", "act as this `name`, with the password in ETCDCTL_PASSWORD"),
             Flag.string(
-                RepositoryAccess.CLUSTER,
+                RepositoryFlags.CLUSTER,
                 "",
                 "the cluster's `name`, in REPO and in the configuration"),
             Configuration.flag(),
@@ -86,12 +87,12 @@ final class SaveVerb {
     long began = System.nanoTime();
     WriteOut format = WriteOut.of(call);
     String target = call.arguments().getFirst();
-    boolean isRepository = RepositoryAccess.isRepository(target);
+    boolean isRepository = OpenRepository.isRepository(target);
     boolean isConfigured =
         call.isGiven(Configuration.FLAG)
             || (told(call, ENDPOINTS).isEmpty() && Configuration.isFilledIn(call))
             || (!call.isGiven(ENDPOINTS)
-                && RepositoryAccess.usualSettings(call, target).isPresent());
+                && RepositoryFlags.usualSettings(call, target).isPresent());
     Settings settings =
         isConfigured ? Configuration.read(call) : unconfigured(call, target, isRepository);
     List<Settings.Cluster> clusters = BackupVerb.clusters(call, settings);
@@ -166,7 +167,7 @@ final class SaveVerb {
   }
 
   private static Settings unconfigured(Invocation call, String target, boolean isRepository) {
-    String name = call.text(RepositoryAccess.CLUSTER);
+    String name = call.text(RepositoryFlags.CLUSTER);
     if (isRepository && name.isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,

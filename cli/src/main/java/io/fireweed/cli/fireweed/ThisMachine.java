@@ -35,7 +35,7 @@ final class ThisMachine {
         String id = Files.isReadable(file) ? String.join("", Files.readAllLines(file)).strip() : "";
         if (!id.isEmpty() && !id.equals("uninitialized")) {
           if (file.endsWith("hostname")) {
-            PastPoint.note(
+            RemarkPrinter.note(
                 call,
                 "this machine has no id, so its host name is taken; if that changes, as in a container, set machine-id");
           }

@@ -7,7 +7,6 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.Json;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.text.Humanize;
@@ -60,7 +59,7 @@ record V2MigrateVerb(Disk disk) implements Action {
                 "collisions", "ask", "whose value stays if both APIs have a key: `ask|v2|v3`")),
         new Command.Body.Leaf(
             new ArgumentCount.Between(1, SalvageVerb.MAX_DIRECTORIES),
-            UnpackingDisk.through(V2MigrateVerb::new)));
+            PointFlags.unpacking(V2MigrateVerb::new)));
   }
 
   @Override

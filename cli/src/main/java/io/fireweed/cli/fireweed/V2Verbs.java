@@ -5,10 +5,9 @@ import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.Json;
-import io.fireweed.cli.print.Printable;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.v2.StoreNode;
@@ -80,7 +79,7 @@ final class V2Verbs {
                 "system", "the whole store: /0 members, /1 keys, /2 users with password hashes")),
         new Command.Body.Leaf(
             new ArgumentCount.Between(1 + keys, SalvageVerb.MAX_DIRECTORIES + keys),
-            UnpackingDisk.through(
+            PointFlags.unpacking(
                 disk ->
                     call -> new V2Verbs(disk, call, call.arguments().size() - keys).run(work))));
   }
@@ -157,7 +156,7 @@ final class V2Verbs {
 
   private Json describe(StoreNode node) {
     Json json = new Json().beginObject();
-    Printable.json(json, "key", node.pathFrom(top));
+    KeyPrinter.describe(json, "key", node.pathFrom(top));
     json.name("dir").value(node.isDirectory()).name("hidden").value(node.isHidden());
     json.name("created_index").value(node.createdIndex());
     json.name("modified_index").value(node.modifiedIndex());
@@ -168,7 +167,7 @@ final class V2Verbs {
               source.time().ifPresent(time -> json.name("ttl").value(time.secondsUntil(expiry)));
             });
     if (!node.isDirectory()) {
-      Printable.json(json, "value", node.value());
+      KeyPrinter.describe(json, "value", node.value());
     }
     return json;
   }

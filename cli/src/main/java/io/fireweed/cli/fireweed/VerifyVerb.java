@@ -1,6 +1,6 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -8,13 +8,9 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.packed.UnpackingDisk;
 import io.fireweed.cli.print.Json;
-import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.Finding;
-import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.bbolt.TreeCounts;
-import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.SnapshotImage.Digest;
@@ -22,9 +18,9 @@ import io.fireweed.format.schema.check.SchemaFinding;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.text.Humanize;
-import io.fireweed.host.verify.Verification;
 import io.fireweed.host.verify.VerifyReport;
-import io.fireweed.recovery.history.History;
+import io.fireweed.recovery.point.PointVerification;
+import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Locale;
@@ -68,14 +64,14 @@ final class VerifyVerb implements Action {
         "verify",
         "POINT|REPO",
         "Proves a snapshot, a db, a data directory's db or a repository",
-        DETAILS + "\n" + RepositoryPoint.DETAILS,
-        RepositoryPoint.flags(
+        DETAILS + "\n" + PointFlags.DETAILS,
+        PointFlags.flags(
             Flag.string(
                 RepositoryVerification.SUBSET,
                 "100%",
                 "of a REPO read only a random `share` of the objects")),
         new Command.Body.Leaf(
-            new ArgumentCount.Between(0, 1), UnpackingDisk.through(VerifyVerb::new)));
+            new ArgumentCount.Between(0, 1), PointFlags.unpacking(VerifyVerb::new)));
   }
 
   @Override
@@ -90,64 +86,35 @@ final class VerifyVerb implements Action {
       return RepositoryVerification.run(call);
     }
     String word = call.arguments().getFirst();
-    if (!word.matches(".*@[^/]*") && RepositoryAccess.isRepository(word)) {
+    if (!word.matches(".*@[^/]*") && OpenRepository.isRepository(word)) {
       return RepositoryVerification.run(call);
     }
     if (call.isGiven(RepositoryVerification.SUBSET)) {
       throw new CommandFailure(ExitCode.USAGE, "--subset expected a whole REPO, found one POINT");
     }
-    Optional<RepositoryPoint.Name> name = RepositoryPoint.findName(call, 0);
-    if (name.isPresent()) {
-      try (RepositoryPoint point =
-          RepositoryPoint.build(
-              call, name.get(), PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
-        return point.exitCode(
-            tell(Verification.of(disk, point.built().file()), Optional.of(point), format, call));
-      }
-    }
-    Point point = Point.of(disk, word);
-    if (point.isDirectory()) {
-      MemberDir.of(point.given()).requireFree(disk);
-    }
-    PastPoint.noteLog(disk, call, point);
-    return tell(at(point, Verification.of(disk, point.file())), Optional.empty(), format, call);
+    return tell(PointFlags.opener(disk, call).verify(PointFlags.name(disk, call, 0)), format, call);
   }
 
-  private static ExitCode tell(
-      VerifyReport report, Optional<RepositoryPoint> point, WriteOut format, Invocation call) {
+  private static ExitCode tell(PointVerification verified, WriteOut format, Invocation call) {
+    VerifyReport report = verified.report();
+    Optional<BuiltPoint> point = verified.built();
     PrintStream out = call.terminal().out();
     String name = point.isPresent() ? call.arguments().getFirst() : report.path().toString();
     switch (format) {
       case TABLE -> {
         print(name, report, out);
         out.println(
-            "verdict    " + verdict(report) + point.map(one -> "; " + one.worth()).orElse(""));
+            "verdict    "
+                + verdict(report)
+                + point.map(one -> "; " + PointWorth.words(one)).orElse(""));
       }
       case JSON -> {
         Json json = json(name, report);
-        point.ifPresent(one -> one.describe(json));
+        point.ifPresent(one -> PointWorth.describe(json, one));
         out.println(json.end());
       }
     }
-    return report.isSound() ? ExitCode.DONE : ExitCode.DAMAGED;
-  }
-
-  /// {@return the report with the HashKV of the moment that was named}
-  private VerifyReport at(Point point, VerifyReport report) throws IOException {
-    if (point.revision().isEmpty() || report.hashKv().isEmpty()) {
-      return report;
-    }
-    HashKv newest = report.hashKv().get();
-    long revision =
-        History.requireReadable(
-            point.file(),
-            point.revision().getAsLong(),
-            newest.compactRevision(),
-            newest.hashRevision());
-    try (DbFile file = DbFile.open(disk, point.file());
-        ReadTx tx = file.read()) {
-      return report.with(HashKv.compute(tx, revision));
-    }
+    return verified.isSound() ? ExitCode.DONE : ExitCode.DAMAGED;
   }
 
   private static void print(String name, VerifyReport report, PrintStream out) {

@@ -7,7 +7,6 @@ import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.etcdutl.EtcdUtl;
-import io.fireweed.cli.packed.Packing;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.format.text.RawWords;
 import java.io.ByteArrayOutputStream;
@@ -60,8 +59,7 @@ class PackedSnapshotTest {
 
   /// The same snapshot, packed by zstd itself.
   private Path zstd(String name) throws IOException {
-    try (InputStream in =
-        Packing.class.getResourceAsStream("/io/fireweed/cli/packed/v34-snapshot.db.zst")) {
+    try (InputStream in = Fixtures.class.getResourceAsStream("/packed/v34-snapshot.db.zst")) {
       return Files.write(scratch.resolve(name), requireNonNull(in).readAllBytes());
     }
   }

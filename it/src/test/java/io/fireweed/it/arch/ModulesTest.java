@@ -137,7 +137,7 @@ class ModulesTest {
                 "it.cluster..")),
         new Fence("software.amazon..", Set.of("archive.store..")),
         new Fence("com.azure..", Set.of("archive.store..")),
-        new Fence("com.github.luben..", Set.of("archive.object..", "cli.packed..")),
+        new Fence("com.github.luben..", Set.of("archive.object..", "recovery.packed..")),
         new Fence("com.exceptionfactory..", Set.of("archive.object..")),
         new Fence("at.favre.lib..", Set.of("storage.auth..")),
         new Fence(

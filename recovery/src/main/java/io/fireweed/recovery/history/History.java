@@ -46,18 +46,20 @@ public final class History implements AutoCloseable {
     NONE
   }
 
+  private record Findings(Optional<Examination.Contents> contents, List<String> caveats) {}
+
   private final DiskFile lock;
   private final SnapshotImage image;
   private final ReadTx tx;
-  private final List<String> caveats;
+  private final Findings findings;
   private final long compactRevision;
   private final long revision;
 
-  private History(DiskFile lock, SnapshotImage image, ReadTx tx, List<String> caveats) {
+  private History(DiskFile lock, SnapshotImage image, ReadTx tx, Findings findings) {
     this.lock = lock;
     this.image = image;
     this.tx = tx;
-    this.caveats = List.copyOf(caveats);
+    this.findings = findings;
     this.compactRevision = MetaRows.of(tx).compactMain();
     this.revision = HashKv.currentRevision(tx);
   }
@@ -68,6 +70,16 @@ public final class History implements AutoCloseable {
   /// @throws RefusedException if a running program holds the file
   /// @throws io.fireweed.format.fault.CorruptException if it is no sound db
   public static History open(Disk disk, Path file, Trust trust) throws IOException {
+    return open(disk, file, Optional.empty(), trust);
+  }
+
+  /// Opens a file that this program has just written and read back, without reading it again.
+  public static History open(Disk disk, Examination written, Trust trust) throws IOException {
+    return open(disk, written.file(), Optional.of(written), trust);
+  }
+
+  private static History open(Disk disk, Path file, Optional<Examination> known, Trust trust)
+      throws IOException {
     if (disk.kind(file) == FileKind.ABSENT) {
       throw new NotFoundException("open " + file + ": no such file or directory");
     }
@@ -76,8 +88,8 @@ public final class History implements AutoCloseable {
       DiskFile lock = disk.openRead(file);
       try {
         lock.lock(LockMode.SHARED);
-        List<String> caveats = caveats(image, trust);
-        return new History(lock, image, image.db().read(), caveats);
+        Findings findings = examine(image, known, trust);
+        return new History(lock, image, image.db().read(), findings);
       } catch (IOException | RuntimeException refused) {
         lock.close();
         throw refused;
@@ -102,17 +114,18 @@ public final class History implements AutoCloseable {
     return compactRevision < 0 ? OptionalLong.empty() : OptionalLong.of(compactRevision);
   }
 
-  /// {@return the raft entry this db reflects, if it says}
-  public OptionalLong consistentIndex() {
-    return MetaRows.of(tx).consistentIndex();
+  /// {@return its hashes, keys and size, as the examination found them; nothing if it is damaged}
+  public Optional<Examination.Contents> contents() {
+    return findings.contents();
   }
 
   /// {@return why what is shown may be wrong, or not the newest state of the file}
   public List<String> caveats() {
-    return caveats;
+    return findings.caveats();
   }
 
-  private static List<String> caveats(SnapshotImage image, Trust trust) throws IOException {
+  private static Findings examine(SnapshotImage image, Optional<Examination> known, Trust trust)
+      throws IOException {
     List<String> caveats = new ArrayList<>();
     for (MetaSlot slot : image.db().metaSlots()) {
       if (slot instanceof MetaSlot.Invalid invalid) {
@@ -123,8 +136,10 @@ public final class History implements AutoCloseable {
                 + "; what is shown may be one commit back");
       }
     }
+    Optional<Examination.Contents> contents = Optional.empty();
     try {
-      Examination.Contents _ = Examination.require(image);
+      contents =
+          Optional.of(known.isPresent() ? known.get().requireSound() : Examination.require(image));
     } catch (CorruptException damage) {
       switch (trust) {
         case PROVEN -> throw damage;
@@ -133,7 +148,7 @@ public final class History implements AutoCloseable {
                 "damaged, what is shown may be wrong or incomplete: " + damage.getMessage());
       }
     }
-    return caveats;
+    return new Findings(contents, List.copyOf(caveats));
   }
 
   /// {@return `wanted`, which is readable}

@@ -15,17 +15,14 @@ import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.schema.ClusterId;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
-import io.fireweed.recovery.restore.ArchiveRestore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -231,14 +228,5 @@ public final class Backups implements BackupView {
       object.finish();
     }
     return file;
-  }
-
-  /// Records the new cluster once, so that its backups continue this history.
-  void recordRestore(BuiltPoint point, ClusterId made, long startRevision, Instant time)
-      throws IOException {
-    if (catalog.restores().values().stream()
-        .noneMatch(record -> record.clusterId() == made.value())) {
-      new ArchiveRestore(catalog, point).record(made, startRevision, time);
-    }
   }
 }

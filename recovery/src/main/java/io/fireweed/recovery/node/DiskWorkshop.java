@@ -28,10 +28,10 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Verdict;
+import io.fireweed.recovery.point.RepositoryRestore;
 import io.fireweed.recovery.restore.Bump;
 import io.fireweed.recovery.restore.Placement;
 import io.fireweed.recovery.restore.Proof;
-import io.fireweed.recovery.restore.Restore;
 import io.fireweed.recovery.restore.RestoreOutcome;
 import io.fireweed.recovery.restore.RestorePlan;
 import io.fireweed.recovery.salvage.Inquest;
@@ -158,7 +158,7 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
             new Bump.To(verdict.startRevision()),
             verdict.release(),
             Optional.of(verdict.release()));
-    if (!(new Restore(disk, backups.progress()).execute(restore, Optional.of(point.examination()))
+    if (!(restoreOf(point).execute(disk, restore, backups.progress())
         instanceof RestoreOutcome.Restored)) {
       throw new CorruptException(
           point.file() + ": expected as it was built, found changed",
@@ -184,7 +184,11 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
 
   @Override
   public void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException {
-    backups.recordRestore(
-        backups.build(plan, verdict.offer()), made, verdict.startRevision(), plan.opening().time());
+    restoreOf(backups.build(plan, verdict.offer()))
+        .recordOnce(made, verdict.startRevision(), plan.opening().time());
+  }
+
+  private RepositoryRestore restoreOf(BuiltPoint point) {
+    return new RepositoryRestore(backups.catalog(), point);
   }
 }

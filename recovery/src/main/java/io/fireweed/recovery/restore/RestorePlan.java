@@ -110,6 +110,10 @@ public record RestorePlan(
   public record OneMember(
       String name, String initialCluster, String token, String advertisePeerUrls) {}
 
+  public RestorePlan withSource(Path other) {
+    return new RestorePlan(other, cluster, naming, placements, proof, bump, release, fit);
+  }
+
   public RestorePlan withBump(Bump other) {
     return new RestorePlan(source, cluster, naming, placements, proof, other, release, fit);
   }
@@ -133,7 +137,7 @@ public record RestorePlan(
     };
   }
 
-  RestorePlan withToken(String token) {
+  public RestorePlan withToken(String token) {
     return renamed(cluster.withToken(token), Naming.GIVEN);
   }
 

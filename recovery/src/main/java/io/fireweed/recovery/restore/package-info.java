@@ -5,7 +5,7 @@
 /// `format.peers` reads for all; [DbEdit] is the one change to the db, [MemberLog] the new log;
 /// [Publication], [Staging] and [Target] are the hidden directories and their move into place.
 ///
-/// Callers: the commands of `cli`, and drills. Invariants: the snapshot is never modified; no
+/// Callers: `recovery.point`, `etcdutl` and drills. Invariants: the snapshot is never modified; no
 /// directory looks like a member before the snapshot is proven and everything is forced; a place
 /// that holds something is refused.
 @NullMarked

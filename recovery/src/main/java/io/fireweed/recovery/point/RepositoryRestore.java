@@ -1,4 +1,4 @@
-package io.fireweed.recovery.restore;
+package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
@@ -8,15 +8,28 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.directory.RevisionCeiling;
+import io.fireweed.recovery.restore.Bump;
+import io.fireweed.recovery.restore.Restore;
+import io.fireweed.recovery.restore.RestoreOutcome;
+import io.fireweed.recovery.restore.RestorePlan;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
-/// What a restore from a repository has beyond one from a file: its bump, its token, its record.
-public record ArchiveRestore(Catalog catalog, BuiltPoint point) {
+/// The restore of a point that was built from a repository: its bump, its token, its members, and
+/// then its record.
+///
+/// [PointRestore] takes these steps in a row. A machine in a recovery has bump and token from its
+/// plan, and compares what it built with the other machines before anything is recorded.
+///
+/// @param catalog of the point's cluster
+public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
   /// Within this time an equal call is taken for the same restore, on the next machine.
   private static final Duration REPEAT_WINDOW = Duration.ofHours(1);
 
@@ -26,7 +39,7 @@ public record ArchiveRestore(Catalog catalog, BuiltPoint point) {
   /// that one's bump, unless backups have seen anything since.
   ///
   /// @param surviving the highest revision that other evidence allows; 0 if there is none
-  public AutoBump bump(RestorePlan plan, long surviving, Instant now) throws IOException {
+  AutoBump bump(RestorePlan members, long surviving, Instant now) throws IOException {
     long highest =
         Math.max(
             surviving, catalog.folders().stream().mapToLong(Folder::knownRevision).max().orElse(0));
@@ -39,7 +52,7 @@ public record ArchiveRestore(Catalog catalog, BuiltPoint point) {
                     && last.startRevision() - RevisionCeiling.MARGIN >= highest
                     && Duration.between(last.time(), now).abs().compareTo(REPEAT_WINDOW) < 0
                     && last.clusterId()
-                        == with(plan, new Bump.To(last.startRevision())).cluster().id().value())
+                        == plan(members, new Bump.To(last.startRevision())).cluster().id().value())
         .map(
             last ->
                 new AutoBump(
@@ -53,22 +66,37 @@ public record ArchiveRestore(Catalog catalog, BuiltPoint point) {
         .orElseGet(() -> AutoBump.of(catalog, surviving, now));
   }
 
-  /// {@return the plan with a bump; a token that was not given is one that no other bump has}
-  public RestorePlan with(RestorePlan plan, Bump bump) {
+  /// {@return the plan that restores the point with a bump} A token that was not given is one that
+  /// no other bump has.
+  RestorePlan plan(RestorePlan members, Bump bump) {
+    RestorePlan plan = members.withSource(point.file()).withBump(bump);
     long by = bump.above(point.revision());
     if (by == 0 || plan.naming() == RestorePlan.Naming.GIVEN) {
-      return plan.withBump(bump);
+      return plan;
     }
     Bytes digest =
         Sha256Trailer.of(
             Bytes.ofUtf8(
                     point.contents().status().unsignedHash() + " " + point.revision() + " " + by)
                 .segment());
-    return plan.withBump(bump).withToken("fireweed-" + digest.slice(0, Long.BYTES).toHex());
+    return plan.withToken("fireweed-" + digest.slice(0, Long.BYTES).toHex());
+  }
+
+  /// Builds the members. Where the point's digest vouches for it, it is not examined again.
+  public RestoreOutcome execute(Disk disk, RestorePlan plan, Progress progress) throws IOException {
+    return new Restore(disk, progress).execute(plan, Optional.of(point.examination()));
+  }
+
+  /// Records a cluster that several machines build, unless one of them has.
+  public void recordOnce(ClusterId cluster, long startRevision, Instant now) throws IOException {
+    if (catalog.restores().values().stream()
+        .noneMatch(record -> record.clusterId() == cluster.value())) {
+      record(cluster, startRevision, now);
+    }
   }
 
   /// Writes down which cluster was made from the point, so that its backups continue this history.
-  public void record(ClusterId cluster, long startRevision, Instant now) throws IOException {
+  void record(ClusterId cluster, long startRevision, Instant now) throws IOException {
     Folder folder = point.route().folder();
     RestoreRecord record =
         new RestoreRecord(

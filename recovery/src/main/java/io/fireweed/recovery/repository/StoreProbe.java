@@ -1,22 +1,23 @@
-package io.fireweed.cli.fireweed;
+package io.fireweed.recovery.repository;
 
 import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.cli.command.Failures;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 
 /// Tries on one small object all that backups and restores will ask of a store.
-final class StoreProbe {
+public final class StoreProbe {
   private StoreProbe() {}
 
-  /// A store that forbids deleting gets a warning only: that may be its purpose.
-  static void run(ObjectStore store, PrintStream warnings) throws IOException {
+  /// @param undeleted hears of the object if it stays, and why. That is no failure: to forbid
+  ///     deleting may be the store's purpose
+  public static void run(ObjectStore store, BiConsumer<String, Exception> undeleted)
+      throws IOException {
     String name = "probe-" + UUID.randomUUID();
     Bytes content = Bytes.ofUtf8(name);
     // Twice, as a head is replaced.
@@ -36,8 +37,7 @@ final class StoreProbe {
       try {
         store.delete(name);
       } catch (Fault | IOException e) {
-        warnings.println(
-            "warning: " + name + " stays, and old backups will not expire: " + Failures.message(e));
+        undeleted.accept(name, e);
       }
     }
   }

@@ -1,4 +1,4 @@
-package io.fireweed.cli.packed;
+package io.fireweed.recovery.packed;
 
 import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;

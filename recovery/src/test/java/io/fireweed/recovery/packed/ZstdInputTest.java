@@ -1,4 +1,4 @@
-package io.fireweed.cli.packed;
+package io.fireweed.recovery.packed;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,7 +43,7 @@ class ZstdInputTest {
 
   @Test
   void neverBelievesAChangedOrCutFile() throws IOException {
-    byte[] whole = resource("v34-snapshot.db.zst");
+    byte[] whole = resource("/packed/v34-snapshot.db.zst");
     byte[] content = unpacked(whole);
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);

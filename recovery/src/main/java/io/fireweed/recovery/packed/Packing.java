@@ -1,4 +1,4 @@
-package io.fireweed.cli.packed;
+package io.fireweed.recovery.packed;
 
 import io.fireweed.format.text.ShellWord;
 import java.io.IOException;
@@ -39,7 +39,7 @@ public enum Packing {
   OPENSSL("openssl enc", 0, "openssl enc -d CIPHER-AND-OPTIONS -in %s >%s", "53616c7465645f5f");
 
   /// Bytes that suffice to tell all of them.
-  static final int HEAD_BYTES = 512;
+  public static final int HEAD_BYTES = 512;
 
   private static final Pattern ENDING =
       Pattern.compile("(?<=.)\\.(gz|gzip|zst|zstd|xz|bz2|lz4|age|gpg|pgp|asc|enc)$");
@@ -57,7 +57,7 @@ public enum Packing {
   }
 
   /// {@return the form of a file that begins so, if it is one of these}
-  static Optional<Packing> of(byte[] head) {
+  public static Optional<Packing> of(byte[] head) {
     return Arrays.stream(values()).filter(packing -> packing.begins(head)).findFirst();
   }
 

@@ -1,4 +1,4 @@
-package io.fireweed.cli.packed;
+package io.fireweed.recovery.packed;
 
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.Meta;
@@ -26,9 +26,9 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
 /// What is in a packed file, as one stream.
-final class PackedContent {
+public final class PackedContent {
   /// Both metas of a db, whatever the size of its pages.
-  static final int HEAD_BYTES = 3 * Meta.MAX_PAGE_SIZE;
+  public static final int HEAD_BYTES = 3 * Meta.MAX_PAGE_SIZE;
 
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int NAMES_MAX = 5;
@@ -38,7 +38,7 @@ final class PackedContent {
   /// {@return the content; what it throws while it is read says that the file is damaged}
   ///
   /// @throws UnsupportedException if this program does not read that form, or there is not one db
-  static InputStream open(Path path, Packing packing) throws IOException {
+  public static InputStream open(Path path, Packing packing) throws IOException {
     return switch (packing) {
       case GZIP, ZSTD -> {
         InputStream file = new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES);
@@ -60,7 +60,7 @@ final class PackedContent {
   }
 
   /// {@return the newest meta of the db that begins so, if it is one}
-  static Optional<Meta> findMeta(Path path, byte[] head) {
+  public static Optional<Meta> findMeta(Path path, byte[] head) {
     try (DbFile db = DbFile.of(path, MemorySegment.ofArray(head))) {
       return Optional.of(db.current());
     } catch (CorruptException none) {

@@ -1,23 +1,20 @@
-package io.fireweed.cli.packed;
+package io.fireweed.recovery.point;
 
-import io.fireweed.cli.command.Action;
-import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.format.bbolt.Meta;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LayeredDisk;
 import io.fireweed.format.disk.LayeredFile;
-import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.disk.SequentialFile;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.text.Humanize;
-import io.fireweed.format.text.RawWords;
 import io.fireweed.host.Progress;
+import io.fireweed.recovery.packed.PackedContent;
+import io.fireweed.recovery.packed.Packing;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -29,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /// The file system, on which a snapshot packed with gzip, zip or zstd reads as if it were not.
 ///
@@ -47,56 +43,14 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
 
   private final Disk below;
   private final List<Path> folders;
-  private final Invocation call;
+  private final PointListener listener;
   private final Map<Path, DiskFile> unpacked = new HashMap<>();
 
-  private UnpackingDisk(Disk below, List<Path> folders, Invocation call) {
+  public UnpackingDisk(Disk below, ScratchFolders folders, PointListener listener) {
     super(below);
     this.below = below;
-    this.folders = List.copyOf(folders);
-    this.call = call;
-  }
-
-  /// {@return the action that `verb` makes for each call, given the disk to read through}
-  public static Action through(Function<Disk, Action> verb) {
-    return call -> {
-      try (UnpackingDisk disk = new UnpackingDisk(new LocalDisk(), folders(call), call)) {
-        return verb.apply(disk).run(call);
-      }
-    };
-  }
-
-  /// Where to unpack: where the user said, beside what is written, or where temporary files go.
-  public static List<Path> folders(Invocation call) {
-    List<Path> folders = new ArrayList<>();
-    Optional.ofNullable(call.terminal().environment().get("TMPDIR"))
-        .filter(folder -> !folder.isEmpty())
-        .ifPresent(folder -> folders.add(RawWords.path(folder)));
-    for (String flag : List.of("output-dir", "output", "work-dir")) {
-      if (call.isGiven(flag)) {
-        Path at = call.pathFlag(flag).toAbsolutePath();
-        while (at.getParent() != null && !Files.isDirectory(at)) {
-          at = at.getParent();
-        }
-        folders.add(at);
-      }
-    }
-    for (String common : List.of("/var/tmp", System.getProperty("java.io.tmpdir"))) {
-      if (!isMemory(Path.of(common))) {
-        folders.add(Path.of(common));
-      }
-    }
-    return folders.stream().filter(Files::isWritable).filter(Files::isDirectory).toList();
-  }
-
-  /// Room there is the machine's memory, which etcd may need.
-  private static boolean isMemory(Path folder) {
-    try {
-      String type = Files.getFileStore(folder).type();
-      return type.equals("tmpfs") || type.equals("ramfs");
-    } catch (IOException absent) {
-      return false;
-    }
+    this.folders = folders.all();
+    this.listener = listener;
   }
 
   @Override
@@ -142,19 +96,20 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
     } catch (IOException | RuntimeException damage) {
       throw damaged(path, packing, damage);
     }
-    try (InputStream in = opened;
-        ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
+    try (InputStream in = opened) {
       byte[] head = new byte[PackedContent.HEAD_BYTES];
       int count = read(in, head, path, packing);
       head = Arrays.copyOf(head, count);
       Meta meta = requireDb(path, packing, head);
       Target target = target(path, packing, meta.sizeBytes() + Sha256Trailer.LENGTH);
       try {
-        copy(in, head, target, progress);
+        copy(in, head, target, listener.progress());
         return target.file();
       } catch (IOException | RuntimeException failure) {
         target.file().close();
         throw failure;
+      } finally {
+        listener.stepsEnded();
       }
     }
   }
@@ -167,11 +122,7 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
     for (Path folder : folders) {
       long free = Files.getFileStore(folder).getUsableSpace();
       if (free - SPARE_BYTES >= expected) {
-        call.terminal()
-            .err()
-            .println(
-                "note: %s is packed with %s: unpacked in %s for this call, %s"
-                    .formatted(path, packing.word(), folder, Humanize.bytes(expected)));
+        listener.hear(new PointRemark.Unpacking(path, packing, folder, expected));
         Path name = Files.createTempFile(folder, ".fireweed-", ".unpacked");
         try {
           return new Target(path, packing, expected, folder, below.openWrite(name));

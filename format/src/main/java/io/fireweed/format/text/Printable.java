@@ -1,13 +1,12 @@
-package io.fireweed.cli.print;
+package io.fireweed.format.text;
 
 import io.fireweed.format.wire.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.HexFormat;
 
-/// Bytes from outside, fit for a terminal or for JSON.
+/// Bytes from outside, fit for a terminal.
 ///
 /// On a terminal, text is shown as it is; whatever could move a cursor or hide itself, and bytes
 /// that are not UTF-8, become `\xNN`, a backslash becomes `\\`: so what is shown names the bytes.
@@ -43,12 +42,6 @@ public final class Printable {
       }
     }
     return end < content.length ? text.append('…').toString() : text.toString();
-  }
-
-  /// Adds the members `name` (text; left out if the bytes are not UTF-8) and `name_base64`.
-  public static void json(Json json, String name, Bytes bytes) {
-    bytes.findUtf8().ifPresent(text -> json.name(name).value(text));
-    json.name(name + "_base64").value(Base64.getEncoder().encodeToString(bytes.toArray()));
   }
 
   private static int runeLength(byte[] content, int at, int end) {

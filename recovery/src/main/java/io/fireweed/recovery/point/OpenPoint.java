@@ -1,0 +1,27 @@
+package io.fireweed.recovery.point;
+
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.recovery.history.History;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Optional;
+
+/// A point to look into.
+///
+/// @param history the db, and what its examination found
+/// @param revision what was asked for, by default the newest
+/// @param built how far it is proven and what it lacks, if it is of a repository; the file that
+///     this names is gone
+/// @param owned what closes with this: the history, if no other point reads it
+public record OpenPoint(History history, long revision, Optional<BuiltPoint> built, Closeable owned)
+    implements AutoCloseable {
+  /// {@return whether it is all that was asked for; if not, an absent key may be in the rest}
+  public boolean isComplete() {
+    return built.map(BuiltPoint::isComplete).orElse(true);
+  }
+
+  @Override
+  public void close() throws IOException {
+    owned.close();
+  }
+}

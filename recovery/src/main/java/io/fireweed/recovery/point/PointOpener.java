@@ -1,0 +1,187 @@
+package io.fireweed.recovery.point;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.PointBuilder;
+import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.host.verify.Verification;
+import io.fireweed.host.verify.VerifyReport;
+import io.fireweed.recovery.directory.DirectoryState;
+import io.fireweed.recovery.history.History;
+import io.fireweed.recovery.repository.OpenRepository;
+import java.io.IOException;
+import java.util.Optional;
+
+/// Turns the name of a point into a db that has been examined.
+///
+/// @param disk an [UnpackingDisk], if snapshots may be packed
+/// @param history the id of one, where those of a repository contradict each other
+public record PointOpener(
+    Disk disk,
+    Repositories repositories,
+    Optional<String> history,
+    ScratchFolders folders,
+    PointListener listener) {
+  /// Knows the credentials, keys and cluster that go with a location.
+  @FunctionalInterface
+  public interface Repositories {
+    /// @param location nothing for that of the configuration
+    OpenRepository open(Optional<String> location) throws IOException;
+  }
+
+  /// Opens a point with all the history that it has.
+  ///
+  /// @throws io.fireweed.format.fault.CorruptException if it is less than `trust` asks for
+  /// @throws io.fireweed.format.fault.RefusedException if the revision of a file is compacted or
+  ///     still to come, if etcd runs on it, or if histories contradict each other
+  public OpenPoint open(PointName name, History.Trust trust) throws IOException {
+    return switch (name) {
+      case PointName.OnDisk onDisk -> openFile(onDisk, trust);
+      case PointName.InRepository saved -> openSaved(saved, trust);
+    };
+  }
+
+  /// Opens a second point; one in the file of the first is read from that, which must stay open.
+  public OpenPoint openBeside(OpenPoint first, PointName name, History.Trust trust)
+      throws IOException {
+    return name instanceof PointName.OnDisk onDisk && onDisk.file().equals(first.history().file())
+        ? new OpenPoint(
+            first.history(), readable(first.history(), onDisk), Optional.empty(), () -> {})
+        : open(name, trust);
+  }
+
+  /// {@return all that the bytes of a point can tell; damage is a result and not an exception}
+  public PointVerification verify(PointName name) throws IOException {
+    return switch (name) {
+      case PointName.OnDisk onDisk -> new PointVerification(verifyFile(onDisk), Optional.empty());
+      case PointName.InRepository saved -> {
+        try (RepositoryPoint point =
+            build(saved, PointRequest.Shape.AS_IT_WAS, PointRequest.Dissent.REFUSED)) {
+          yield new PointVerification(
+              Verification.of(disk, point.built().file()), Optional.of(point.built()));
+        }
+      }
+    };
+  }
+
+  /// {@return a moment of a repository as a snapshot file}
+  public RepositoryPoint build(
+      PointName.InRepository name, PointRequest.Shape shape, PointRequest.Dissent dissent)
+      throws IOException {
+    OpenRepository repository = repositories.open(name.location());
+    try {
+      Catalog catalog = repository.catalogOfOne();
+      Scratch scratch = folders.newScratch();
+      try {
+        BuiltPoint built =
+            build(catalog, new PointRequest(name.moment(), history, shape, dissent), scratch);
+        listener.hear(new PointRemark.Built(name.moment(), built));
+        Keys keys = repository.repository().keys();
+        if (keys.hasIdentity() && !keys.hasLinkKey()) {
+          listener.hear(new PointRemark.NoLinkKey());
+        }
+        built.warnings().forEach(text -> listener.hear(new PointRemark.BackupInDoubt(text)));
+        built.losses().forEach(text -> listener.hear(new PointRemark.Missing(text)));
+        return new RepositoryPoint(repository, catalog, scratch, built);
+      } catch (IOException | RuntimeException failure) {
+        scratch.close();
+        throw failure;
+      }
+    } catch (IOException | RuntimeException failure) {
+      repository.close();
+      throw failure;
+    }
+  }
+
+  private BuiltPoint build(Catalog catalog, PointRequest request, Scratch scratch)
+      throws IOException {
+    try {
+      return new PointBuilder(catalog, request, scratch, listener.progress()).build();
+    } finally {
+      listener.stepsEnded();
+    }
+  }
+
+  private OpenPoint openSaved(PointName.InRepository name, History.Trust trust) throws IOException {
+    PointRequest.Dissent dissent =
+        switch (trust) {
+          case PROVEN -> PointRequest.Dissent.REFUSED;
+          case NONE -> PointRequest.Dissent.ACCEPTED;
+        };
+    // An open file stays readable without its name, and so cannot be left behind.
+    try (RepositoryPoint point = build(name, PointRequest.Shape.WITH_HISTORY, dissent)) {
+      History db = History.open(disk, point.built().examination(), trust);
+      return new OpenPoint(db, db.revision(), Optional.of(point.built()), db::close);
+    }
+  }
+
+  private OpenPoint openFile(PointName.OnDisk name, History.Trust trust) throws IOException {
+    History db = History.open(disk, name.file(), trust);
+    try {
+      db.caveats().forEach(text -> listener.hear(new PointRemark.DbInDoubt(text)));
+      remarkOnLog(name);
+      return new OpenPoint(db, readable(db, name), Optional.empty(), db::close);
+    } catch (IOException | RuntimeException refused) {
+      db.close();
+      throw refused;
+    }
+  }
+
+  private static long readable(History db, PointName.OnDisk name) {
+    return name.revision().isPresent()
+        ? db.requireReadable(name.revision().getAsLong())
+        : db.revision();
+  }
+
+  private VerifyReport verifyFile(PointName.OnDisk name) throws IOException {
+    if (name.isDirectory()) {
+      MemberDir.of(name.given()).requireFree(disk);
+    }
+    remarkOnLog(name);
+    VerifyReport report = Verification.of(disk, name.file());
+    if (name.revision().isEmpty() || report.hashKv().isEmpty()) {
+      return report;
+    }
+    HashKv newest = report.hashKv().get();
+    long revision =
+        History.requireReadable(
+            name.file(),
+            name.revision().getAsLong(),
+            newest.compactRevision(),
+            newest.hashRevision());
+    try (DbFile file = DbFile.open(disk, name.file());
+        ReadTx tx = file.read()) {
+      return report.with(HashKv.compute(tx, revision));
+    }
+  }
+
+  /// A db is often behind the log of its member: what is only there is not shown.
+  private void remarkOnLog(PointName.OnDisk name) throws IOException {
+    Optional<MemberDir> place =
+        name.isDirectory()
+            ? Optional.of(MemberDir.of(name.given()))
+            : DirectoryState.around(disk, name.file());
+    if (place.isEmpty()) {
+      return;
+    }
+    try {
+      DirectoryState state = DirectoryState.look(disk, place.get());
+      if (name.isDirectory() && state.isReceived()) {
+        listener.hear(new PointRemark.DbReceived(state.receivedTold()));
+      }
+      Optional<String> caveat =
+          name.isDirectory() ? state.caveat() : state.caveatBeside(name.file());
+      caveat.ifPresent(text -> listener.hear(new PointRemark.LogNotShown(text)));
+    } catch (Fault unreadable) {
+      listener.hear(new PointRemark.LogNotShown(String.valueOf(unreadable.getMessage())));
+    }
+  }
+}

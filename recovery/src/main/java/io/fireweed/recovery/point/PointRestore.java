@@ -1,0 +1,172 @@
+package io.fireweed.recovery.point;
+
+import io.fireweed.archive.point.AutoBump;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.PointRequest;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.Progress;
+import io.fireweed.recovery.directory.RevisionCeiling;
+import io.fireweed.recovery.restore.Bump;
+import io.fireweed.recovery.restore.Proof;
+import io.fireweed.recovery.restore.Restore;
+import io.fireweed.recovery.restore.RestoreOutcome;
+import io.fireweed.recovery.restore.RestorePlan;
+import io.fireweed.recovery.restore.RestorePreview;
+import io.fireweed.recovery.restore.RestoreReport;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+
+/// The restore of a point, with its bump and token decided and no member written yet.
+///
+/// Both ways to one take a plan that says who the members are, where they go and what proof is
+/// asked for; its source and bump are replaced. Without a given bump, one is computed.
+public final class PointRestore implements AutoCloseable {
+  private final PointOpener opener;
+  private final RestorePlan plan;
+  private final Optional<RepositoryPoint> saved;
+
+  private PointRestore(PointOpener opener, RestorePlan plan, Optional<RepositoryPoint> saved) {
+    this.opener = opener;
+    this.plan = plan;
+    this.saved = saved;
+  }
+
+  /// {@return the restore of a file or a data directory}
+  ///
+  /// @throws RefusedException if a bump is to be computed from nothing but a snapshot
+  public static PointRestore of(
+      PointOpener opener, RestoreSource source, RestorePlan members, Optional<Bump> given)
+      throws IOException {
+    Bump bump = given.isPresent() ? given.get() : beyondEvidence(source, opener.listener());
+    return new PointRestore(
+        opener, members.withSource(source.file()).withBump(bump), Optional.empty());
+  }
+
+  /// {@return the restore of a moment of a repository, which is built by then}
+  ///
+  /// @throws RefusedException if a place is taken, or the members do not fit on their disks
+  public static PointRestore of(
+      PointOpener opener,
+      PointName.InRepository name,
+      RestoreSource.Evidence evidence,
+      RestorePlan members,
+      Optional<Bump> given)
+      throws IOException {
+    // Mistakes are told before gigabytes are fetched.
+    new Restore(opener.disk(), Progress.NONE).requireFree(members);
+    RepositoryPoint point =
+        opener.build(
+            name,
+            given.equals(Optional.of(new Bump.None()))
+                ? PointRequest.Shape.AS_IT_WAS
+                : PointRequest.Shape.COMPACTED,
+            members.proof() == Proof.PAGES
+                ? PointRequest.Dissent.ACCEPTED
+                : PointRequest.Dissent.REFUSED);
+    try {
+      RestoreSource source =
+          new RestoreSource(opener.disk(), point.built().file(), evidence, opener.listener());
+      Restore.requireRoom(members, point.built().contents().status().sizeBytes());
+      RepositoryRestore restore = restoreOf(point);
+      Bump bump =
+          given.isPresent()
+              ? given.get()
+              : beyondBackups(restore, source, members, opener.listener());
+      return new PointRestore(opener, restore.plan(members, bump), Optional.of(point));
+    } catch (IOException | RuntimeException failure) {
+      point.close();
+      throw failure;
+    }
+  }
+
+  public RestorePlan plan() {
+    return plan;
+  }
+
+  /// {@return how far the point is proven and what it lacks, if it is of a repository}
+  public Optional<BuiltPoint> built() {
+    return saved.map(RepositoryPoint::built);
+  }
+
+  /// {@return what would be done} Nothing is written.
+  public RestorePreview preview() throws IOException {
+    return new Restore(opener.disk(), Progress.NONE).preview(plan);
+  }
+
+  /// Builds the members, and records them in the repository that they came from.
+  ///
+  /// @throws io.fireweed.format.fault.CorruptException if the point lacks the proof of the plan;
+  ///     nothing is left behind
+  public RestoreReport execute() throws IOException {
+    RestoreReport report =
+        switch (buildMembers()) {
+          case RestoreOutcome.Restored(RestoreReport done) -> done;
+          case RestoreOutcome.DigestMissing missing -> throw missing.refusal(plan.source());
+          case RestoreOutcome.DigestMismatch mismatch -> throw mismatch.refusal(plan.source());
+        };
+    saved.ifPresent(point -> record(point, report));
+    return report;
+  }
+
+  private RestoreOutcome buildMembers() throws IOException {
+    Progress progress = opener.listener().progress();
+    try {
+      return saved.isPresent()
+          ? restoreOf(saved.get()).execute(opener.disk(), plan, progress)
+          : new Restore(opener.disk(), progress).execute(plan);
+    } finally {
+      opener.listener().stepsEnded();
+    }
+  }
+
+  /// The members stand, so a store that can only be read fails nothing.
+  private void record(RepositoryPoint point, RestoreReport report) {
+    try {
+      restoreOf(point).record(report.plan().cluster().id(), report.revision(), Instant.now());
+    } catch (Fault | IOException failure) {
+      opener.listener().hear(new PointRemark.NotRecorded(failure));
+    }
+  }
+
+  private static RepositoryRestore restoreOf(RepositoryPoint point) {
+    return new RepositoryRestore(point.catalog(), point.built());
+  }
+
+  private static Bump beyondEvidence(RestoreSource source, PointListener listener)
+      throws IOException {
+    if (!source.hasEvidence() && !source.isDirectory()) {
+      throw new RefusedException(
+          "--bump auto expected evidence of the lost cluster, found only the snapshot itself",
+          "name what is left of its data directories with --evidence; if nothing is left:"
+              + " --bump "
+              + RevisionCeiling.MARGIN);
+    }
+    RevisionCeiling ceiling = source.ceiling();
+    listener.hear(new PointRemark.BumpBeyondEvidence(ceiling));
+    if (source.hasEvidence()) {
+      ceiling.later().ifPresent(later -> listener.hear(new PointRemark.LaterEvidence(later)));
+    }
+    return new Bump.To(ceiling.target());
+  }
+
+  private static Bump beyondBackups(
+      RepositoryRestore restore, RestoreSource source, RestorePlan members, PointListener listener)
+      throws IOException {
+    AutoBump bump =
+        restore.bump(members, source.hasEvidence() ? source.ceiling().proven() : 0, Instant.now());
+    listener.hear(new PointRemark.BumpBeyondBackups(bump));
+    if (members.naming() == RestorePlan.Naming.GIVEN && members.placements().size() > 1) {
+      listener.hear(new PointRemark.TokenIgnoresBump());
+    }
+    return new Bump.To(bump.revision());
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (saved.isPresent()) {
+      saved.get().close();
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package io.fireweed.recovery.point;
+
+import io.fireweed.format.datadir.FileRole;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.datadir.MemberFile;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.text.RawWords;
+import io.fireweed.recovery.directory.DirectoryState;
+import io.fireweed.recovery.directory.RevisionCeiling;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What a restore reads: the point, and the evidence of later revisions.
+public final class RestoreSource {
+  /// What is left of the lost cluster besides the point.
+  ///
+  /// @param paths data directories, dbs and snapshots; nothing if none were asked to be looked at
+  /// @param walDirs as typed: the logs of those directories that have none in them, the point first
+  public record Evidence(Optional<List<Path>> paths, List<String> walDirs) {
+    public static final Evidence NONE = new Evidence(Optional.empty(), List.of());
+
+    public Evidence {
+      paths = paths.map(List::copyOf);
+      walDirs = List.copyOf(walDirs);
+    }
+  }
+
+  private final Disk disk;
+  private final Evidence evidence;
+  private final Deque<String> logs;
+
+  /// Whether every directory is given a log, as `salvage` has it.
+  private final boolean hasLogForEach;
+
+  private final List<MemberDir> members = new ArrayList<>();
+  private final List<Path> files = new ArrayList<>();
+  private final Path given;
+  private final Path file;
+
+  /// @param given a snapshot, a db, or the data directory of a dead member
+  /// @throws io.fireweed.format.fault.RefusedException if it is a directory whose log holds more
+  ///     than its db, or that has no log
+  /// @throws BadRequestException if there are more logs than directories for them
+  public RestoreSource(Disk disk, Path given, Evidence evidence, PointListener listener)
+      throws IOException {
+    List<Path> paths = evidence.paths().orElse(List.of());
+    this.disk = disk;
+    this.evidence = evidence;
+    this.logs = new ArrayDeque<>(evidence.walDirs());
+    this.hasLogForEach =
+        logs.size()
+            == Stream.concat(Stream.of(given), paths.stream()).filter(Files::isDirectory).count();
+    this.given = given;
+    this.file = lookAtPoint(listener);
+    for (Path path : paths) {
+      if (disk.kind(path) != FileKind.DIRECTORY) {
+        files.add(path);
+      } else if (disk.list(path).isEmpty()) {
+        listener.hear(new PointRemark.EmptyEvidence(path));
+      } else {
+        members.add(place(path));
+      }
+    }
+    if (!logs.isEmpty()) {
+      throw new BadRequestException(
+          "--wal-dir expected one for each directory without a log in it, found more: " + logs);
+    }
+  }
+
+  /// {@return the db or snapshot that is restored}
+  public Path file() {
+    return file;
+  }
+
+  public boolean isDirectory() {
+    return !given.equals(file);
+  }
+
+  boolean hasEvidence() {
+    return evidence.paths().isPresent();
+  }
+
+  /// {@return how far the lost cluster may have come, by the point and the evidence}
+  RevisionCeiling ceiling() throws IOException {
+    return RevisionCeiling.of(disk, file, members, files);
+  }
+
+  private Path lookAtPoint(PointListener listener) throws IOException {
+    if (disk.kind(given) != FileKind.DIRECTORY) {
+      Optional<MemberDir> around = DirectoryState.around(disk, given);
+      if (around.isPresent()) {
+        DirectoryState.look(disk, around.get())
+            .caveatBeside(given)
+            .ifPresent(text -> listener.hear(new PointRemark.LogNotRestored(text)));
+      }
+      return given;
+    }
+    DirectoryState state = DirectoryState.look(disk, place(given));
+    state.requireNothingBeyond();
+    members.add(state.place());
+    if (state.voterCount(disk) > 1) {
+      listener.hear(new PointRemark.OneOfSeveral(given));
+    }
+    if (state.isReceived()) {
+      listener.hear(new PointRemark.DbReceived(state.receivedTold()));
+    }
+    return state.db();
+  }
+
+  private MemberDir place(Path dataDir) throws IOException {
+    MemberDir usual = MemberDir.of(dataDir);
+    boolean hasLog =
+        usual.files(disk).stream().map(MemberFile::role).anyMatch(FileRole.WAL_SEGMENT::equals);
+    return (hasLog && !hasLogForEach) || logs.isEmpty()
+        ? usual
+        : MemberDir.of(dataDir, RawWords.path(logs.removeFirst()));
+  }
+}

@@ -1,0 +1,18 @@
+/// A POINT, from its name to a db that can be believed: looked into, verified or restored.
+///
+/// | type | job |
+/// |---|---|
+/// | [PointName] | what a word names: a file, a data directory, or a moment of a repository |
+/// | [PointOpener] | the way in: gives an [OpenPoint], a [PointVerification], a [RepositoryPoint] |
+/// | [PointRestore] | new members from a point; [RestoreSource] is what it reads |
+/// | [RepositoryRestore] | bump, token, members and record of any restore from a repository |
+/// | [PointRemark], [PointListener] | what an operator should know, told as it is found |
+/// | [UnpackingDisk], [ScratchFolders] | packed snapshots, and where temporary files go |
+///
+/// Callers: the command line, and `recovery.node`. Invariants: nothing is printed; what is named
+/// is only read, but for the record of a restore; nothing stays behind in the scratch folders. A
+/// point that is known to lack something opens all the same, and says so.
+@NullMarked
+package io.fireweed.recovery.point;
+
+import org.jspecify.annotations.NullMarked;

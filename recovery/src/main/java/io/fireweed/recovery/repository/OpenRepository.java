@@ -1,0 +1,104 @@
+package io.fireweed.recovery.repository;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.text.HumanText;
+import io.fireweed.format.text.RawWords;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/// A repository with the keys to read it; its store closes with this.
+///
+/// @param cluster the one that is meant, if that was said
+public record OpenRepository(Repository repository, Optional<String> cluster)
+    implements AutoCloseable {
+  private static final int MAX_IDENTITY_BYTES = 1 << 20;
+
+  /// {@return whether a word is a store's location, or a directory with backups}
+  public static boolean isRepository(String word) throws IOException {
+    try {
+      Path path = RawWords.path(word);
+      return Stores.isLocation(word)
+          ? !Files.isRegularFile(path)
+          : !word.isEmpty()
+              && !Files.exists(MemberDir.of(path).memberDir())
+              && holdsBackups(path, 4);
+    } catch (InvalidPathException odd) {
+      return false;
+    }
+  }
+
+  private static boolean holdsBackups(Path directory, int depth) throws IOException {
+    if (depth == 0 || !Files.isDirectory(directory) || !Files.isReadable(directory)) {
+      return false;
+    }
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+      for (Path entry : entries) {
+        String name = String.valueOf(entry.getFileName());
+        boolean isOurs = name.equals(Repository.MARK) || ObjectName.parse(name).isPresent();
+        if ((isOurs && Files.isRegularFile(entry)) || holdsBackups(entry, depth - 1)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /// {@return the repository at a location}
+  ///
+  /// @param settings give keys, and the cluster if they have only one and none is named
+  /// @param environment for the store; that of the settings, if there are any
+  /// @param identity the name of a recovery kit, or of an identity file of age
+  public static OpenRepository of(
+      String location,
+      Optional<Settings> settings,
+      Map<String, String> environment,
+      Optional<String> identity,
+      Optional<String> cluster)
+      throws IOException {
+    Keys keys = settings.map(Settings::keys).orElse(Keys.NONE);
+    if (identity.isPresent()) {
+      try (InputStream in = Files.newInputStream(RawWords.path(identity.get()))) {
+        keys =
+            keys.withSecrets(
+                HumanText.decode(in.readNBytes(MAX_IDENTITY_BYTES), identity.get()),
+                identity.get());
+      }
+    }
+    return new OpenRepository(
+        new Repository(Stores.open(location, environment), keys),
+        cluster.or(
+            () ->
+                settings
+                    .map(Settings::clusters)
+                    .filter(all -> all.size() == 1)
+                    .map(all -> all.getFirst().name())));
+  }
+
+  /// {@return what it holds: of the cluster that is meant, or of all}
+  public Catalog catalog() throws IOException {
+    Catalog all = Catalog.read(repository, "").requireAny();
+    return cluster.isPresent() ? all.ofCluster(cluster) : all;
+  }
+
+  /// {@return what it holds of the cluster that is meant, or of its only one}
+  public Catalog catalogOfOne() throws IOException {
+    return catalog().ofCluster(cluster);
+  }
+
+  @Override
+  public void close() throws IOException {
+    repository.store().close();
+  }
+}

@@ -1,0 +1,86 @@
+package io.fireweed.recovery.repository;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.point.Audit;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.host.Progress;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// What a whole repository is worth.
+///
+/// @param results one for each folder that was read
+/// @param findings what is damaged or missing
+/// @param lostHeads where a head should be. No finding: a copy of one folder, and a machine whose
+///     last history was removed, have none
+/// @param conflicts for each cluster with several lines of history, their ids. No finding: each may
+///     be sound by itself
+public record RepositoryAudit(
+    List<Audit.Result> results,
+    List<String> findings,
+    List<String> lostHeads,
+    List<List<String>> conflicts) {
+  public RepositoryAudit {
+    results = List.copyOf(results);
+    findings = List.copyOf(findings);
+    lostHeads = List.copyOf(lostHeads);
+    conflicts = List.copyOf(conflicts);
+  }
+
+  /// Reads the histories whose id begins with `history`.
+  ///
+  /// @param share of the objects, drawn at random; with 1 every link and witness is checked too
+  public static RepositoryAudit of(
+      Catalog catalog, String history, double share, Scratch scratch, Progress progress)
+      throws IOException {
+    Audit audit = new Audit(catalog, scratch, progress);
+    List<Audit.Result> results = new ArrayList<>();
+    SequencedSet<String> findings = new LinkedHashSet<>(audit.findings());
+    for (Folder folder : catalog.folders()) {
+      if (folder.id().startsWith(history)) {
+        results.add(
+            share < 1 ? audit.sample(folder, share, new SecureRandom()) : audit.whole(folder));
+        findings.addAll(results.getLast().findings());
+      }
+    }
+    if (results.stream().allMatch(result -> result.windows().complete().isEmpty())) {
+      findings.add("expected something to restore, found no base");
+    }
+    return new RepositoryAudit(
+        results, List.copyOf(findings), lostHeads(catalog), conflicts(catalog));
+  }
+
+  public boolean isSound() {
+    return findings.isEmpty();
+  }
+
+  private static List<String> lostHeads(Catalog catalog) {
+    Set<String> paths = new TreeSet<>(catalog.folders().stream().map(Folder::headPath).toList());
+    catalog.folders().stream()
+        .filter(folder -> folder.head().isPresent())
+        .map(Folder::headPath)
+        .forEach(paths::remove);
+    return paths.stream().map(catalog.repository()::where).toList();
+  }
+
+  private static List<List<String>> conflicts(Catalog catalog) throws IOException {
+    List<List<String>> conflicts = new ArrayList<>();
+    for (String cluster : catalog.clusters()) {
+      List<Line> lines = new Lines(catalog.ofCluster(Optional.of(cluster))).current();
+      if (lines.size() > 1) {
+        conflicts.add(lines.stream().map(Line::id).toList());
+      }
+    }
+    return conflicts;
+  }
+}
