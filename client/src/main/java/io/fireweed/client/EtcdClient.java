@@ -86,6 +86,11 @@ public final class EtcdClient implements AutoCloseable {
     return calls.holdsToken();
   }
 
+  /// Has the next call log in again, if there is a login.
+  public void forgetToken() {
+    calls.forgetToken();
+  }
+
   /// {@return the endpoints, in the order given}
   public List<Endpoint> endpoints() {
     return options.endpoints();

@@ -33,12 +33,13 @@ public record BackupJob(
 
   Path workspace() {
     return workDir.resolve(
-        cluster.name()
-            + "-"
-            + machine
-            + "-"
+        workspacePrefix(cluster.name(), machine)
             + Sha256Trailer.of(Bytes.ofUtf8(repository.store().location()).segment())
                 .slice(0, 6)
                 .toHex());
+  }
+
+  static String workspacePrefix(String cluster, String machine) {
+    return cluster + "-" + machine + "-";
   }
 }

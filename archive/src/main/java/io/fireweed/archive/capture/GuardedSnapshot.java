@@ -47,7 +47,8 @@ public final class GuardedSnapshot {
   public static Saved save(ClientOptions options, Disk disk, Path target, Progress progress)
       throws IOException {
     Path part = target.resolveSibling(target.getFileName() + AtomicFile.PART);
-    try (LiveCluster cluster = LiveCluster.reach(options, Optional.empty())) {
+    try (Dialer dialer = new Dialer()) {
+      LiveCluster cluster = LiveCluster.reach(dialer, options, Optional.empty());
       for (Iterator<LiveMember> members = cluster.voters().iterator(); ; ) {
         LiveMember member = members.next();
         disk.delete(part);

@@ -37,7 +37,7 @@ public final class HeadCheck {
   private static boolean readsDifferently(Continuity continuity, Head head) throws IOException {
     Reading now = continuity.now();
     if (now.compactRevision() > head.revision()
-        || now.revision() - head.revision() > Attempt.MAX_WATCHED_REVISIONS) {
+        || now.revision() - head.revision() > Following.MAX_WATCHED_REVISIONS) {
       return false;
     }
     return !continuity.watchesRowsOf(head.position()).orElse(true);

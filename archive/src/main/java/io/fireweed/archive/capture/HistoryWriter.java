@@ -1,6 +1,7 @@
 package io.fireweed.archive.capture;
 
 import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.object.Alarm;
@@ -178,6 +179,22 @@ final class HistoryWriter {
     }
   }
 
+  /// Keeps word of a split beside the head, whose loss would else end the alarm. It is written anew
+  /// each time, so that no rule of a bucket takes it.
+  ///
+  /// @param earlier the head that had the flag, if it told of a split
+  void flagSplit(Optional<Head> earlier) {
+    try {
+      if (head().isSplit()) {
+        repository.store().put(path() + Catalog.SPLIT, Bytes.EMPTY);
+      } else if (earlier.filter(Head::isSplit).isPresent()) {
+        repository.store().delete(machinePath + earlier.get().history() + "/" + Catalog.SPLIT);
+      }
+    } catch (Fault | IOException refused) {
+      // The head comes next and matters more. A flag that stays counts only without a head.
+    }
+  }
+
   /// Stores the revisions after the head's, up to the goal.
   ///
   /// @throws Overtaken if the source cannot give them all
@@ -286,7 +303,7 @@ final class HistoryWriter {
       Label label, Path snapshot, Optional<HistoryRecord> begun, UnaryOperator<Head> settling) {}
 
   /// Stores a base and reads it back. The stored head names it only then.
-  void saveBase(Base base, Meanwhile meanwhile) throws IOException {
+  void saveBase(Base base, SlowWork slow) throws IOException {
     Optional<Head> before = head;
     Head start =
         base.begun()
@@ -318,14 +335,14 @@ final class HistoryWriter {
           && start.findBaseWanted().isEmpty()) {
         // The old base serves until the new one is there. The next segment shares its serial, so
         // that none is missed if it never arrives.
-        stored.add(meanwhile.during(upload));
+        stored.add(slow.await(upload));
         change(
             last ->
                 last.newest().equals(start.newest())
                     ? base.settling().apply(last.after(packed.name(), label))
                     : last.withBase(packed.name(), label));
       } else {
-        holdingSegments(after, upload, meanwhile);
+        holdingSegments(after, upload, slow);
       }
     }
   }
@@ -352,14 +369,14 @@ final class HistoryWriter {
     }
   }
 
-  private void holdingSegments(Head after, Callable<StoredObject> upload, Meanwhile meanwhile)
+  private void holdingSegments(Head after, Callable<StoredObject> upload, SlowWork slow)
       throws IOException {
     List<PackedObject> segments = new ArrayList<>();
     Optional<Head> safe = head;
     head = Optional.of(after);
     held = Optional.of(segments);
     try {
-      stored.add(meanwhile.during(upload));
+      stored.add(slow.await(upload));
       safe = Optional.of(after);
       for (PackedObject segment : segments) {
         try (segment) {

@@ -37,12 +37,13 @@ import java.util.stream.Stream;
 
 /// The members that answer: those at the given endpoints, and the others at what they advertise.
 /// [Proxies] are left out.
-final class LiveCluster implements AutoCloseable {
+final class LiveCluster {
   /// When one member has answered, a frozen one is waited for no longer than this.
   private static final Duration STRAGGLER_LIMIT = Duration.ofSeconds(3);
 
   private final ClientOptions options;
-  private final List<EtcdClient> clients = new ArrayList<>();
+  private final Dialer dialer;
+  private final EtcdClient given;
   private final SequencedMap<Long, LiveMember> members = new LinkedHashMap<>();
   private final List<Fault> failures = new ArrayList<>();
   private final List<LiveMember> greeted = new ArrayList<>();
@@ -55,27 +56,25 @@ final class LiveCluster implements AutoCloseable {
 
   private long clusterId;
 
-  private LiveCluster(ClientOptions options) {
+  private LiveCluster(Dialer dialer, ClientOptions options) {
+    this.dialer = dialer;
+    this.given = dialer.open(options);
     this.options = options;
   }
 
   /// @param saved the head whose cluster is meant, should the endpoints lead to several
   /// @throws MemberFailure if no voter answers
-  static LiveCluster reach(ClientOptions options, Optional<Head> saved) throws IOException {
-    LiveCluster cluster = new LiveCluster(options);
-    try {
-      cluster.find(saved);
-      return cluster;
-    } catch (IOException | RuntimeException failure) {
-      cluster.close();
-      throw failure;
-    }
+  static LiveCluster reach(Dialer dialer, ClientOptions options, Optional<Head> saved)
+      throws IOException {
+    LiveCluster cluster = new LiveCluster(dialer, options);
+    cluster.find(saved);
+    return cluster;
   }
 
   private void find(Optional<Head> saved) throws IOException {
-    List<LiveMember> given = greet(EtcdClient.open(options));
-    clusterId = choose(given, saved);
-    given.forEach(this::admit);
+    List<LiveMember> first = greet(given);
+    clusterId = choose(first, saved);
+    first.forEach(this::admit);
     List<Endpoint> others =
         unasked(
             listed()
@@ -83,7 +82,7 @@ final class LiveCluster implements AutoCloseable {
                 .flatMap(member -> member.getClientURLsList().stream())
                 .toList());
     if (!others.isEmpty()) {
-      greet(clients.getFirst().to(others)).forEach(this::admit);
+      greet(dialer.to(given, others)).forEach(this::admit);
     }
     if (voters().isEmpty()) {
       throw proxies.isEmpty() ? noVoter() : Proxies.refusal(proxies.getFirst());
@@ -99,20 +98,20 @@ final class LiveCluster implements AutoCloseable {
     }
   }
 
-  private long choose(List<LiveMember> given, Optional<Head> saved) {
+  private long choose(List<LiveMember> answered, Optional<Head> saved) {
     LiveMember first =
-        given.stream()
+        answered.stream()
             .filter(member -> !member.first().getIsLearner())
             .findFirst()
             .orElseThrow(this::noVoter);
     Optional<LiveMember> other =
-        given.stream().filter(member -> member.clusterId() != first.clusterId()).findFirst();
+        answered.stream().filter(member -> member.clusterId() != first.clusterId()).findFirst();
     if (other.isEmpty()) {
       return first.clusterId();
     }
     return saved
         .map(Head::clusterId)
-        .filter(id -> given.stream().anyMatch(one -> one.clusterId() == id && one.follows()))
+        .filter(id -> answered.stream().anyMatch(one -> one.clusterId() == id && one.follows()))
         .orElseThrow(
             () ->
                 new RefusedException(
@@ -187,14 +186,14 @@ final class LiveCluster implements AutoCloseable {
       return;
     }
     List<LiveMember> all =
-        new ArrayList<>(greet(EtcdClient.open(ClientOptions.of(former).withTls(options.tls()))));
+        new ArrayList<>(greet(dialer.open(ClientOptions.of(former).withTls(options.tls()))));
     List<Endpoint> guarded = former.stream().filter(wantingUser::contains).toList();
     if (!guarded.isEmpty()) {
-      all.addAll(greet(clients.getFirst().to(guarded)));
+      all.addAll(greet(dialer.to(given, guarded)));
     }
     for (LiveMember answered : all) {
       if (answered.clusterId() == clusterId && answered.follows()) {
-        LiveMember member = answered.through(narrowed(clients.getFirst(), answered.endpoint()));
+        LiveMember member = answered.through(dialer.to(given, List.of(answered.endpoint())));
         if (isMember(member)) {
           greeted.add(member);
         }
@@ -226,9 +225,9 @@ final class LiveCluster implements AutoCloseable {
     }
   }
 
-  /// Asks all at once. A call that is not waited for ends with its client.
+  /// Asks all at once. A call that is not waited for ends when the dialer closes its client.
   private List<LiveMember> greet(EtcdClient client) throws IOException {
-    clients.add(client);
+
     asked.addAll(client.endpoints());
     CompletionService<LiveMember> calls =
         new ExecutorCompletionService<>(task -> Thread.ofPlatform().daemon().start(task));
@@ -236,7 +235,7 @@ final class LiveCluster implements AutoCloseable {
       // One side of a split does not know the token of the other, and may wait for it for ever.
       EtcdClient own =
           options.login().isPresent() && client.endpoints().size() > 1
-              ? narrowed(client, endpoint)
+              ? dialer.to(client, List.of(endpoint))
               : client;
       Future<LiveMember> _ = calls.submit(() -> greet(own, endpoint));
     }
@@ -258,6 +257,9 @@ final class LiveCluster implements AutoCloseable {
         throw new InterruptedIOException("interrupted while asking the members");
       }
     }
+    if (answered.size() < client.endpoints().size()) {
+      dialer.retire(client);
+    }
     answered.sort(Comparator.comparingInt(member -> client.endpoints().indexOf(member.endpoint())));
     return answered;
   }
@@ -275,11 +277,6 @@ final class LiveCluster implements AutoCloseable {
       }
       throw failure;
     }
-  }
-
-  private EtcdClient narrowed(EtcdClient client, Endpoint endpoint) {
-    clients.add(client.to(List.of(endpoint)));
-    return clients.getLast();
   }
 
   /// {@return who of this cluster has answered, at each address}
@@ -351,10 +348,5 @@ final class LiveCluster implements AutoCloseable {
                         ? 2
                         : member.first().getLeader() == member.id() ? 1 : 0))
         .toList();
-  }
-
-  @Override
-  public void close() {
-    clients.forEach(EtcdClient::close);
   }
 }

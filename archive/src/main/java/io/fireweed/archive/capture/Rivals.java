@@ -47,7 +47,7 @@ final class Rivals {
       if (revision > 1
           && revision >= now.compactRevision()
           && revision <= now.revision()
-          && now.revision() - revision <= Attempt.MAX_WATCHED_REVISIONS
+          && now.revision() - revision <= Following.MAX_WATCHED_REVISIONS
           && continuity.watchesRowsOf(end.orElseThrow()).orElse(false)) {
         return Optional.of("the keys of history " + folder.id() + " were back");
       }
@@ -58,11 +58,40 @@ final class Rivals {
   /// {@return why a new history must record that other machines have saved another cluster}
   ///
   /// A linearizable read gives every revision that was saved of this cluster before it. Without a
-  /// record, readers would take the other side of a split for the newer part of this one.
-  static Optional<String> findUnrecorded(Run run, LiveMember member) throws IOException {
+  /// record, readers would take a clone, or the other side of a split, for the newer part of this
+  /// one.
+  ///
+  /// @param earlier the head with which the step began
+  static Optional<String> findUnrecorded(Run run, LiveMember member, Optional<Head> earlier)
+      throws IOException {
+    Head head = run.writer().head();
+    if (head.isSplit() || earlier.filter(Head::isSplit).isPresent()) {
+      return findBeyond(run, member, "the cluster was split, and");
+    }
+    // It takes a list of all objects, so it goes with the witness.
+    if (earlier
+        .filter(
+            last ->
+                last.history().equals(head.history()) && !last.witnessed().equals(head.witnessed()))
+        .isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return findBeyond(run, member, "a clone saves under this name: this cluster");
+    } catch (MemberFailure | Fault | IOException unread) {
+      run.note("the other histories could not be read: " + unread.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String> findBeyond(Run run, LiveMember member, String cause)
+      throws IOException {
     Head head = run.writer().head();
     Catalog catalog = run.readCatalog();
     long revision = member.revision();
+    if (catalog.folders().stream().allMatch(folder -> folder.knownRevision() <= revision)) {
+      return Optional.empty();
+    }
     Lines lines = new Lines(catalog);
     Set<String> recorded = new HashSet<>(head.rivals());
     for (Folder folder : catalog.folders()) {
@@ -82,8 +111,8 @@ final class Rivals {
         .findFirst()
         .map(
             folder ->
-                "the cluster was split, and stood at revision %d after history %s had saved %d"
-                    .formatted(revision, folder.id(), folder.knownRevision()));
+                "%s stood at revision %d after history %s had saved %d"
+                    .formatted(cause, revision, folder.id(), folder.knownRevision()));
   }
 
   /// Forgets those of the head that are gone, and tells of the others.

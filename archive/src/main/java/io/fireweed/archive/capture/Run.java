@@ -18,7 +18,7 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
 
-/// What the attempts of one run share, and what they have to tell.
+/// What the attempts of one step share, and what they have to tell.
 final class Run {
   private final BackupJob job;
   private final Workspace workspace;
@@ -33,6 +33,7 @@ final class Run {
 
   private Optional<StatusHash> base = Optional.empty();
   private boolean hasTriedBase;
+  private int presentCount;
 
   Run(BackupJob job, Workspace workspace, InstantSource clock, Progress progress) {
     this.job = job;
@@ -66,8 +67,13 @@ final class Run {
     return progress;
   }
 
-  LiveCluster reach() throws IOException {
-    return LiveCluster.reach(job.cluster().client(), writer.findHead());
+  /// {@return the number of a [Present] that was just taken}
+  int countPresent() {
+    return ++presentCount;
+  }
+
+  int presentCount() {
+    return presentCount;
   }
 
   /// {@return what the repository has of this cluster by now}

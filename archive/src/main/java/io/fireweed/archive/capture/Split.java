@@ -107,6 +107,7 @@ final class Split {
                     .withApart(split.apart)
                     .withSide(split.side())
                     .withAddresses(addresses));
+    run.writer().flagSplit(earlier);
   }
 
   private Map<String, Instant> addresses(Map<String, Instant> remembered, Instant now) {

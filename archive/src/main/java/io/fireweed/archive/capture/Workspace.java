@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/// One machine's directory for one cluster and repository, locked while a run lasts.
+/// One machine's directory for one cluster and repository, locked while a session lasts.
 ///
 /// | name | holds |
 /// |---|---|
@@ -48,7 +48,7 @@ final class Workspace implements AutoCloseable {
     try {
       awaitLock();
       disk.createDirectories(scratch());
-      empty(scratch());
+      emptyScratch();
     } catch (IOException | RuntimeException failure) {
       lock.close();
       throw failure;
@@ -93,10 +93,12 @@ final class Workspace implements AutoCloseable {
   }
 
   Optional<Bytes> find(String name) throws IOException {
-    Bytes all =
-        disk.exists(root.resolve(name))
-            ? Bytes.of(Files.readAllBytes(root.resolve(name)))
-            : Bytes.EMPTY;
+    return find(root.resolve(name));
+  }
+
+  /// Reads one of its files, for which no lock is needed.
+  static Optional<Bytes> find(Path file) throws IOException {
+    Bytes all = Files.isRegularFile(file) ? Bytes.of(Files.readAllBytes(file)) : Bytes.EMPTY;
     Bytes content = all.slice(Math.min(Sha256Trailer.LENGTH, all.length()), all.length());
     return all.startsWith(Sha256Trailer.of(content.segment()))
         ? Optional.of(content)
@@ -154,6 +156,11 @@ final class Workspace implements AutoCloseable {
     return disk.create(scratch().resolve(name));
   }
 
+  /// Removes what a step has left in [#scratch].
+  void emptyScratch() throws IOException {
+    empty(scratch());
+  }
+
   private void empty(Path directory) throws IOException {
     for (Path left : disk.list(directory)) {
       disk.deleteTree(left);
@@ -163,7 +170,7 @@ final class Workspace implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (lock) {
-      empty(scratch());
+      emptyScratch();
     }
   }
 }

@@ -1,12 +1,19 @@
 /// Backing up a living cluster.
 ///
-/// [Backup] is one run; it gives a [BackupReport]. It tries an [Attempt] at one [LiveMember] of the
-/// [LiveCluster] after another. An attempt takes a [Reading], asks [Continuity] whether that is
-/// still the saved history ([Lineage] and [Ends] if not), and hands revisions from [WatchRows], or
-/// from a [LiveSnapshot] that it took in its [Turn], to the [HistoryWriter]. A [Hearing] compares
-/// with other members. [Meanwhile] goes on while a base is on its way. [Workspace] is what stays on
-/// this machine between runs; losing it loses no backup. An [Inspection] holds this machine's
-/// settings against a [Sighting] of the cluster.
+/// A [CaptureSession] keeps the [Workspace] of this machine, whose loss loses no backup, and the
+/// connections of a [Dialer]. Each [Step] gives a [BackupReport]; a [Backup] is a session of one.
+/// A step tries an [Attempt] at one [LiveMember] of the [LiveCluster] after another:
+///
+/// | part | job | with |
+/// |---|---|---|
+/// | [Present] | what the cluster is now, and whether it is the saved one | [Reading], [Continuity]
+/// |
+/// | [Following] | new revisions from a watch, also during [SlowWork] | [WatchRows] |
+/// | [Witnessing] | other members confirm what is saved | [Hearing] |
+/// | [Snapshotting] | a base, or revisions from a snapshot | [Turn], [LiveSnapshot], [Lineage] |
+///
+/// All of them store through the [HistoryWriter]. An [Inspection] holds this machine's settings
+/// against a [Sighting] of the cluster.
 ///
 /// [Staleness] and [Leases] see what changes without an event. [Backlog] and [LastRow] spare the
 /// member. [Proxies] are kept out. A [Split] and [Rivals] are each a [Problem] of the report.

@@ -63,18 +63,35 @@ public final class Alarms {
   }
 
   /// {@return why a split of a line might not show} That is told in heads only, so a lost one
-  /// counts until another machine has run since, or has saved more.
+  /// counts until another machine has run since, or has saved more. One that is known to have told
+  /// of a split counts for as long as its alarm would.
   public static List<String> unheard(Catalog catalog, Line line) {
     List<Head> heads = line.folders().stream().flatMap(folder -> folder.head().stream()).toList();
     return line.folders().stream()
         .filter(catalog::hasLostHead)
-        .filter(folder -> heads.stream().noneMatch(head -> standsIn(head, folder)))
+        .filter(
+            folder ->
+                isSplit(catalog, folder, line)
+                    || heads.stream().noneMatch(head -> standsIn(head, folder)))
         .map(
             folder ->
-                "no head of %s can be read, so a split of the cluster or a loss of its newest objects would not show"
-                    .formatted(folder.told()))
+                isSplit(catalog, folder, line)
+                    ? "%s saw a split of the cluster, and its head cannot be read"
+                        .formatted(folder.told())
+                    : "no head of %s can be read, so a split of the cluster or a loss of its newest objects would not show"
+                        .formatted(folder.told()))
         .distinct()
         .toList();
+  }
+
+  private static boolean isSplit(Catalog catalog, Folder folder, Line line) {
+    return catalog.hasLostWordOfSplit(folder)
+        && (folder.savedRevision() >= line.knownRevision()
+            || folder
+                .reached()
+                .plus(SHORTEST_SILENCE)
+                .plus(Clocks.lagOf(folder, new Clocks(line).skews()))
+                .isAfter(line.reached()));
   }
 
   /// The first base of a machine is there before its head, and newer than the others' last run.

@@ -30,22 +30,34 @@ import java.util.stream.Collectors;
 ///
 /// @param repository with the link key, if an identity could tell it
 /// @param damage heads and records that could not be read
-/// @param headless the paths of the folders whose head is lost, damaged or archived
+/// @param headless by their paths, the folders whose head is lost, damaged or archived
 public record Catalog(
-    Repository repository, List<Folder> folders, List<String> damage, Set<String> headless) {
+    Repository repository,
+    List<Folder> folders,
+    List<String> damage,
+    Map<String, LostHead> headless) {
   /// An empty file in a history's folder: the head of its machine was removed with a later history.
   public static final String ENDED = "ended";
+
+  /// An empty file in a history's folder, for as long as its head tells of a split.
+  public static final String SPLIT = "split";
+
+  /// What is known of a head that cannot be read.
+  public enum LostHead {
+    NOTHING,
+    TOLD_OF_SPLIT
+  }
 
   private static final int MAX_KEY_TRIES = 20;
 
   public Catalog {
     folders = List.copyOf(folders);
     damage = List.copyOf(damage);
-    headless = Set.copyOf(headless);
+    headless = Map.copyOf(headless);
   }
 
   public Catalog(Repository repository, List<Folder> folders, List<String> damage) {
-    this(repository, folders, damage, Set.of());
+    this(repository, folders, damage, Map.of());
   }
 
   /// Lists a place, and reads its heads and the records of its histories.
@@ -119,13 +131,10 @@ public record Catalog(
 
   /// A machine's last history has a head, unless an operator has removed that, or copied less than
   /// a cluster's folder. A bucket's rule takes the head after the bases.
-  private static Set<String> headless(List<Folder> folders, List<ObjectStore.Entry> entries) {
-    Set<String> ended =
-        entries.stream()
-            .map(ObjectStore.Entry::name)
-            .filter(name -> Folder.lastName(name).equals(ENDED))
-            .map(Folder::above)
-            .collect(Collectors.toSet());
+  private static Map<String, LostHead> headless(
+      List<Folder> folders, List<ObjectStore.Entry> entries) {
+    Set<String> ended = having(ENDED, entries);
+    Set<String> split = having(SPLIT, entries);
     return folders.stream()
         .filter(folder -> !folder.machine().isEmpty() && !ended.contains(folder.path()))
         .filter(
@@ -134,13 +143,28 @@ public record Catalog(
                     .filter(other -> other.headPath().equals(folder.headPath()))
                     .noneMatch(other -> other.head().isPresent() || other.follows(folder)))
         .filter(folder -> !folder.online().all(ObjectKind.BASE).isEmpty())
-        .map(Folder::path)
+        .collect(
+            Collectors.toMap(
+                Folder::path,
+                folder ->
+                    split.contains(folder.path()) ? LostHead.TOLD_OF_SPLIT : LostHead.NOTHING));
+  }
+
+  private static Set<String> having(String file, List<ObjectStore.Entry> entries) {
+    return entries.stream()
+        .map(ObjectStore.Entry::name)
+        .filter(name -> Folder.lastName(name).equals(file))
+        .map(Folder::above)
         .collect(Collectors.toSet());
   }
 
   /// {@return whether the head that should name a folder cannot be read}
   boolean hasLostHead(Folder folder) {
-    return headless.contains(folder.path());
+    return headless.containsKey(folder.path());
+  }
+
+  boolean hasLostWordOfSplit(Folder folder) {
+    return headless.get(folder.path()) == LostHead.TOLD_OF_SPLIT;
   }
 
   private static void sort(

@@ -23,6 +23,9 @@ public final class Clocks {
   /// What the clocks of two machines may differ by.
   static final Duration SLACK = Duration.ofMinutes(1);
 
+  /// The same where no row shows that they saved one cluster. Beyond it etcd warns of clock drift.
+  private static final Duration DRIFT = Duration.ofSeconds(1);
+
   /// Two machines that read at the same time note their revisions in either order.
   private static final Duration SAME_TIME = Duration.ofSeconds(5);
 
@@ -196,13 +199,15 @@ public final class Clocks {
         .filter(lag -> lag.compareTo(SLACK) > 0);
   }
 
-  /// {@return the first object by which one cluster was past a revision, long before the other was
-  /// found still at it} They are two, or a clock is wrong.
-  ///
-  /// @param lag by how much the clock of the higher is known to be behind
-  static Optional<ObjectName> findOutrunning(Folder lower, Folder higher, Duration lag) {
+  /// {@return the first object by which one cluster was past a revision before the other was found
+  /// still at it} They are two, or a clock is wrong.
+  static Optional<ObjectName> findOutrunning(Folder lower, Folder higher) {
+    return findOutrunning(lower, higher, SLACK).or(() -> findOutrunning(lower, higher, DRIFT));
+  }
+
+  private static Optional<ObjectName> findOutrunning(Folder lower, Folder higher, Duration margin) {
     long revision = lower.knownRevision();
-    Instant before = lower.reached().minus(SLACK).minus(lag);
+    Instant before = lower.reached().minus(margin);
     return higher.data().stream()
         .filter(
             name -> name.to() > revision && name.timeMillis() != 0 && name.time().isBefore(before))
@@ -213,8 +218,20 @@ public final class Clocks {
   ///
   /// @param common up to which revision their rows are known to be the same; or 0
   static boolean hasOutrun(Folder higher, Folder lower, long common) {
-    return findOutrunning(lower, higher, Duration.ZERO).isPresent()
-        && findOutrunning(lower, higher, sharedLag(higher, lower, common)).isPresent();
+    return hasOutrun(higher, lower, common, SLACK);
+  }
+
+  /// {@return the same for folders that nothing joins, whose clocks must then agree closely}
+  static boolean hasOutrunAtAll(Folder higher, Folder lower, long common) {
+    return hasOutrun(higher, lower, common, DRIFT);
+  }
+
+  private static boolean hasOutrun(Folder higher, Folder lower, long common, Duration slack) {
+    if (findOutrunning(lower, higher, slack).isEmpty()) {
+      return false;
+    }
+    Duration lag = sharedLag(higher, lower, common);
+    return lag.isZero() || findOutrunning(lower, higher, SLACK.plus(lag)).isPresent();
   }
 
   /// {@return how far a clock is behind by times from when two folders were of one cluster; or

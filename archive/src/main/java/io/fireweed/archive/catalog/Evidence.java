@@ -3,7 +3,6 @@ package io.fireweed.archive.catalog;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -51,7 +50,7 @@ public final class Evidence {
         meeting.excuses().stream()
             .filter(excuse -> excuse.folder().path().equals(folder.path()))
             .forEach(excuse -> evidence.addAll(excuse.shownBy()));
-        Clocks.findOutrunning(other, folder, Duration.ZERO).ifPresent(evidence::add);
+        Clocks.findOutrunning(other, folder).ifPresent(evidence::add);
       }
     }
     return evidence;

@@ -45,7 +45,7 @@ final class Kinship {
     UNKNOWN,
     /// What would tell is lost.
     UNPROVEN,
-    /// One cluster stood still long after the other had gone on, or a clock is wrong.
+    /// One cluster stood still after the other had gone on, or a clock is wrong.
     OUTRUN,
     CONTRADICTING;
 
@@ -112,7 +112,7 @@ final class Kinship {
       case SAME, VOUCHED, UNKNOWN, CONTRADICTING -> Optional.empty();
       case OUTRUN ->
           Optional.of(
-              "%s are of two clusters, or a clock is wrong: %s found revision %d at %s, long after %s had saved a higher one"
+              "%s are of two clusters, or a clock is wrong: %s found revision %d at %s, after %s had saved a higher one"
                   .formatted(
                       both,
                       lower.told(),
@@ -180,7 +180,8 @@ final class Kinship {
     if (rows == Rows.DIFFERENT || (rows == Rows.SHUT && haveOtherTips(lower, higher, revision))) {
       return Verdict.CONTRADICTING;
     }
-    if (Clocks.hasOutrun(higher, lower, rows == Rows.EQUAL ? revision : 0)) {
+    long common = rows == Rows.EQUAL ? revision : 0;
+    if (Clocks.hasOutrun(higher, lower, common)) {
       return Verdict.OUTRUN;
     }
     boolean isKnown =
@@ -196,6 +197,9 @@ final class Kinship {
     }
     if (rows != Rows.MISSING && (hasSeenEnd(higher, lower) || hasSeenEnd(lower, higher))) {
       return Verdict.VOUCHED;
+    }
+    if (revision < end && Clocks.hasOutrunAtAll(higher, lower, common)) {
+      return Verdict.OUTRUN;
     }
     boolean isLost = rows == Rows.MISSING || lower.record().isEmpty() || higher.record().isEmpty();
     return isLost && !lower.isDormant() ? Verdict.UNPROVEN : Verdict.UNKNOWN;

@@ -353,8 +353,10 @@ public final class Expiry {
   /// The histories that stay must not look as if their head was lost.
   private void forget(Folder removed) throws IOException {
     ObjectStore store = repository.store();
-    if (store.exists(removed.path() + Catalog.ENDED)) {
-      store.delete(removed.path() + Catalog.ENDED);
+    for (String flag : List.of(Catalog.ENDED, Catalog.SPLIT)) {
+      if (store.exists(removed.path() + flag)) {
+        store.delete(removed.path() + flag);
+      }
     }
     if (removed.head().isEmpty()) {
       return;

@@ -216,6 +216,21 @@ class ClonesTest extends ModelScene {
     requireWhole(at(new Moment.AtRevision(3)), 3);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aCloneThatPassesProductionInAHoleIsRefusedFromProductionsNextRunOn(Secrecy secrecy)
+      throws IOException {
+    begin(secrecy);
+    ModelMachine clone = site.machine("clone", prod.cloned()).save();
+    advance(a, 2);
+    site.write(clone.cluster, 12).compact();
+    clone.save();
+    site.pass(Duration.ofSeconds(1));
+    a.save();
+    assertThat(refusal(site.latest())).contains("machine a found revision 5");
+    assertThat(site.monitor().problems()).singleElement().asString().contains("two clusters");
+  }
+
   @Test
   void aHoleAfterAMachineIsGoneIsNoAlarmForTheNewestPoint() throws IOException {
     advance(site.machine("gone", prod).save(), 5);

@@ -56,7 +56,7 @@ class LostHeadTest extends ModelScene {
     assertThat(point(site.latest()).losses())
         .singleElement()
         .asString()
-        .contains("no head of machine a");
+        .contains("machine a saw a split");
     assertThat(site.monitor().problems()).isEqualTo(point(site.latest()).losses());
     requireWhole(at(new Moment.AtRevision(3)), 3);
     prod.splits = List.of();
@@ -92,5 +92,21 @@ class LostHeadTest extends ModelScene {
     assertThat(site.monitor().problems()).isEmpty();
     remove(old);
     assertThat(site.store.names("prod/")).isEmpty();
+  }
+
+  @Test
+  void aMachineThatSeesNoSplitDoesNotMakeUpForTheHeadThatToldOfOne() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    prod.splits = List.of("m1 is at revision 72");
+    a.save();
+    prod.splits = List.of();
+    loseHead();
+    site.pass(Duration.ofHours(1));
+    b.save();
+    assertThat(point(site.latest()).losses()).singleElement().asString().contains("saw a split");
+    assertThat(site.monitor().problems()).isEqualTo(point(site.latest()).losses());
+    requireSound(a.save());
+    loseHead();
+    requireSound(b.save());
   }
 }

@@ -98,6 +98,11 @@ final class ModelMachine {
 
   void publish(Head next) {
     head = Optional.of(next);
+    if (next.isSplit()) {
+      site.store.put(path() + Catalog.SPLIT, Bytes.EMPTY);
+    } else {
+      site.store.delete(path() + Catalog.SPLIT);
+    }
     site.store.put("prod/" + name + "/head", next.label(now(), "").encode(repository.keys()));
   }
 

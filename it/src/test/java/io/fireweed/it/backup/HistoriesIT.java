@@ -10,6 +10,7 @@ import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.WatchStream;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -243,6 +245,40 @@ class HistoriesIT {
       saver.backup();
       assertThat(saver.contents("@latest").pairs()).isEqualTo(pairs.subList(1, pairs.size()));
       assertThat(saver.surroundings().members()).hasSize(1);
+    }
+  }
+
+  @Test
+  void cloneThatWasFurtherIsRememberedOnceProductionHasPassedItInAHole() throws IOException {
+    try (Site production = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, production.urls());
+      Saver clone = new Saver(folder, production.urls());
+      clone.id = "clone";
+      write(production, "ab");
+      clone.backup();
+      write(production, "c");
+      saver.backup();
+      production.close();
+      Path disk = production.member(0).directory();
+      ProgramRun.of(List.of("cp", "-a", disk.toString(), disk + ".true"), Map.of(), Member.PATIENCE)
+          .requireSuccess();
+      production.start();
+      write(production, "xyzw!");
+      String cloned = clone.backup().history();
+      production.lose();
+      Files.move(Path.of(disk + ".true"), disk);
+      production.start();
+
+      assertThat(saver.whenWitnessIsDue().backup().problems())
+          .singleElement()
+          .asString()
+          .contains(cloned);
+      write(production, "defghi!");
+      saver.backup();
+      assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
+      expire(saver, cloned);
+      assertThat(saver.backup().problems()).isEmpty();
+      assertThat(saver.contents("@latest").pairs()).contains("c=1", "i=1").doesNotContain("x=1");
     }
   }
 }

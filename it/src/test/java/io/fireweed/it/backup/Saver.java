@@ -66,19 +66,20 @@ final class Saver {
 
   BackupReport backup() throws IOException {
     try (ObjectStore opened = Stores.open(location, environment)) {
-      return Backup.run(
-          new BackupJob(
-              new Repository(store.apply(opened), keys),
-              new Settings.Cluster("prod", client),
-              id,
-              workDir,
-              schedule,
-              Optional.empty(),
-              BackupJob.Scope.WHAT_IS_DUE,
-              Inspection.NONE),
-          () -> clock.instant().plus(ahead),
-          Progress.NONE);
+      return Backup.run(job(opened), () -> clock.instant().plus(ahead), Progress.NONE);
     }
+  }
+
+  BackupJob job(ObjectStore opened) {
+    return new BackupJob(
+        new Repository(store.apply(opened), keys),
+        new Settings.Cluster("prod", client),
+        id,
+        workDir,
+        schedule,
+        Optional.empty(),
+        BackupJob.Scope.WHAT_IS_DUE,
+        Inspection.NONE);
   }
 
   /// Runs `fireweed backup`, which takes only the settings of [#configuration].

@@ -2,6 +2,7 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.client.UserLogin;
@@ -55,6 +56,8 @@ class SplitIT {
         assertThat(saver.head().alarms()).map(Alarm::kind).contains(Alarm.Kind.SPLIT);
       }
       assertThat(old.read("points", "", "--max-age", "1h").err()).contains("disagree about");
+      Path flag = folder.resolve("repo").resolve(old.current().path() + Catalog.SPLIT);
+      assertThat(flag).isEmptyFile();
       Path file = folder.resolve("one.db");
       assertThat(all.fireweed("save", file.toString(), "-c", all.configuration()).exitCode())
           .isEqualTo(3);
@@ -72,6 +75,7 @@ class SplitIT {
       String other = forced.head().history();
       assertThat(old.command().err()).contains("expected the cluster of history " + other);
       assertThat(old.head().alarms()).isEmpty();
+      assertThat(flag).doesNotExist();
       assertThat(old.read("points", "", "--max-age", "1h").err()).contains("contradict each other");
       assertThat(old.restore("@latest").exitCode()).isEqualTo(4);
 

@@ -1,0 +1,127 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.rows.RowSource;
+import io.fireweed.archive.rows.Surroundings;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/// Saves new revisions as a watch tells them.
+final class Following {
+  /// A member reads all that a watch is behind, for each thousand revisions that it sends, and
+  /// holds up writes meanwhile. Beyond this a snapshot is the cheaper way to the same rows.
+  static final long MAX_WATCHED_REVISIONS = 100_000;
+
+  private final Run run;
+  private final HistoryWriter writer;
+  private final Present present;
+  private final Reading now;
+
+  /// Whether a snapshot may be taken only to spare the member.
+  private boolean hasChoice;
+
+  Following(Run run, Present present) {
+    this.run = run;
+    this.writer = run.writer();
+    this.present = present;
+    this.now = present.now();
+  }
+
+  /// Saves new revisions and the head, if a watch is all that it takes.
+  void keepUp() throws IOException {
+    if (present.goesOn()
+        && !present.continuity().hashesDifferently(writer.head())
+        && watch().isEmpty()
+        && present.goesOn()) {
+      present.reached();
+      writer.publish("");
+    }
+  }
+
+  /// Saves what a watch gives at a fair price. {@return why a snapshot has to give the rest, if so}
+  Optional<String> catchUp() throws IOException {
+    hasChoice = present.hasRoomForSnapshot() && new FailedBases(run.workspace()).areFew();
+    return watch();
+  }
+
+  private Optional<String> watch() throws IOException {
+    long saved = writer.head().revision();
+    try {
+      if (now.compactRevision() > saved) {
+        throw Overtaken.by(now.compactRevision(), saved);
+      }
+      if (now.revision() - saved > MAX_WATCHED_REVISIONS && present.hasRoomForSnapshot()) {
+        throw new Overtaken("the backup was " + (now.revision() - saved) + " revisions behind");
+      }
+      if (hasChoice) {
+        giveWayTo(present.backlog().findExcess(writer.head(), present.leases()));
+      }
+      present.leases().survey(run.workspace());
+      present.takeLeases();
+      try (WatchRows watch = new WatchRows(now, writer.head().position(), this::beforeFragments)) {
+        saveFrom(present.lastRow().noting(watch));
+        return Optional.empty();
+      }
+    } catch (Overtaken overtaken) {
+      see();
+      return Optional.of(overtaken.told());
+    }
+  }
+
+  private void beforeFragments(long revision) {
+    if (hasChoice) {
+      giveWayTo(present.backlog().findFlood(revision));
+    }
+  }
+
+  private static void giveWayTo(Optional<String> reasonForSnapshot) {
+    if (reasonForSnapshot.isPresent()) {
+      throw new Overtaken(reasonForSnapshot.get());
+    }
+  }
+
+  private void saveFrom(RowSource watch) throws IOException {
+    Optional<Boolean> isSame =
+        present.lastRow().isAt(now.member(), writer.head())
+            ? Optional.of(true)
+            : present.continuity().hasRowsOf(writer.head(), watch);
+    if (!isSame.orElse(true)) {
+      present.readsDifferently();
+      return;
+    }
+    see();
+    if (isSame.isEmpty() && now.revision() > writer.head().revision() && !isAdvertised()) {
+      // No known row has shown that keys arrive whole at this address: a witness has to.
+      writer.change(head -> head.witnessedAt(Instant.EPOCH));
+    }
+    if (present.hasNews()) {
+      writer.saveSegments(
+          watch,
+          new HistoryWriter.Goal(
+              now,
+              now.revision(),
+              now.answered(),
+              this::surroundingsWith,
+              now::compactRevisionNow));
+    }
+    writer.change(head -> head.withFill(present.backlog().fill()));
+    present.lastRow().keep(writer.head());
+  }
+
+  private boolean isAdvertised() {
+    return present.cluster().listOf(now.member()).stream()
+        .anyMatch(
+            member -> member.getClientURLsList().contains(now.member().endpoint().toString()));
+  }
+
+  private Surroundings surroundingsWith(Set<Long> usedLeases) throws IOException {
+    present.leases().ask(usedLeases);
+    present.takeLeases();
+    return present.surroundings();
+  }
+
+  private void see() {
+    writer.change(present::seeing);
+  }
+}

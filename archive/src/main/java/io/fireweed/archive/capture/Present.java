@@ -1,0 +1,198 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.host.Room;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// What one attempt has found the cluster to be, and how that stands to the saved history.
+final class Present {
+  private static final String SURROUNDINGS = "surroundings";
+
+  private final Run run;
+  private final HistoryWriter writer;
+  private final LiveCluster cluster;
+  private final Reading now;
+  private final Continuity continuity;
+  private final Backlog backlog;
+  private final LastRow lastRow;
+  private final Leases leases;
+  private final Staleness staleness;
+  private final int ordinal;
+
+  /// As they were surveyed, or as a later base has them.
+  private Surroundings surroundings;
+
+  /// Why a new history begins, if one does.
+  private Optional<String> beginning;
+
+  /// Whether that is only to record other histories, while the cluster goes on from the head.
+  private boolean isParentTrue;
+
+  Present(Run run, LiveCluster cluster, LiveMember member) throws IOException {
+    this.run = run;
+    this.writer = run.writer();
+    this.cluster = cluster;
+    this.now = Reading.take(member, run.clock());
+    this.continuity = new Continuity(run.keys(), now);
+    this.backlog = new Backlog(run.workspace(), now);
+    this.lastRow = new LastRow(run.workspace());
+    this.beginning =
+        writer
+            .findHead()
+            .map(continuity::findContradiction)
+            .orElse(Optional.of("it was this machine's first backup"));
+    if (beginning.isEmpty()) {
+      beginning = Split.findOtherSide(cluster, member, writer.head());
+    }
+    if (beginning.isEmpty()) {
+      beginning = Rivals.findReturn(run, continuity);
+    }
+    if (cluster.wasBeyond(now.revision())) {
+      run.doubt(cluster, member, member + " lacks revisions that the others have");
+    } else if (beginning.isPresent() && writer.findHead().isPresent()) {
+      run.doubt(cluster, member, beginning.get() + " at " + member);
+    }
+    Optional<Surroundings> known =
+        beginning.isEmpty()
+            ? run.workspace()
+                .find(SURROUNDINGS)
+                .map(bytes -> Surroundings.decode(bytes, SURROUNDINGS))
+            : Optional.empty();
+    this.leases = new Leases(cluster, now, known.map(Surroundings::leases).orElse(new TreeMap<>()));
+    this.surroundings = Survey.take(cluster, now, known);
+    this.staleness = Staleness.of(accountsNow(), member, run.keys(), surroundings);
+    this.ordinal = run.countPresent();
+  }
+
+  LiveCluster cluster() {
+    return cluster;
+  }
+
+  Reading now() {
+    return now;
+  }
+
+  Continuity continuity() {
+    return continuity;
+  }
+
+  Backlog backlog() {
+    return backlog;
+  }
+
+  LastRow lastRow() {
+    return lastRow;
+  }
+
+  Leases leases() {
+    return leases;
+  }
+
+  Staleness staleness() {
+    return staleness;
+  }
+
+  Surroundings surroundings() {
+    return surroundings;
+  }
+
+  /// {@return whether the cluster is taken to go on from the head}
+  boolean goesOn() {
+    return beginning.isEmpty();
+  }
+
+  Optional<String> findBeginning() {
+    return beginning;
+  }
+
+  boolean isParentTrue() {
+    return isParentTrue;
+  }
+
+  /// Asks for a new history, whose record tells which others the cluster contradicts.
+  void beginAnew(String cause) {
+    isParentTrue = beginning.isEmpty();
+    beginning = beginning.or(() -> Optional.of(cause));
+  }
+
+  /// Begins a new history if the member has other keys at the head's revision.
+  void compareHash() {
+    if (goesOn() && continuity.hashesDifferently(writer.head())) {
+      readsDifferently();
+    }
+  }
+
+  /// One damaged member is no new history: the others are asked first.
+  void readsDifferently() {
+    String cause = "revision " + writer.head().revision() + " read differently";
+    run.doubt(cluster, now.member(), cause + " at " + now.member());
+    beginning = Optional.of(cause);
+  }
+
+  /// {@return whether the head may know of a later moment than this}
+  boolean isOvertaken() {
+    return run.presentCount() > ordinal;
+  }
+
+  String accountsNow() {
+    return Accounts.of(cluster, now.member(), surroundings, run.keys());
+  }
+
+  /// Puts the leases that are known by now into the surroundings.
+  void takeLeases() {
+    surroundings = surroundings.withLeases(leases.granted());
+  }
+
+  /// Takes the surroundings of a base, which knows all but the members' versions.
+  void takeSurroundings(Surroundings stored) {
+    surroundings =
+        new Surroundings(
+            stored.leases(),
+            stored.alarms(),
+            stored.members(),
+            surroundings.versions(),
+            stored.compactRevision());
+  }
+
+  void keepSurroundings() throws IOException {
+    run.workspace().keep(SURROUNDINGS, surroundings.encode());
+  }
+
+  /// A change of users gets a segment too, which tells readers of it until a base has it.
+  boolean hasNews() {
+    Head head = writer.head();
+    return now.revision() > head.revision()
+        || !head.hasSurroundings(surroundings.digest())
+        || !head.accountsSaved().equals(staleness.accountsSeen(head));
+  }
+
+  Head seeing(Head head) {
+    return staleness
+        .noted(head)
+        .seeing(now.revision(), now.status().getRaftAppliedIndex(), staleness.accountsSeen(head));
+  }
+
+  void reached() {
+    writer.change(
+        head -> head.reaching(now.asked(), run.clock().instant(), run.job().schedule().every()));
+  }
+
+  /// A clock that jumps back must not put anything off.
+  boolean hasPassed(Duration time, Instant since) {
+    return Duration.between(since, now.asked()).abs().compareTo(time) >= 0;
+  }
+
+  boolean hasRoomForSnapshot() throws IOException {
+    return Room.fits(run.workspace().scratch(), roomForSnapshot());
+  }
+
+  /// The snapshot, and the object that is made of it.
+  long roomForSnapshot() {
+    return 2 * now.status().getDbSize();
+  }
+}

@@ -1,0 +1,257 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.host.Room;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Saves from a snapshot: a base, and the revisions that a watch does not give.
+final class Snapshotting {
+  /// A base that is only due, and failed, is not asked of the cluster again in every run.
+  private static final Duration BASE_RETRY = Duration.ofMinutes(10);
+
+  private final Run run;
+  private final HistoryWriter writer;
+  private final Present present;
+  private final Reading now;
+  private final Witnessing witnessing;
+  private final SlowWork slow;
+
+  Snapshotting(Run run, Present present, Witnessing witnessing, SlowWork slow) {
+    this.run = run;
+    this.writer = run.writer();
+    this.present = present;
+    this.now = present.now();
+    this.witnessing = witnessing;
+    this.slow = slow;
+  }
+
+  Optional<String> findBaseReason() {
+    Head head = writer.head();
+    Duration full = run.job().schedule().full();
+    // Up to a quarter early, by chance, so that machines which began together drift apart.
+    Duration due =
+        full.minus(full.dividedBy(1024).multipliedBy(head.base().text().hashCode() & 0xff));
+    boolean isOld =
+        present.hasPassed(due, head.base().time())
+            && (run.hasTriedBase()
+                || present.hasPassed(Collections.min(List.of(full, BASE_RETRY)), head.baseTried()));
+    return head.findBaseWanted()
+        .or(() -> present.staleness().findReason(head))
+        .or(() -> Optional.of("it was asked for").filter(_ -> run.wantsBase()))
+        .or(() -> Optional.of("the last one is old").filter(_ -> isOld));
+  }
+
+  /// Takes a snapshot, which becomes a base if there is a reason for one.
+  ///
+  /// @param gap why the watch did not reach "now"
+  void take(Optional<String> gap) throws IOException {
+    Optional<String> reason = present.findBeginning().or(this::findBaseReason);
+    if (!now.member().isSmall() && !run.wantsBase()) {
+      new FailedBases(run.workspace()).requireRested(now.asked());
+    }
+
+    Room.require(
+        run.workspace().scratch(),
+        present.roomForSnapshot(),
+        "a snapshot and its packed copy",
+        "free some, or name another disk as backup.work-dir");
+    if (present.goesOn()) {
+      run.tryBase(now.asked());
+      writer.publish("");
+    }
+    Path file = run.workspace().scratch().resolve("snapshot.db");
+    run.workspace().disk().delete(file);
+    LiveSnapshot live;
+    try (Turn turn = run.turn(now.status().getDbSize())) {
+      turn.await();
+      live = GuardedSnapshot.take(now.member(), run.workspace().disk(), file, run.progress());
+    } catch (MemberFailure failure) {
+      if (failure.fault() instanceof CorruptException) {
+        run.problem(
+            Problem.ofMember(
+                "the snapshot of " + now.member() + " was damaged", present.cluster()));
+      }
+      throw failure;
+    }
+    try (TakenSnapshot taken =
+        new TakenSnapshot(live, run.workspace().disk(), run.clock().instant().plusMillis(1))) {
+      if (taken.revision() < now.revision()) {
+        throw new MemberFailure(
+            "snapshot of "
+                + now.member()
+                + ": expected revision "
+                + now.revision()
+                + " or later, found "
+                + taken.revision());
+      }
+      Optional<Hearing> hearing =
+          Hearing.hold(
+              present.cluster(),
+              now.member().id(),
+              Set.of(),
+              taken.revision(),
+              taken.ledger()::agreesWith);
+      if (hearing.filter(held -> held.verdict() == Witness.Verdict.DIFFERS).isPresent()) {
+        run.doubt(
+            present.cluster(),
+            now.member(),
+            "the HashKV of "
+                + now.member()
+                + " at revision "
+                + taken.revision()
+                + " differs from that of the others");
+      }
+      if (gap.isPresent()) {
+        present.leases().learn(taken.surroundings().leases());
+        present.takeLeases();
+      }
+      Optional<String> hole = present.goesOn() ? bridge(taken) : Optional.empty();
+      reason =
+          present.findBeginning().or(() -> hole).isPresent()
+              ? present.findBeginning().or(() -> hole)
+              : reason;
+      if (reason.isPresent()) {
+        base(taken, hearing, hole.isEmpty() && present.goesOn());
+        run.tookBase(
+            live.examination().requireSound().status(),
+            (!present.goesOn() ? "a new history begins, because " : "a new base, because ")
+                + reason.get());
+      } else {
+        run.note("revisions were read from a snapshot, because " + gap.orElseThrow());
+      }
+      present.lastRow().noting(taken.rows()).read(taken.revision(), _ -> {});
+      present.lastRow().keep(writer.head());
+    }
+    if (!present.isOvertaken()) {
+      writer.change(head -> head.withFill(present.backlog().fill()));
+    }
+    if (!writer.head().reached().equals(now.asked().truncatedTo(ChronoUnit.MILLIS))
+        && !(present.isOvertaken() && writer.head().reached().isAfter(now.asked()))) {
+      present.reached();
+    }
+    if (reason.isEmpty() && witnessing.isDue()) {
+      witnessing.hear();
+    }
+  }
+
+  /// Saves the revisions up to a snapshot's from that snapshot. {@return the cause of a hole}
+  private Optional<String> bridge(TakenSnapshot taken) throws IOException {
+    long saved = writer.head().revision();
+    try {
+      if (!hasSavedRows(taken)) {
+        present.readsDifferently();
+        return Optional.empty();
+      }
+      if (taken.compactRevision() > saved) {
+        throw Overtaken.by(taken.compactRevision(), saved);
+      }
+      if (present.hasNews()) {
+        writer.saveSegments(
+            taken.rows(),
+            new HistoryWriter.Goal(
+                now,
+                now.revision(),
+                now.answered(),
+                _ -> present.surroundings(),
+                taken::compactRevision));
+      }
+      if (writer.head().revision() < taken.revision()) {
+        writer.saveSegments(
+            taken.rows(),
+            new HistoryWriter.Goal(
+                now,
+                taken.revision(),
+                Instant.EPOCH,
+                _ -> taken.surroundings(),
+                taken::compactRevision));
+      }
+      return Optional.empty();
+    } catch (Overtaken overtaken) {
+      writer.saveHole(
+          Math.max(writer.head().revision(), taken.compactRevision()), overtaken.told());
+      return Optional.of(overtaken.told());
+    }
+  }
+
+  /// By the last saved revision; if a compaction took that, by the older rows that it has left.
+  private boolean hasSavedRows(TakenSnapshot taken) throws IOException {
+    Head head = writer.head();
+    Optional<Boolean> hasTip = taken.tip(run.keys(), head.revision()).hasRowsOf(head.position());
+    if (hasTip.isPresent()) {
+      return hasTip.get();
+    }
+    try (RowLedger saved = new RowLedger()) {
+      return !run.workspace().loadLedger(saved, head.position().link())
+          || saved.hasSurvivorsOf(taken.ledger(), head.revision());
+    }
+  }
+
+  /// @param isLinked whether segments lead up to it
+  private void base(TakenSnapshot taken, Optional<Hearing> hearing, boolean isLinked)
+      throws IOException {
+    boolean haveAccountsMoved =
+        Accounts.isOfLists(present.staleness().accounts())
+            && !present.accountsNow().equals(present.staleness().accounts());
+    Optional<HistoryRecord> begun = Optional.empty();
+    if (!present.goesOn()) {
+      Ends others = new Ends(run.readCatalog(), run.workspace());
+      begun =
+          Optional.of(
+              new Lineage(
+                      others,
+                      new Continuity(run.keys(), Reading.take(now.member(), run.clock())),
+                      taken)
+                  .record(
+                      writer.findHead(),
+                      present.isParentTrue(),
+                      writer.findRemoved(),
+                      present.findBeginning().orElseThrow(),
+                      now.answered()));
+      run.began(begun.get());
+      if (writer.findHead().isPresent()) {
+        others.keep(writer.head());
+      }
+    }
+    List<String> rivals = begun.map(Rivals::of).orElseGet(() -> writer.head().rivals());
+    Position position = isLinked ? writer.head().position() : taken.start(run.keys());
+
+    present.takeSurroundings(taken.surroundings());
+    FailedBases failed = new FailedBases(run.workspace());
+    failed.tried(run.clock().instant());
+    writer.saveBase(
+        new HistoryWriter.Base(
+            present
+                .staleness()
+                .into(taken.label(position))
+                .with("member", now.member().id())
+                .with("version", now.status().getVersion()),
+            taken.file(),
+            begun,
+            head ->
+                present
+                    .seeing(head)
+                    .withSurroundings(present.surroundings().digest())
+                    .withRivals(rivals)),
+        slow);
+    failed.stored();
+    if (haveAccountsMoved) {
+      writer.change(
+          head -> head.wantingBase("users or roles changed while the last one was taken"));
+    }
+    run.workspace().keepLedger(taken.ledger(), position.link());
+    witnessing.keep(hearing, writer.head().base(), position.link());
+  }
+}

@@ -1,0 +1,288 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.retention.Expiry;
+import io.fireweed.archive.retention.Keep;
+import io.fireweed.archive.retention.Renewal;
+import io.fireweed.format.fault.ConflictException;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.host.Waiting;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+
+/// One step of a [CaptureSession]: saves what happened since the last, and ends by writing the
+/// head.
+final class Step implements SlowWork {
+  /// Enough for every member of five, and for an election.
+  private static final int MAX_ATTEMPTS = 6;
+
+  /// After so long only members that were not tried yet get an attempt.
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration INSPECTION_LIMIT = Duration.ofSeconds(15);
+  private static final int MAX_FAILURE_LENGTH = 300;
+
+  /// How often revisions are saved during slow work, at most.
+  private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(5);
+
+  private final Run run;
+  private final Dialer dialer;
+
+  Step(Run run, Dialer dialer) {
+    this.run = run;
+    this.dialer = dialer;
+  }
+
+  BackupReport carryOut() throws IOException {
+    requireRepository();
+    run.writer().resume(run::note);
+    try {
+      attempts();
+    } catch (Fault failure) {
+      throw reworded(failure, recorded(failure));
+    } catch (IOException failure) {
+      throw new IOException(recorded(failure), failure);
+    }
+    Rivals.check(run);
+    run.writer()
+        .publish(
+            run.report().problems().stream().map(Problem::text).collect(Collectors.joining("; ")));
+    new Renewal(
+            run.job().repository(), run.job().workspace().resolve("records"), run.clock().instant())
+        .run(run.job().machinePath() + run.report().history() + "/")
+        .forEach(run::note);
+    if (run.report().base().isPresent() && run.job().keep().isPresent()) {
+      expire(run.job().keep().get());
+    }
+    return run.report();
+  }
+
+  private void requireRepository() throws IOException {
+    Repository repository = run.job().repository();
+    if (repository.isInitialized()) {
+      return;
+    }
+    String place = repository.store().location();
+    if (run.workspace().find(Head.NAME).isPresent()
+        && !repository.store().exists(run.job().machinePath() + Head.NAME)) {
+      throw new NotFoundException(
+          place + ": expected the repository that this machine has saved to, found nothing",
+          "is its disk mounted? To begin anew there: fireweed init REPO");
+    }
+    if (repository.initialize(run.clock().instant())) {
+      run.note("a new repository was made at " + place);
+    }
+  }
+
+  private void attempts() throws IOException {
+    long began = System.nanoTime();
+    Optional<Head> earlier = run.writer().findHead();
+    Map<Long, Integer> tries = new HashMap<>();
+    for (int attempt = 1; ; attempt++) {
+      boolean hasUntried = false;
+      try {
+        LiveCluster cluster = reach();
+        LiveMember member =
+            Collections.min(
+                cluster.voters(), Comparator.comparing(one -> tries.getOrDefault(one.id(), 0)));
+        tries.merge(member.id(), 1, Integer::sum);
+        hasUntried = cluster.voters().stream().anyMatch(one -> !tries.containsKey(one.id()));
+        save(new Present(run, cluster, member), earlier);
+        recordOtherCluster(member, earlier);
+        return;
+      } catch (MemberFailure failure) {
+        dialer.retireAll();
+        dialer.tidy();
+        boolean isHopeless =
+            failure.fault() instanceof CorruptException
+                || System.nanoTime() - began > PATIENCE.toNanos();
+        if (attempt == MAX_ATTEMPTS || (isHopeless && !hasUntried)) {
+          throw failure.fault();
+        }
+        if (!hasUntried) {
+          Waiting.pause(PAUSE);
+        }
+      }
+    }
+  }
+
+  private LiveCluster reach() throws IOException {
+    return LiveCluster.reach(dialer, run.job().cluster().client(), run.writer().findHead());
+  }
+
+  /// @param earlier the head before it
+  private void save(Present present, Optional<Head> earlier) throws IOException {
+    new Attempt(run, present, this).carryOut();
+    inspect(present.cluster(), present.now().member());
+    Split.check(run, present.cluster(), present.now().member(), earlier);
+  }
+
+  /// An alarm ends with the split, and times are forgotten with the head that has them. What other
+  /// machines saved of another cluster stays, so a record must tell of it.
+  private void recordOtherCluster(LiveMember saved, Optional<Head> earlier) throws IOException {
+    Optional<String> cause = Rivals.findUnrecorded(run, saved, earlier);
+    if (cause.isPresent()) {
+      Optional<Head> before = run.writer().findHead();
+      run.writer().publish("");
+      LiveCluster cluster = reach();
+      Present present = new Present(run, cluster, cluster.voters().getFirst());
+      present.beginAnew(cause.get());
+      save(present, before);
+    }
+  }
+
+  @Override
+  public <T> T await(Callable<T> slow) throws IOException {
+    Duration interval = Collections.max(List.of(run.job().schedule().every(), SHORTEST_INTERVAL));
+    try (ExecutorService other = Executors.newSingleThreadExecutor()) {
+      Future<T> work = other.submit(slow);
+      other.shutdown();
+      while (!other.awaitTermination(interval.toMillis(), TimeUnit.MILLISECONDS)) {
+        keepUp();
+      }
+      return Waiting.on(work);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for the store");
+    }
+  }
+
+  private void keepUp() {
+    try {
+      LiveCluster cluster = reach();
+      new Following(run, new Present(run, cluster, cluster.voters().getFirst())).keepUp();
+    } catch (MemberFailure | Fault | IOException failure) {
+      // The slow work is worth finishing, and the next step meets what is wrong.
+      dialer.retireAll();
+      run.note("while the store was busy, new revisions were not saved: " + failure.getMessage());
+    }
+  }
+
+  /// Whatever becomes of it, the head is written: a member's disk may hang.
+  private void inspect(LiveCluster cluster, LiveMember member) throws IOException {
+    Head before = run.writer().head();
+    FutureTask<Head> look =
+        new FutureTask<>(() -> run.job().inspection().inspect(before, cluster.sighting(member)));
+    Thread.ofPlatform().daemon().start(look);
+    try {
+      Head after = look.get(INSPECTION_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      run.writer().change(_ -> after);
+    } catch (TimeoutException slow) {
+      unchecked("no end within " + INSPECTION_LIMIT.toSeconds() + " s");
+    } catch (ExecutionException failure) {
+      // A member that has just gone says nothing of this machine.
+      if (!(failure.getCause() instanceof MemberFailure)) {
+        unchecked(String.valueOf(failure.getCause()));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while checking this machine's settings");
+    }
+  }
+
+  private void unchecked(String found) {
+    String text = "the settings of this machine expected to be checked, found " + found;
+    run.note(text);
+    run.writer().change(head -> head.withAlarms(Alarm.Kind.SETTING, List.of(text)));
+  }
+
+  /// Writes the failure into the head, where the store allows. {@return it, and how far all came}
+  private String recorded(Exception failure) {
+    String message =
+        String.valueOf(failure instanceof FileSystemException ? failure : failure.getMessage());
+    // What is wrong with a damaged db may name its keys, and a head is not encrypted.
+    String stored =
+        failure instanceof CorruptException
+            ? "something was damaged; see that machine's log"
+            : message;
+    try {
+      run.writer().publish(stored.substring(0, Math.min(stored.length(), MAX_FAILURE_LENGTH)));
+    } catch (Fault | IOException also) {
+      failure.addSuppressed(also);
+    }
+    return message
+        + "; "
+        + run.writer()
+            .findHead()
+            .map(
+                head ->
+                    "saved up to revision "
+                        + head.revision()
+                        + (head.seenRevision() > head.revision()
+                            ? " of " + head.seenRevision()
+                            : ""))
+            .orElse("nothing is saved yet");
+  }
+
+  private static Fault reworded(Fault fault, String message) {
+    String hint =
+        fault
+            .hint()
+            .orElse(
+                "the next run goes on from there; see what is saved with: fireweed points REPO");
+    return switch (fault) {
+      case CorruptException _, UnsupportedException _ -> new CorruptException(message, hint);
+      case RefusedException _ -> new RefusedException(message, hint);
+      case ConflictException _, NotFoundException _, UnavailableException _ ->
+          new UnavailableException(message, hint);
+    };
+  }
+
+  private void expire(Keep keep) throws IOException {
+    try {
+      Catalog all = run.readCatalog();
+      Expiry expiry = new Expiry(all, run.clock().instant());
+      for (Folder folder :
+          all.folders().stream()
+              .filter(one -> one.machine().equals(run.job().machine()))
+              .toList()) {
+        Expiry.Change change = expiry.plan(folder, keep);
+        boolean _ =
+            await(
+                () -> {
+                  expiry.apply(change);
+                  return true;
+                });
+        if (!change.marked().isEmpty() || !change.deleted().isEmpty()) {
+          run.note(
+              "keep: %d objects marked to go in a day, %d deleted"
+                  .formatted(change.marked().size(), change.deleted().size()));
+        }
+      }
+    } catch (Fault | IOException failure) {
+      throw new IOException(
+          "saved up to revision "
+              + run.writer().head().revision()
+              + ", but keep failed: "
+              + failure.getMessage(),
+          failure);
+    }
+  }
+}
