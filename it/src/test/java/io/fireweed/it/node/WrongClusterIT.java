@@ -2,6 +2,7 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.client.Rpc;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Neither silence nor another cluster is taken for an answer.
 class WrongClusterIT extends Scenarios {
@@ -113,6 +116,9 @@ class WrongClusterIT extends Scenarios {
     m3.node("wait --all --accept-other-history").ends(0);
     m3.otherRepository = Optional.of("file:" + site.folder.resolve("unmounted"));
     m3.node("wait").ends(0, "has no backups of prod");
+    m1.otherRepository = m3.otherRepository;
+    m1.node("wait --all --timeout 1s").ends(6, "this machine has seen revision");
+    m1.otherRepository = Optional.empty();
     m3.otherRepository = Optional.empty();
     m3.kill();
     site.recover();
@@ -194,9 +200,11 @@ class WrongClusterIT extends Scenarios {
     site.requireRecovered();
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Slow
-  void aSurvivorDoesNotJoinAMemberThatWasForcedWhileItWasBehind() throws IOException {
+  void aSurvivorDoesNotJoinAMemberThatWasForcedWhileItWasBehind(boolean hasCompacted)
+      throws IOException {
     site.begin();
     m2.kill();
     site.write("newer", List.of(m1, m3));
@@ -206,6 +214,13 @@ class WrongClusterIT extends Scenarios {
     m2.start();
     site.etcdFlags = "";
     List.of("a", "b").forEach(word -> site.write(word, List.of(m2)));
+    if (hasCompacted) {
+      m2.ask(
+          client ->
+              client.ask(
+                  Rpc.COMPACT,
+                  CompactionRequest.newBuilder().setRevision(m2.header().getRevision()).build()));
+    }
     m1.node("join --peer-urls " + m1.peerUrl).ends(4, "reads differently", "--directory ignore");
     assertThat(m1.kept()).isEmpty();
     m1.node("join --directory ignore --peer-urls " + m1.peerUrl).ends(0);

@@ -42,6 +42,7 @@ class WrongSettingsIT extends Scenarios {
     assertThat(m1.findPid()).isPresent();
     m1.kill();
     m1.node("recover").ends(4, "as the backups saw", m1.data.toString());
+    m1.node("recover --directory use").ends(4, "expected those of m1", m1.data.toString());
     m1.configuredData = Optional.empty();
     site.finish(List.of(m1.node("recover"), others.getFirst(), others.getLast()), 0);
     site.requireRecovered();

@@ -57,16 +57,17 @@ record Ban(String plan, Cause cause, List<Long> clusters, Empty empty) {
         .encode(Keys.NONE);
   }
 
-  /// {@return those that can be read}
-  static List<Ban> decode(Bytes bytes) {
+  /// {@return those that this release knows; nothing if the file is damaged}
+  static Optional<List<Ban>> decode(Bytes bytes) {
     try {
-      return Label.decode(bytes, KIND, Keys.NONE, KIND).all("ban").stream()
-          .map(line -> line.split(" "))
-          .filter(words -> words.length == 4)
-          .flatMap(words -> find(words).stream())
-          .toList();
+      return Optional.of(
+          Label.decode(bytes, KIND, Keys.NONE, KIND).all("ban").stream()
+              .map(line -> line.split(" "))
+              .filter(words -> words.length == 4)
+              .flatMap(words -> find(words).stream())
+              .toList());
     } catch (Fault damaged) {
-      return List.of();
+      return Optional.empty();
     }
   }
 

@@ -20,6 +20,7 @@ public final class Door {
   private final Machine machine;
   private final Directories directories;
   private final Network network;
+  private final Recollection recollection;
   private final Wish wish;
   private final Patience patience;
   private boolean hasWarned;
@@ -40,11 +41,19 @@ public final class Door {
         machine,
         new DiskDirectories(new LocalDisk(), machine.place()),
         new SocketNetwork(),
+        Recollection.of(machine),
         wish,
         patience);
   }
 
-  Door(Machine machine, Directories directories, Network network, Wish wish, Patience patience) {
+  Door(
+      Machine machine,
+      Directories directories,
+      Network network,
+      Recollection recollection,
+      Wish wish,
+      Patience patience) {
+    this.recollection = recollection;
     this.machine = machine;
     this.directories = directories;
     this.network = network;
@@ -99,23 +108,24 @@ public final class Door {
         new RollCall(network, machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
       LongPredicate wanted =
           id -> open.isEmpty() ? !replaced.containsKey(id) : made.equals(Optional.of(id));
-      if (open.isEmpty()
-          && plans.isPresent()
-          && wish.kin() == Orders.Kin.OF_THE_BACKUPS
-          && !call.voices().isEmpty()) {
+      boolean isChecked =
+          open.isEmpty() && wish.kin() == Orders.Kin.OF_THE_BACKUPS && !call.voices().isEmpty();
+      boolean hasBackups = false;
+      if (isChecked && plans.isPresent()) {
         Descent descent =
             new Descent(
                 Catalog.read(plans.get().repository(), machine.cluster().name() + "/"),
                 plans.get().all(),
                 wish.history());
-        if (descent.catalog().folders().isEmpty() && !hasWarned) {
+        hasBackups = !descent.catalog().folders().isEmpty();
+        if (!hasBackups && !hasWarned) {
           hasWarned = true;
           patience.say(
               "warning: "
                   + plans.get().repository().store().location()
                   + " has no backups of "
                   + machine.cluster().name()
-                  + ", so a cluster that started empty cannot be told from the right one; check repository and cluster.name");
+                  + ", so only what this machine remembers tells the right cluster from one that started empty; check repository and cluster.name");
         }
         Optional<RollCall.Voice> serving = descent.findServing(call, wanted);
         Descent.Finding finding =
@@ -131,6 +141,17 @@ public final class Door {
             id ->
                 finding instanceof Descent.Finding.Continues
                     && id == serving.orElseThrow().clusterId();
+      }
+      if (isChecked && !hasBackups) {
+        Optional<RollCall.Voice> serving = call.findServing(wanted);
+        Optional<String> objection = serving.flatMap(recollection::findObjection);
+        if (objection.isPresent()) {
+          return new Agreement.Look.Pending(
+              "for the cluster of the backups; found "
+                  + objection.get()
+                  + ". If that one is wanted, add --accept-other-history. Else stop it, and check the store, repository and cluster.name");
+        }
+        wanted = id -> serving.isPresent() && id == serving.get().clusterId();
       }
       // Clients that know the same endpoints would write to both.
       String other = passedOver(call, replaced);

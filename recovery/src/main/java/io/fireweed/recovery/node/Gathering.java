@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /// The first half of a plan on one machine: nothing is stopped while a quorum may live, then the
 /// disk reports, and when all have, the point is fixed.
@@ -87,7 +88,30 @@ final class Gathering {
     }
     // The point holds the voters that it was fixed for.
     Verdict _ = plan.confirmVerdict();
+    warnOfLeftOut();
     return seat();
+  }
+
+  /// Only the logs of a majority would show that members were removed since the last backup.
+  private void warnOfLeftOut() throws IOException {
+    List<Peer> voters = plan.opening().oldVoters();
+    SortedMap<String, Report> reports = plan.reports();
+    List<String> leftOut =
+        Peer.names(voters).stream()
+            .filter(
+                name ->
+                    plan.has(Step.WITHOUT, name)
+                        && !plan.isLost(name)
+                        && !reports.containsKey(name))
+            .toList();
+    long logs = reports.values().stream().filter(report -> report.witness().isPresent()).count();
+    if (!leftOut.isEmpty() && logs <= voters.size() / 2) {
+      node.patience()
+          .say(
+              "warning: make sure that etcd is off on "
+                  + leftOut
+                  + ": too few logs survive to show that no member was removed since the last backup, and what is left of such a cluster can serve by itself");
+    }
   }
 
   /// Refuses a machine whose name the plan does not have.

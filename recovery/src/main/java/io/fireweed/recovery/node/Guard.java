@@ -14,6 +14,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Decides whether etcd may start on this machine's directory.
@@ -126,6 +128,9 @@ public final class Guard {
 
   /// Keeps what the plans say in the work directory, where the loss of the data does not take it.
   public void remember(List<Plan> plans, Instant now) throws IOException {
+    if (hasForgotten(plans)) {
+      return;
+    }
     List<Ban> bans = bans(plans, now);
     if (bans.isEmpty()) {
       files.delete(BANS);
@@ -177,10 +182,30 @@ public final class Guard {
         bans.add(new Ban(plan.id(), Ban.Cause.STOPPED, old, empty));
       }
     }
-    files.find(BANS).map(Ban::decode).orElse(List.of()).stream()
-        .filter(ban -> find(plans, ban).isEmpty())
-        .forEach(bans::add);
+    remembered().stream().filter(ban -> find(plans, ban).isEmpty()).forEach(bans::add);
     return bans;
+  }
+
+  private List<Ban> remembered() throws IOException {
+    return files.find(BANS).flatMap(Ban::decode).orElse(List.of());
+  }
+
+  /// {@return whether a recovery is known to have happened, and nothing tells what it forbids}
+  private boolean hasForgotten(List<Plan> plans) throws IOException {
+    return plans.isEmpty()
+        && files.find(BANS).filter(bytes -> Ban.decode(bytes).isEmpty()).isPresent();
+  }
+
+  /// {@return the clusters that this machine remembers as replaced or given up}
+  Set<Long> replaced() {
+    try {
+      return remembered().stream()
+          .filter(ban -> ban.cause() != Ban.Cause.STOPPED)
+          .flatMap(ban -> ban.clusters().stream())
+          .collect(Collectors.toSet());
+    } catch (IOException hidden) {
+      return Set.of();
+    }
   }
 
   private static Optional<Plan> find(List<Plan> plans, Ban ban) {
@@ -190,6 +215,12 @@ public final class Guard {
   private Optional<RefusedException> findPlannedObjection(List<Plan> plans, Instant now)
       throws IOException {
     Optional<Long> cluster = directories.findWholeIdentity().map(WalMetadata::clusterId);
+    if (hasForgotten(plans)
+        && files.find(NEEDS).filter(needed -> needed.isEmpty() || cluster.isEmpty()).isPresent()) {
+      return objection(
+          "that a recovery forbids it, and " + machine.workFile(BANS) + " damaged",
+          "make the store readable, and start again; if no recovery counts any more, delete that file");
+    }
     return bans(plans, now).stream()
         .filter(ban -> ban.covers(cluster))
         .findFirst()

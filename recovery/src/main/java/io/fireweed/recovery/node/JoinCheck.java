@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.mvcc.KeyValue;
@@ -20,6 +21,9 @@ import java.util.Optional;
 ///
 /// @param serving a member of the cluster that is to be joined
 record JoinCheck(Node node, RollCall.Voice serving) {
+  /// A member reads every key to find those of some revisions, which only a small db may cost it.
+  private static final long MAX_SEARCHED_BYTES = 64L << 20;
+
   void require() throws IOException {
     Optional<WalMetadata> own = node.directories().findWholeIdentity();
     if (own.isEmpty() || node.orders().directory() == Orders.Directory.IGNORE) {
@@ -65,29 +69,66 @@ record JoinCheck(Node node, RollCall.Voice serving) {
       return;
     }
     requireReached(ending.get().revision());
-    for (KeyValue put : ending.get().puts()) {
-      if (readsDifferently(put)) {
-        throw lacking(
-            ending.get().revision(),
-            "that revision "
-                + put.getModRevision()
-                + " reads differently there: it was forced from a member that was behind");
-      }
+    Optional<Long> differing = findDiffering(ending.get());
+    if (differing.isPresent()) {
+      throw lacking(
+          ending.get().revision(),
+          "that revision "
+              + differing.get()
+              + " reads differently there: it was forced from a member that was behind");
     }
   }
 
-  /// A revision that is compacted there cannot be compared. Silence is no agreement.
-  private boolean readsDifferently(KeyValue put) {
-    RangeRequest request =
-        RangeRequest.newBuilder().setKey(put.getKey()).setRevision(put.getModRevision()).build();
-    try {
-      return !serving.ask(Rpc.RANGE, request).getKvsList().equals(List.of(put));
-    } catch (Fault failure) {
-      if (CallWords.isAbout(failure, EtcdError.COMPACTED)) {
-        return false;
+  /// {@return one of the disk's last revisions that the cluster has otherwise}
+  private Optional<Long> findDiffering(Workshop.Ending ending) {
+    for (KeyValue put : ending.puts()) {
+      RangeRequest request =
+          RangeRequest.newBuilder().setKey(put.getKey()).setRevision(put.getModRevision()).build();
+      try {
+        if (!serving.ask(Rpc.RANGE, request).getKvsList().equals(List.of(put))) {
+          return Optional.of(put.getModRevision());
+        }
+      } catch (Fault failure) {
+        // Silence is no agreement.
+        if (!CallWords.isAbout(failure, EtcdError.COMPACTED)) {
+          throw failure;
+        }
+        return findDifferingSurvivor(ending);
       }
-      throw failure;
     }
+    return Optional.empty();
+  }
+
+  /// A compaction leaves the keys that have not changed since. Those of the disk's last revisions
+  /// must be the disk's.
+  private Optional<Long> findDifferingSurvivor(Workshop.Ending ending) {
+    long from = ending.puts().stream().mapToLong(KeyValue::getModRevision).min().orElseThrow() + 1;
+    ByteString lowest = ByteString.copyFrom(new byte[1]);
+    List<KeyValue> survivors =
+        serving.status().getDbSize() > MAX_SEARCHED_BYTES
+            ? List.of()
+            : serving
+                .ask(
+                    Rpc.RANGE,
+                    RangeRequest.newBuilder()
+                        .setKey(lowest)
+                        .setRangeEnd(lowest)
+                        .setMinModRevision(from)
+                        .setMaxModRevision(ending.revision())
+                        .setLimit(ending.puts().size())
+                        .build())
+                .getKvsList();
+    Optional<Long> differing =
+        survivors.stream()
+            .filter(row -> !ending.puts().contains(row))
+            .map(KeyValue::getModRevision)
+            .findFirst();
+    if (differing.isEmpty() && !survivors.contains(ending.puts().getFirst())) {
+      node.patience()
+          .say(
+              "warning: the cluster has compacted the last revisions of this disk, so nothing shows that it has their writes; if it was forced, keep the old directory");
+    }
+    return differing;
   }
 
   /// `fireweed restore` knows no disks. A plan has its own way to tell of one that came too late.

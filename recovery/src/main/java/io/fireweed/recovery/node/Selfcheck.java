@@ -97,9 +97,47 @@ record Selfcheck(Node node) {
 
   /// Refuses directories that are not those on which this machine's member runs, or last ran.
   void requireDirectories(Peer own) throws IOException {
-    if (node.orders().directory() != Orders.Directory.ASK) {
+    switch (node.orders().directory()) {
+      case ASK -> requireNoFlaw(own);
+      case USE -> requireNoneElsewhere(own);
+      case IGNORE -> {}
+    }
+  }
+
+  /// `--directory use` may have been given for another reason. It overrules a doubt, but not the
+  /// member itself in another directory.
+  private void requireNoneElsewhere(Peer own) throws IOException {
+    Directories directories = node.directories();
+    if (directories.findWholeIdentity().isPresent()) {
       return;
     }
+    Optional<MemberDir> other =
+        new DirectoryCheck(directories, node.process()::running)
+            .findProcess(own)
+            .map(RunningMember::place)
+            .or(() -> findMine().map(Whereabouts::place))
+            .filter(place -> !place.equals(directories.place()));
+    if (other.isPresent()
+        && directories
+            .findIdentity(other.get())
+            .filter(found -> found.nodeId() == own.id())
+            .isPresent()) {
+      throw new Flaw(
+              "member.data-dir and member.wal-dir expected those of "
+                  + own.name()
+                  + ", "
+                  + other.get().dataDir()
+                  + " and "
+                  + other.get().walDir()
+                  + ", found "
+                  + directories.place().dataDir()
+                  + " without a whole member",
+              "set them as etcd's --data-dir and --wal-dir; to lose the writes that only those hold, run the command again with --directory ignore")
+          .refusal();
+    }
+  }
+
+  private void requireNoFlaw(Peer own) throws IOException {
     for (int look = 1; ; look++) {
       Optional<Flaw> flaw = findWhileRunning(own);
       if (flaw.isEmpty()) {

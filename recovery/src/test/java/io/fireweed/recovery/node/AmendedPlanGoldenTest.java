@@ -83,5 +83,11 @@ class AmendedPlanGoldenTest {
     Files.copy(fixture().resolve("node.guard"), machine.workFile(".guard"));
     assertThat(new Guard(machine).findObjection(List.of(), Instant.EPOCH).orElseThrow())
         .hasMessageContaining("plan fae5e8dbd3f2e9a5 has replaced");
+
+    new Guard(machine).remember(List.of(), Instant.EPOCH);
+    Files.writeString(machine.workFile(".guard"), "cut");
+    new Guard(machine).remember(List.of(), Instant.EPOCH);
+    assertThat(new Guard(machine).findObjection(List.of(), Instant.EPOCH).orElseThrow())
+        .hasMessageContaining(".guard damaged");
   }
 }

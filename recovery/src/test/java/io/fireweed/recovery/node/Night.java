@@ -548,6 +548,7 @@ final class Night {
                   machine.machine(),
                   machine.directories(),
                   new ModelNetwork(machine),
+                  new Recollection(Optional.empty(), Set.of()),
                   new Door.Wish(Door.Scope.ALL, Orders.Kin.OF_THE_BACKUPS, Optional.empty()),
                   patience(machine, Duration.ZERO))
               .await(Optional.of(new Plans(world.repository, ModelWorld.CLUSTER)), world::now);

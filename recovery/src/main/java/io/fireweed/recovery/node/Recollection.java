@@ -1,0 +1,56 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.object.Head;
+import io.fireweed.format.schema.ClusterId;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+
+/// What the work directory tells of the cluster, where the store or its backups are not found.
+///
+/// @param saved the last head that this machine wrote of its member's cluster
+/// @param replaced the clusters that a plan is known to have replaced
+record Recollection(Optional<Head> saved, Set<Long> replaced) {
+
+  Recollection {
+    replaced = Set.copyOf(replaced);
+  }
+
+  /// A mistyped `repository` or `cluster.name` must not hide a head, so the directory counts too.
+  static Recollection of(Machine machine) {
+    return new Recollection(
+        KeptHead.all(machine.workDir()).stream()
+            .filter(
+                kept ->
+                    kept.isOf(machine.cluster().name(), machine.id())
+                        || Whereabouts.find(kept.head())
+                            .filter(seen -> seen.place().equals(machine.place()))
+                            .isPresent())
+            .map(KeptHead::head)
+            .max(Comparator.comparing(Head::written)),
+        new Guard(machine).replaced());
+  }
+
+  /// {@return what speaks against a cluster that answers} A restored one is beyond the old
+  /// revisions.
+  Optional<String> findObjection(RollCall.Voice serving) {
+    long revision = serving.findRevision().orElse(serving.status().getHeader().getRevision());
+    Optional<String> why =
+        replaced.contains(serving.clusterId())
+            ? Optional.of("a recovery has replaced it")
+            : saved.flatMap(head -> findObjection(head, serving.clusterId(), revision));
+    return why.map(
+        text ->
+            "cluster %s at %s, at revision %d, although %s"
+                .formatted(new ClusterId(serving.clusterId()), serving.endpoint(), revision, text));
+  }
+
+  private static Optional<String> findObjection(Head head, long cluster, long revision) {
+    if (revision < head.seenRevision()) {
+      return Optional.of("this machine has seen revision " + head.seenRevision());
+    }
+    return Optional.of("its last backup contradicted the histories " + head.rivals())
+        .filter(_ -> head.clusterId() == cluster && !head.rivals().isEmpty());
+  }
+}
