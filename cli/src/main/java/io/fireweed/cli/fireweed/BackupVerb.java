@@ -1,17 +1,12 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.Problem;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.StoredObject;
-import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -24,12 +19,11 @@ import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.print.Json;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.Humanize;
+import io.fireweed.recovery.backup.MachineBackup;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /// `fireweed backup -c FILE`.
 final class BackupVerb {
@@ -59,7 +53,7 @@ final class BackupVerb {
         DETAILS,
         List.of(
             Configuration.flag(),
-            ThisMachine.idFlag(),
+            MachineFlag.flag(),
             Flag.string(RepositoryFlags.CLUSTER, "", "only the cluster of this `name`")),
         new Command.Body.Leaf(ArgumentCount.exactly(0), BackupVerb::run));
   }
@@ -117,27 +111,22 @@ final class BackupVerb {
       Settings.Cluster cluster,
       BackupJob.Scope scope)
       throws IOException {
-    String machine = ThisMachine.id(call, settings);
-    BackupReport report;
-    try (ObjectStore store = Stores.open(location, settings.environment());
-        ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      Optional<Keep> keep = settings.keep().filter(_ -> location.equals(settings.repository()));
-      report =
-          Backup.run(
-              new BackupJob(
-                  new Repository(store, settings.keys()),
-                  cluster,
-                  machine,
-                  ThisMachine.workDir(settings),
-                  settings.schedule(),
-                  keep,
-                  scope,
-                  PeaceCheck.of(
-                      call, settings, cluster, machine, new Repository(store, settings.keys()))),
-              InstantSource.system(),
-              progress);
-    }
     PrintStream err = call.terminal().err();
+    MachineBackup backup =
+        new MachineBackup(
+            settings,
+            cluster,
+            MachineFlag.id(call, settings),
+            call.terminal().environment(),
+            alarm ->
+                err.println(
+                    "warning: "
+                        + PointsPrinter.shown(alarm.text())
+                        + "; a recovery would stumble over that, see: fireweed doctor -c FILE"));
+    BackupReport report;
+    try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
+      report = backup.run(location, scope, progress);
+    }
     report.notes().forEach(text -> err.println("note: " + text));
     tell(report.problems(), err);
     return report;

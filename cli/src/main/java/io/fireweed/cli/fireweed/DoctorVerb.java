@@ -55,7 +55,7 @@ final class DoctorVerb implements Action {
         DETAILS + "\n" + ReadinessVerb.DETAILS,
         PointFlags.flags(
             Flag.string("wal-dir", "", "the WAL directory, if it is elsewhere"),
-            ThisMachine.idFlag()),
+            MachineFlag.flag()),
         new Command.Body.Leaf(new ArgumentCount.Between(0, 1), new DoctorVerb()));
   }
 

@@ -44,7 +44,7 @@ final class GuardVerb {
         "[-c FILE]",
         "Keeps a member of a replaced cluster from starting",
         DETAILS,
-        RepositoryFlags.flags(ThisMachine.idFlag()),
+        RepositoryFlags.flags(MachineFlag.flag()),
         new Command.Body.Leaf(ArgumentCount.exactly(0), GuardVerb::run));
   }
 

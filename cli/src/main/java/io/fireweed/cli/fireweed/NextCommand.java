@@ -65,7 +65,7 @@ record NextCommand(PrintedCommand printed, CallFacts facts, Machine machine) {
             Configuration.FLAG,
             RepositoryFlags.IDENTITY,
             RepositoryFlags.CLUSTER,
-            ThisMachine.ID,
+            MachineFlag.ID,
             FROM,
             HISTORY);
     return Stream.concat(rules(), common)
@@ -91,7 +91,7 @@ record NextCommand(PrintedCommand printed, CallFacts facts, Machine machine) {
     return switch (flag) {
       case Configuration.FLAG -> facts.findGiven(flag).filter(_ -> !isOfNewRepository());
       case RepositoryFlags.IDENTITY -> facts.findIdentity();
-      case ThisMachine.ID -> facts.findGiven(flag).filter(_ -> machine == Machine.THIS);
+      case MachineFlag.ID -> facts.findGiven(flag).filter(_ -> machine == Machine.THIS);
       case FROM ->
           facts
               .findCopy()

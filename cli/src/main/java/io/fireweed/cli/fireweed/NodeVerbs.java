@@ -14,6 +14,7 @@ import io.fireweed.cli.print.Json;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.recovery.backup.ThisMachine;
 import io.fireweed.recovery.node.Agreement;
 import io.fireweed.recovery.node.Backups;
 import io.fireweed.recovery.node.Door;
@@ -105,7 +106,7 @@ final class NodeVerbs {
                     Flag.onOff("all", "wait for every member"),
                     otherHistoryFlag(),
                     timeoutFlag(),
-                    ThisMachine.idFlag()),
+                    MachineFlag.flag()),
                 new Command.Body.Leaf(ArgumentCount.exactly(0), NodeVerbs::await)),
             new Command(
                 "status",
@@ -133,7 +134,7 @@ final class NodeVerbs {
             Flag.strings(
                 "peer-urls", "", "of this machine, where neither cluster nor plan tells them"),
             timeoutFlag(),
-            ThisMachine.idFlag());
+            MachineFlag.flag());
     return new Command(
         name,
         "[-c FILE]",
@@ -170,7 +171,7 @@ final class NodeVerbs {
           ExitCode.USAGE, "--cluster expected, since the configuration has several, found none");
     }
     return new Machine(
-        ThisMachine.id(call, settings),
+        MachineFlag.id(call, settings),
         clusters.getFirst(),
         settings.member().orElseThrow(() -> incomplete(call)),
         ThisMachine.workDir(settings),

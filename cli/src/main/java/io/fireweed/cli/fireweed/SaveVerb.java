@@ -79,7 +79,7 @@ final class SaveVerb {
                 "",
                 "the cluster's `name`, in REPO and in the configuration"),
             Configuration.flag(),
-            ThisMachine.idFlag()),
+            MachineFlag.flag()),
         new Command.Body.Leaf(ArgumentCount.exactly(1), SaveVerb::run));
   }
 

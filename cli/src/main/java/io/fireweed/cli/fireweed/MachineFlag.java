@@ -1,0 +1,32 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.cli.command.Flag;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.backup.ThisMachine;
+import java.io.IOException;
+import java.util.Optional;
+
+/// The flag `--machine-id`.
+final class MachineFlag {
+  static final String ID = "machine-id";
+
+  private MachineFlag() {}
+
+  static Flag flag() {
+    return Flag.string(
+        ID, "", "this machine's folder in the repository (default systemd's machine `id`)");
+  }
+
+  /// {@return the id of this machine; a mistake in it counts as wrong usage}
+  static String id(Invocation call, Settings settings) throws IOException {
+    try {
+      return ThisMachine.id(
+          call.isGiven(ID) ? Optional.of(call.text(ID)) : settings.machineId(),
+          text -> RemarkPrinter.note(call, text));
+    } catch (RefusedException mistake) {
+      throw Configuration.usage(mistake);
+    }
+  }
+}

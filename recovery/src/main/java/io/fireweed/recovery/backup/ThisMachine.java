@@ -1,0 +1,60 @@
+package io.fireweed.recovery.backup;
+
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.RawWords;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// What this machine is called in a repository, and where it keeps what lasts from run to run.
+public final class ThisMachine {
+  private ThisMachine() {}
+
+  /// {@return the name of its folder: the given one, else systemd's id, else the host name}
+  ///
+  /// @param notes hears if it is only the host name
+  /// @throws RefusedException if there is none, or no store could hold it
+  public static String id(Optional<String> given, Consumer<String> notes) throws IOException {
+    if (given.isPresent()) {
+      return Settings.folderName(given.get(), "the machine id");
+    }
+    // Containers often have no id.
+    for (Path file : List.of(Path.of("/etc/machine-id"), Path.of("/proc/sys/kernel/hostname"))) {
+      String id = Files.isReadable(file) ? String.join("", Files.readAllLines(file)).strip() : "";
+      if (!id.isEmpty() && !id.equals("uninitialized")) {
+        if (file.endsWith("hostname")) {
+          notes.accept(
+              "this machine has no id, so its host name is taken; if that changes, as in a container, set machine-id");
+        }
+        return Settings.folderName(id, "without machine-id in the configuration, " + file);
+      }
+    }
+    throw new RefusedException(
+        "/etc/machine-id: expected an id, found none", "set machine-id in the configuration");
+  }
+
+  public static Path workDir(Settings settings) {
+    Function<String, Optional<Path>> variable =
+        name ->
+            Optional.ofNullable(settings.environment().get(name))
+                .filter(value -> !value.isEmpty())
+                .map(value -> RawWords.path(value.split(":", -1)[0]));
+    return settings
+        .workDir()
+        .or(() -> variable.apply("STATE_DIRECTORY"))
+        .or(() -> variable.apply("XDG_STATE_HOME").map(state -> state.resolve("fireweed")))
+        .orElseGet(
+            () ->
+                Files.isWritable(Path.of("/var/lib"))
+                    ? Path.of("/var/lib/fireweed")
+                    : variable
+                        .apply("HOME")
+                        .orElse(Path.of(System.getProperty("user.home")))
+                        .resolve(".local/state/fireweed"));
+  }
+}

@@ -1,0 +1,194 @@
+package io.fireweed.recovery.point;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.EtcdClient;
+import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EtcdCluster;
+import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.recovery.backup.MachineBackup;
+import io.fireweed.recovery.directory.RevisionCeiling;
+import io.fireweed.recovery.history.History;
+import io.fireweed.recovery.repository.OpenRepository;
+import io.fireweed.recovery.restore.MembersFile;
+import io.fireweed.recovery.restore.Proof;
+import io.fireweed.recovery.restore.RestorePlan;
+import io.fireweed.recovery.restore.RestoreReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// From a living etcd to a repository and back, by the library alone.
+class LibraryRoundTripIT {
+  private static final Bytes KEY = Bytes.ofUtf8("colour");
+  private static final Bytes DELETED = Bytes.ofUtf8("deleted");
+
+  @TempDir Path folder;
+  private final Disk disk = new LocalDisk();
+  private final ClusterPlan plan = ClusterPlan.of(1);
+  private final ClientOptions options =
+      ClientOptions.of(plan.endpoints()).withCallLimit(Duration.ofMinutes(2));
+  private final List<PointRemark> remarks = new ArrayList<>();
+  private final Map<String, Integer> reads = new ConcurrentHashMap<>();
+
+  @Test
+  void theCommandLineIsNotOnTheClassPath() {
+    assertThatThrownBy(() -> Class.forName("io.fireweed.cli.fireweed.Fireweed"))
+        .isInstanceOf(ClassNotFoundException.class);
+  }
+
+  @Test
+  void whatIsBackedUpIsReadAndRestored() throws IOException {
+    BackupReport saved;
+    try (EtcdCluster _ = start("lost");
+        EtcdClient client = EtcdClient.open(options)) {
+      client.put(KEY, Bytes.ofUtf8("red"));
+      client.put(DELETED, Bytes.ofUtf8("soon"));
+      assertThat(backUp().base()).isPresent();
+      client.put(KEY, Bytes.ofUtf8("green"));
+      assertThat(backUp().base()).isEmpty();
+      client.delete(DELETED);
+      client.put(KEY, Bytes.ofUtf8("blue"));
+      saved = backUp();
+    }
+    assertThat(saved.revision()).isEqualTo(6);
+
+    Path scratch = Files.createDirectory(folder.resolve("scratch"));
+    PointOpener opener = opener(scratch);
+    PointName.InRepository latest =
+        PointName.findInRepository(repository() + "@latest", PointName.Default.NONE).orElseThrow();
+    lookInto(opener, latest);
+    RestoreReport restored = restore(opener, latest);
+    assertThat(scratch).isEmptyDirectory();
+
+    try (EtcdCluster etcd = start("restored");
+        EtcdClient client = EtcdClient.open(options)) {
+      assertThat(etcd.etcdctl("get", "", "--prefix").requireSuccess().out())
+          .isEqualTo("colour\nblue\n");
+      client.put(KEY, Bytes.ofUtf8("white"));
+      BackupReport next = backUp();
+      assertThat(next.revision()).isEqualTo(restored.revision() + 1);
+      // Without the record of the restore, this would be a cluster that contradicts its backups.
+      assertThat(next.problems()).isEmpty();
+    }
+    try (OpenPoint point = opener.open(latest, History.Trust.PROVEN)) {
+      assertThat(value(point, KEY, point.revision())).contains("white");
+    }
+  }
+
+  private void lookInto(PointOpener opener, PointName latest) throws IOException {
+    try (OpenPoint point = opener.open(latest, History.Trust.PROVEN)) {
+      assertThat(point.revision()).isEqualTo(6);
+      assertThat(point.isComplete()).isTrue();
+      assertThat(value(point, KEY, 6)).contains("blue");
+      assertThat(value(point, KEY, 4)).contains("green");
+      assertThat(value(point, DELETED, 6)).isEmpty();
+      assertThat(value(point, DELETED, 4)).contains("soon");
+
+      BuiltPoint built = point.built().orElseThrow();
+      assertThat(remarks).singleElement().isInstanceOf(PointRemark.Built.class);
+      assertThat(point.history().contents()).as("examined once").containsSame(built.contents());
+      requireEachReadOnce(built);
+    }
+  }
+
+  private RestoreReport restore(PointOpener opener, PointName.InRepository latest)
+      throws IOException {
+    RestorePlan members =
+        RestorePlan.ofAll(
+            Path.of("point"),
+            MembersFile.ofPairs(plan.initialCluster()),
+            folder.resolve("restored"),
+            Proof.DIGEST);
+    remarks.clear();
+    try (PointRestore restore =
+        PointRestore.of(opener, latest, RestoreSource.Evidence.NONE, members, Optional.empty())) {
+      RestoreReport report = restore.execute();
+      assertThat(report.snapshotRevision()).isEqualTo(6);
+      assertThat(report.revision()).isEqualTo(6 + RevisionCeiling.MARGIN);
+      assertThat(remarks)
+          .hasExactlyElementsOfTypes(PointRemark.Built.class, PointRemark.BumpBeyondBackups.class);
+      requireEachReadOnce(restore.built().orElseThrow());
+      return report;
+    }
+  }
+
+  private void requireEachReadOnce(BuiltPoint built) {
+    assertThat(built.route().segments()).hasSize(2);
+    for (ObjectName name : built.route().needed()) {
+      assertThat(reads).containsEntry(built.route().folder().path() + name, 1);
+    }
+    reads.clear();
+  }
+
+  private static Optional<String> value(OpenPoint point, Bytes key, long revision) {
+    return point.history().find(key, revision).map(KeyValue::value).flatMap(Bytes::findUtf8);
+  }
+
+  private PointOpener opener(Path scratch) {
+    return new PointOpener(
+        disk,
+        location ->
+            new OpenRepository(
+                new Repository(
+                    new CountingStore(Stores.open(location.orElseThrow(), Map.of()), reads),
+                    Keys.NONE),
+                Optional.empty()),
+        Optional.empty(),
+        new ScratchFolders(Map.of("TMPDIR", scratch.toString()), List.of()),
+        remarks::add);
+  }
+
+  private BackupReport backUp() throws IOException {
+    Settings.Cluster cluster = new Settings.Cluster("prod", options);
+    Settings settings =
+        new Settings(
+            repository(),
+            Map.of(),
+            Keys.NONE,
+            List.of(cluster),
+            Optional.empty(),
+            Optional.of(folder.resolve("work")),
+            Settings.Schedule.USUAL,
+            Optional.empty(),
+            Optional.empty());
+    return new MachineBackup(settings, cluster, "a", Map.of(), _ -> {})
+        .run(repository(), BackupJob.Scope.WHAT_IS_DUE, Progress.NONE);
+  }
+
+  private String repository() {
+    return folder.resolve("repository").toString();
+  }
+
+  private EtcdCluster start(String name) throws IOException {
+    return EtcdCluster.start(
+        EtcdPrograms.assumeAny().getFirst(),
+        plan,
+        Files.createDirectories(folder.resolve(name)),
+        "--heartbeat-interval=10",
+        "--election-timeout=50");
+  }
+}
