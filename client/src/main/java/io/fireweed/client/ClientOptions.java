@@ -1,5 +1,6 @@
 package io.fireweed.client;
 
+import io.fireweed.net.tls.TlsFiles;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

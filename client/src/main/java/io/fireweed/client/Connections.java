@@ -1,55 +1,42 @@
 package io.fireweed.client;
 
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.net.dial.GrpcDialler;
+import io.fireweed.net.dial.GrpcTls;
+import io.fireweed.net.tls.PemFiles;
+import io.fireweed.net.tls.TlsFiles;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioDomainSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import java.net.UnixDomainSocketAddress;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
+import java.util.Optional;
 
 /// One connection an endpoint, all on one network thread. A connection opens with its first call.
 final class Connections implements AutoCloseable {
-  private static final String LOCAL_AUTHORITY = "localhost";
+
   private static final long STATE_PAUSE_MILLIS = 2;
-  private static final long CLOSE_LIMIT_MILLIS = 1000;
 
   /// How long the preferred endpoint may take to connect before the others are tried, too.
   private static final long HEAD_START_NANOS = 250_000_000;
 
-  private final EventLoopGroup loop;
+  private final GrpcDialler dialler;
   private final Map<Endpoint, ManagedChannel> channels = new LinkedHashMap<>();
 
-  private Connections(EventLoopGroup loop) {
-    this.loop = loop;
+  private Connections(GrpcDialler dialler) {
+    this.dialler = dialler;
   }
 
   static Connections open(ClientOptions options) {
-    EventLoopGroup loop =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("etcd-client", true), NioIoHandler.newFactory());
-    Connections connections = new Connections(loop);
+    Connections connections = new Connections(new GrpcDialler("etcd-client", options.dialLimit()));
     try {
       for (Endpoint endpoint : options.endpoints()) {
-        connections.channels.computeIfAbsent(endpoint, e -> channel(e, options, loop));
+        connections.channels.computeIfAbsent(endpoint, e -> connections.channel(e, options));
       }
       return connections;
     } catch (RuntimeException e) {
@@ -68,13 +55,11 @@ final class Connections implements AutoCloseable {
     return channel;
   }
 
-  /// Ends the calls in flight and the network thread. A Java machine that ends while that thread
-  /// waits in the kernel would wait for it for 300 ms.
+  /// Ends the calls in flight and the network thread.
   @Override
   public void close() {
     channels.values().forEach(ManagedChannel::shutdownNow);
-    loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS)
-        .awaitUninterruptibly(CLOSE_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
+    dialler.close();
   }
 
   /// Chooses whom to ask. A process that hangs, or a firewall that drops, takes a connection and
@@ -140,71 +125,30 @@ final class Connections implements AutoCloseable {
     }
   }
 
-  private static ManagedChannel channel(
-      Endpoint endpoint, ClientOptions options, EventLoopGroup loop) {
-    NettyChannelBuilder builder =
-        address(endpoint)
-            .eventLoopGroup(loop)
-            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, millis(options.dialLimit()))
+  private ManagedChannel channel(Endpoint endpoint, ClientOptions options) {
+    boolean isLocal = endpoint.transport().isLocal();
+    NettyChannelBuilder way =
+        (isLocal
+                ? dialler.toUnixSocket(endpoint.host())
+                : dialler.toHost(endpoint.host(), endpoint.port()))
             .directExecutor()
             .maxInboundMessageSize(options.wires().receiveLimitBytes())
             .disableServiceConfigLookUp()
             .disableRetry();
-    if (options.wires().pingAfter().isPositive()) {
-      builder
-          .keepAliveTime(millis(options.wires().pingAfter()), TimeUnit.MILLISECONDS)
-          .keepAliveTimeout(millis(options.wires().pingLimit()), TimeUnit.MILLISECONDS);
-    }
-    if (!endpoint.transport().isEncrypted()) {
-      return builder.negotiationType(NegotiationType.PLAINTEXT).build();
-    }
-    return builder
-        .negotiationType(NegotiationType.TLS)
-        .sslContext(sslContext(options.tls(), endpoint))
-        .build();
-  }
-
-  private static NettyChannelBuilder address(Endpoint endpoint) {
-    return switch (endpoint.transport()) {
-      case PLAIN, TLS ->
-          (HostLookup.isOrdinary(endpoint.host())
-                  ? NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
-                  : NettyChannelBuilder.forTarget(HostLookup.target(endpoint)))
-              .channelType(NioSocketChannel.class);
-      case LOCAL, LOCAL_TLS ->
-          NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(endpoint.host()))
-              .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
-              .overrideAuthority(LOCAL_AUTHORITY);
-    };
-  }
-
-  private static int millis(Duration limit) {
-    return Math.clamp(limit.toMillis(), 1, Integer.MAX_VALUE);
+    Optional<SslContext> tls =
+        endpoint.transport().isEncrypted()
+            ? Optional.of(sslContext(options.tls(), endpoint))
+            : Optional.empty();
+    return GrpcDialler.open(way, tls, options.wires().pingAfter(), options.wires().pingLimit());
   }
 
   private static SslContext sslContext(TlsFiles tls, Endpoint endpoint) {
     try {
-      SslContextBuilder builder = GrpcSslContexts.forClient();
-      String name = tls.serverName().orElse(endpoint.host());
-      boolean isOurs =
-          tls.serverName().isPresent()
-              || (!endpoint.transport().isLocal() && !HostLookup.isOrdinary(name));
-      if (tls.proof() == TlsFiles.Proof.SKIPPED) {
-        builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-        builder.endpointIdentificationAlgorithm(null);
-      } else if (isOurs) {
-        builder.trustManager(ServerNameTrust.of(tls.authority(), name));
-      } else if (tls.authority().isPresent()) {
-        builder.trustManager(PemFile.certificates(tls.authority().get()));
-      }
-      if (tls.identity().isPresent()) {
-        TlsFiles.Identity identity = tls.identity().get();
-        PrivateKey key = PemFile.privateKey(identity.key());
-        builder.keyManager(key, PemFile.chain(identity.certificate(), key));
-      }
-      SslContext context = builder.build();
-      return isOurs ? ServerNameTrust.greeting(context, name) : context;
-    } catch (SSLException | GeneralSecurityException | IllegalArgumentException e) {
+      return GrpcTls.read(
+          endpoint.transport().isLocal() ? tls : GrpcDialler.tlsOfHost(tls, endpoint.host()));
+    } catch (IOException e) {
+      throw new RefusedException("TLS files " + tls + ": " + PemFiles.inGosWords(e), e);
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new RefusedException("TLS files " + tls + ": " + e.getMessage(), e);
     }
   }

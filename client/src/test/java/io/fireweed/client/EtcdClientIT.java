@@ -19,6 +19,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.net.tls.TlsFiles;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -22,7 +22,7 @@ public final class LogBridge implements SLF4JServiceProvider {
 
   @Override
   public ILoggerFactory getLoggerFactory() {
-    return name -> loggers.computeIfAbsent(name.replaceFirst(PREFIX_OF_OURS, ""), LogBridge::open);
+    return name -> loggers.computeIfAbsent(usualName(name), LogBridge::open);
   }
 
   @Override
@@ -42,6 +42,12 @@ public final class LogBridge implements SLF4JServiceProvider {
 
   @Override
   public void initialize() {}
+
+  /// A member's ports log under its name too, so that one setting of the user's covers all of it.
+  private static String usualName(String name) {
+    return name.replaceFirst(PREFIX_OF_OURS, "")
+        .replaceFirst("^(io[.]fireweed[.])(?=net[.])", "$1server.");
+  }
 
   private static Logger open(String name) {
     return new BridgedLogger(

@@ -2,9 +2,9 @@ package io.fireweed.archive.settings;
 
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
-import io.fireweed.client.TlsFiles;
 import io.fireweed.client.UserLogin;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.net.tls.TlsFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

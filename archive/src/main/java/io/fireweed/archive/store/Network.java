@@ -4,6 +4,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.net.tls.CertificateTrust;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,10 +15,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -26,7 +27,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /// The way to a store over HTTP: whom to trust, which proxy to take, what a failure means.
 final class Network {
@@ -35,19 +35,12 @@ final class Network {
   /// {@return TLS that trusts the certificates of a PEM file and no others}
   static SSLContext trusting(String file) {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(Path.of(file)))) {
-      KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
-      anchors.load(null, null);
-      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        anchors.setCertificateEntry(Integer.toString(anchors.size()), one);
-      }
-      if (anchors.size() == 0) {
+      Collection<? extends Certificate> anchors =
+          CertificateFactory.getInstance("X.509").generateCertificates(in);
+      if (anchors.isEmpty()) {
         throw new CertificateException("empty");
       }
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(anchors);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
+      return CertificateTrust.in(anchors).context(List.of());
     } catch (IOException | GeneralSecurityException e) {
       throw new RefusedException(
           file + ": expected a readable PEM file of certificates, found none", e);

@@ -2,12 +2,13 @@ package io.fireweed.cli.etcd;
 
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.port.ConnectionLimits;
+import io.fireweed.net.port.PortOptions;
+import io.fireweed.net.tls.PortTlsOptions;
+import io.fireweed.net.tls.TlsFiles;
 import io.fireweed.server.config.BadSettingException;
 import io.fireweed.server.config.CipherSuites;
-import io.fireweed.server.config.MemberUrl;
-import io.fireweed.server.door.ConnectionLimits;
-import io.fireweed.server.door.DoorOptions;
-import io.fireweed.server.door.TlsOptions;
 import io.fireweed.server.proxy.ProxyOptions;
 import io.fireweed.server.proxy.UpstreamTls;
 import io.fireweed.server.tls.SelfSigned;
@@ -105,7 +106,7 @@ final class GrpcProxyFlags {
       extras.add(ProxyOptions.Extra.IDLE_PINGS);
     }
     ProxyOptions.Advertising advertising = advertising();
-    return new ProxyOptions(door(), dialling(), advertising, call.text("namespace"), extras);
+    return new ProxyOptions(ports(), dialling(), advertising, call.text("namespace"), extras);
   }
 
   private ProxyOptions.Advertising advertising() {
@@ -128,7 +129,7 @@ final class GrpcProxyFlags {
             file("cacert"),
             file("cert"),
             file("key"),
-            skips ? UpstreamTls.Proof.SKIPPED : UpstreamTls.Proof.ASKED);
+            skips ? TlsFiles.Proof.SKIPPED : TlsFiles.Proof.ASKED);
     boolean secure = skips || file("cacert").isPresent() || file("cert").isPresent();
     return new ProxyOptions.Dialling(
         ProxyAddresses.endpoints(call, scheme(secure), tls),
@@ -140,14 +141,14 @@ final class GrpcProxyFlags {
         count("max-recv-bytes", Integer.MAX_VALUE));
   }
 
-  private DoorOptions door() throws IOException {
+  private PortOptions ports() throws IOException {
     List<String> suites = CipherSuites.standard(call.list("listen-cipher-suites"));
     List<String> versions = versions(suites);
-    Optional<TlsOptions> tls =
+    Optional<PortTlsOptions> tls =
         identity()
             .map(
                 own ->
-                    new TlsOptions(
+                    new PortTlsOptions(
                         own.certificate(),
                         own.key(),
                         file("trusted-ca-file"),
@@ -172,20 +173,20 @@ final class GrpcProxyFlags {
             usual.idleTimeout(),
             usual.warningDuration());
     String metrics = call.text("metrics-addr").replace("://:", "://0.0.0.0:");
-    return DoorOptions.of(ProxyAddresses.listen(call, scheme(tls.isPresent())).toString(), tls)
+    return PortOptions.of(ProxyAddresses.listen(call, scheme(tls.isPresent())), tls)
         .withLimits(limits)
         .with(
             List.of(),
             metrics.isEmpty() ? List.of() : List.of(ProxyAddresses.url("metrics-addr", metrics)));
   }
 
-  private Optional<TlsOptions> identity() throws IOException {
+  private Optional<PortTlsOptions> identity() throws IOException {
     if (Stream.of("cert-file", "key-file", "trusted-ca-file")
         .anyMatch(flag -> file(flag).isPresent())) {
       require(
           file("cert-file").isPresent() && file("key-file").isPresent(),
           "--cert-file and --key-file must both be present");
-      return Optional.of(TlsOptions.of(call.pathFlag("cert-file"), call.pathFlag("key-file")));
+      return Optional.of(PortTlsOptions.of(call.pathFlag("cert-file"), call.pathFlag("key-file")));
     }
     if (!call.isOn("auto-tls")) {
       return Optional.empty();
@@ -195,10 +196,10 @@ final class GrpcProxyFlags {
     SelfSigned made =
         SelfSigned.in(
             call.pathFlag("data-dir").resolve("fixtures", "proxy"),
-            List.of(ProxyAddresses.listen(call, MemberUrl.Scheme.HTTPS).host()),
+            List.of(ProxyAddresses.listen(call, PortUrl.Scheme.HTTPS).host()),
             years,
             Clock.systemUTC());
-    return Optional.of(TlsOptions.of(made.certificate(), made.key()));
+    return Optional.of(PortTlsOptions.of(made.certificate(), made.key()));
   }
 
   private List<String> versions(List<String> suites) {
@@ -208,7 +209,7 @@ final class GrpcProxyFlags {
     require(
         oldest == 0 || suites.isEmpty(),
         "cipher suites cannot be configured when only TLS1.3 is enabled");
-    return TlsOptions.DEFAULT_VERSIONS.reversed().subList(oldest, newest + 1);
+    return PortTlsOptions.DEFAULT_VERSIONS.reversed().subList(oldest, newest + 1);
   }
 
   private int version(String flag, int fallback) {
@@ -220,8 +221,8 @@ final class GrpcProxyFlags {
     return text.isEmpty() ? fallback : VERSIONS.indexOf(text);
   }
 
-  private static MemberUrl.Scheme scheme(boolean secure) {
-    return secure ? MemberUrl.Scheme.HTTPS : MemberUrl.Scheme.HTTP;
+  private static PortUrl.Scheme scheme(boolean secure) {
+    return secure ? PortUrl.Scheme.HTTPS : PortUrl.Scheme.HTTP;
   }
 
   private Optional<Path> file(String flag) {

@@ -2,8 +2,9 @@ package io.fireweed.cli.etcd;
 
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.net.PortUrl;
 import io.fireweed.server.config.BadSettingException;
-import io.fireweed.server.config.MemberUrl;
+import io.fireweed.server.config.UrlText;
 import io.fireweed.server.discovery.SrvRecords;
 import io.fireweed.server.proxy.UpstreamTls;
 import java.io.IOException;
@@ -30,14 +31,14 @@ final class ProxyAddresses {
 
   private ProxyAddresses() {}
 
-  static MemberUrl listen(Invocation call, MemberUrl.Scheme scheme) {
+  static PortUrl listen(Invocation call, PortUrl.Scheme scheme) {
     String text = call.text("listen-addr");
     return url("listen-addr", scheme + "://" + (text.startsWith(":") ? "0.0.0.0" : "") + text);
   }
 
   /// @param scheme of those that name none
-  static List<MemberUrl> endpoints(Invocation call, MemberUrl.Scheme scheme, UpstreamTls tls) {
-    List<MemberUrl> found = discovered(call, tls);
+  static List<PortUrl> endpoints(Invocation call, PortUrl.Scheme scheme, UpstreamTls tls) {
+    List<PortUrl> found = discovered(call, tls);
     if (found.isEmpty()) {
       found =
           call.list("endpoints").stream()
@@ -50,16 +51,16 @@ final class ProxyAddresses {
     return found;
   }
 
-  private static List<MemberUrl> discovered(Invocation call, UpstreamTls tls) {
+  private static List<PortUrl> discovered(Invocation call, UpstreamTls tls) {
     String domain = call.text("discovery-srv");
-    List<MemberUrl> found = new ArrayList<>();
+    List<PortUrl> found = new ArrayList<>();
     if (domain.isEmpty()) {
       return found;
     }
     for (String text :
         SrvRecords.SYSTEM.endpoints(
             domain, call.text("discovery-srv-name"), SrvRecords.Wanted.ALL)) {
-      MemberUrl endpoint = url("discovery-srv", text);
+      PortUrl endpoint = url("discovery-srv", text);
       try {
         if (!call.isOn("insecure-discovery")) {
           tls.requireOf(domain, endpoint);
@@ -79,10 +80,10 @@ final class ProxyAddresses {
     return found;
   }
 
-  static MemberUrl url(String flag, String text) {
-    MemberUrl url;
+  static PortUrl url(String flag, String text) {
+    PortUrl url;
     try {
-      url = MemberUrl.parse(text);
+      url = UrlText.parse(text);
     } catch (BadSettingException e) {
       throw new BadSettingException("--" + flag + ": " + e.getMessage());
     }

@@ -10,9 +10,10 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.etcd.log.MemberLog;
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.tls.TlsFiles;
 import io.fireweed.server.config.BadSettingException;
 import io.fireweed.server.config.LogSettings;
-import io.fireweed.server.config.MemberUrl;
 import io.fireweed.server.proxy.GrpcProxy;
 import io.fireweed.server.proxy.TcpGateway;
 import io.fireweed.server.proxy.UpstreamTls;
@@ -65,10 +66,10 @@ final class ProxyCommands {
             ProxyAddresses.file(call, "trusted-ca-file"),
             Optional.empty(),
             Optional.empty(),
-            UpstreamTls.Proof.ASKED);
+            TlsFiles.Proof.ASKED);
     return TcpGateway.start(
-            ProxyAddresses.listen(call, MemberUrl.Scheme.HTTP),
-            ProxyAddresses.endpoints(call, MemberUrl.Scheme.HTTP, tls),
+            ProxyAddresses.listen(call, PortUrl.Scheme.HTTP),
+            ProxyAddresses.endpoints(call, PortUrl.Scheme.HTTP, tls),
             call.duration("retry-delay"))
         ::close;
   }

@@ -40,6 +40,7 @@ class CodeRulesTest {
             ROOT + "client..",
             ROOT + "archive..",
             ROOT + "host..",
+            ROOT + "net..",
             ROOT + "recovery..",
             ROOT + "testkit..")
         .should()

@@ -144,6 +144,7 @@ class ModulesTest {
             "io.grpc..",
             Set.of(
                 "api..",
+                "net..",
                 "client..",
                 "server..",
                 "it.served..",
@@ -154,14 +155,16 @@ class ModulesTest {
                 "it.failure..",
                 "it.backup..",
                 "it.cluster..")),
-        new Fence("io.netty..", Set.of("client..", "server..", "it.conformance..")),
+        new Fence("io.netty..", Set.of("net..", "client..", "server..", "it.conformance..")),
         new Fence("com.auth0..", Set.of("server.auth..")),
         new Fence(
             "org.bouncycastle..", Set.of("server.auth..", "server.tls..", "it.conformance..")),
         new Fence(
             "org.snakeyaml..",
             Set.of("archive.settings..", "recovery.restore..", "server.config..")),
-        new Fence("org.slf4j..", Set.of("server..", "cli.etcd..", "embedded..")),
+        new Fence(
+            "org.slf4j..",
+            Set.of("net.port..", "net.tls..", "server..", "cli.etcd..", "embedded..")),
         new Fence("ch.qos.logback..", Set.of("cli.etcd.log.."))); // nobody else binds a log
   }
 

@@ -10,7 +10,7 @@ import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.conformance.Authority;
-import io.fireweed.server.door.PemFiles;
+import io.fireweed.net.tls.PemFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;

@@ -1,6 +1,10 @@
 package io.fireweed.server.boot;
 
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.http.RouteTable;
+import io.fireweed.net.port.ListeningPorts;
+import io.fireweed.net.port.OfferedServices;
 import io.fireweed.server.auth.CallOrigin;
 import io.fireweed.server.auth.LiveRights;
 import io.fireweed.server.auth.Passwords;
@@ -14,17 +18,11 @@ import io.fireweed.server.compact.CompactionPlan;
 import io.fireweed.server.config.Compaction;
 import io.fireweed.server.config.FeatureGates;
 import io.fireweed.server.config.MemberConfig;
-import io.fireweed.server.config.MemberUrl;
-import io.fireweed.server.door.CallGuard;
-import io.fireweed.server.door.ClientPort;
-import io.fireweed.server.door.LeaderWatch;
-import io.fireweed.server.door.Offered;
-import io.fireweed.server.door.ReadableRequests;
-import io.fireweed.server.door.StandardServices;
 import io.fireweed.server.gateway.Gateway;
-import io.fireweed.server.gateway.GatewayPaths;
+import io.fireweed.server.guard.CallGuard;
+import io.fireweed.server.guard.LeaderWatch;
+import io.fireweed.server.guard.ReadableRequests;
 import io.fireweed.server.http.PeerRoutes;
-import io.fireweed.server.http.RouteTable;
 import io.fireweed.server.lease.LeaseRules;
 import io.fireweed.server.lease.LeaseTimer;
 import io.fireweed.server.lease.Lessor;
@@ -40,6 +38,7 @@ import io.fireweed.server.rpc.LockService;
 import io.fireweed.server.rpc.MaintenanceService;
 import io.fireweed.server.rpc.PatientCalls;
 import io.fireweed.server.rpc.Quota;
+import io.fireweed.server.rpc.StandardServices;
 import io.fireweed.server.state.LiveState;
 import io.fireweed.server.watch.WatchLimits;
 import io.fireweed.server.watch.WatchService;
@@ -72,7 +71,7 @@ final class ClientSide {
   private final MemberConfig config;
   private final LiveMember member;
   private final LiveState state;
-  private final ClientPort port;
+  private final ListeningPorts port;
   private final Parts parts;
   private final ExecutorService workers;
   private final Metrics metrics;
@@ -81,7 +80,7 @@ final class ClientSide {
   private final Lessor lessor;
   private final Dialogue dialogue;
   private final RouteTable peerRoutes = new RouteTable();
-  private final Offered offered;
+  private final OfferedServices offered;
 
   /// To be made before the member begins, so that nothing applied is missed.
   ///
@@ -90,7 +89,7 @@ final class ClientSide {
   /// @param parts closes what is opened here, also if a later step fails
   ClientSide(
       MemberConfig config,
-      ClientPort port,
+      ListeningPorts port,
       Startup.Running running,
       PeerClient others,
       Tokens tokens,
@@ -138,7 +137,8 @@ final class ClientSide {
     return dialogue;
   }
 
-  private Offered offered(Tokens tokens, Supplier<Optional<String>> recovery) throws IOException {
+  private OfferedServices offered(Tokens tokens, Supplier<Optional<String>> recovery)
+      throws IOException {
     member.tell(tokens);
     Rights rights =
         new LiveRights(
@@ -159,10 +159,9 @@ final class ClientSide {
                 ServerInterceptors.intercept(service, guard, CallOrigin.interceptor())));
     RouteTable site = Site.whole(config, member, metrics, recovery);
     if (config.limits().gateway()) {
-      // Paths of earlier releases have become these at the door.
-      site.under(GatewayPaths.ROOT, gateway(services));
+      gateway(services).install(site);
     }
-    return new Offered(services, site, Site.monitoring(member, metrics, recovery));
+    return new OfferedServices(services, site, Site.monitoring(member, metrics, recovery));
   }
 
   private List<ServerServiceDefinition> services(Rights rights, Tokens tokens) {
@@ -226,7 +225,7 @@ final class ClientSide {
         Gateway.open(
             services,
             List.of(metrics.calls()),
-            Doors.of(config).limits().maxMessageBytes(),
+            PortSettings.of(config).limits().maxMessageBytes(),
             () -> state.look(tables -> tables.auth().isEnabled()),
             state.answerRoom()));
   }
@@ -277,12 +276,12 @@ final class ClientSide {
         .addKeyValue("listen-client-urls", config.urls().listenClient())
         .addKeyValue("listen-metrics-urls", config.urls().listenMetrics())
         .log("now serving peer/client/metrics");
-    List<MemberUrl> urls = config.urls().listenClient();
+    List<PortUrl> urls = config.urls().listenClient();
     for (int at = 0; at < urls.size(); at++) {
       boolean secure = urls.get(at).scheme().secure();
       LOG.atInfo()
           .addKeyValue("traffic", "grpc+http")
-          .addKeyValue("address", Doors.text(port.addresses().get(at)))
+          .addKeyValue("address", PortSettings.text(port.addresses().get(at)))
           .log(
               secure
                   ? "serving client traffic securely"

@@ -5,9 +5,9 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberAttributes;
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.net.PortUrl;
 import io.fireweed.server.cluster.EntryForm;
 import io.fireweed.server.config.MemberConfig;
-import io.fireweed.server.config.MemberUrl;
 import io.fireweed.server.member.LiveMember;
 import io.fireweed.server.member.MemberLimits;
 import io.fireweed.storage.auth.AuthStore.Caller;
@@ -55,7 +55,7 @@ final class Introduction {
     MemberAttributes attributes =
         new MemberAttributes(
             config.name(),
-            config.urls().advertiseClient().stream().map(MemberUrl::toString).sorted().toList());
+            config.urls().advertiseClient().stream().map(PortUrl::toString).sorted().toList());
     MemberId self = new MemberId(member.id());
     ClusterId cluster = new ClusterId(member.clusterId());
     publish(self, attributes);

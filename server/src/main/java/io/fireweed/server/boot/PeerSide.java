@@ -4,10 +4,10 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.net.http.HttpRoutes;
 import io.fireweed.server.cluster.Release;
 import io.fireweed.server.config.Bootstrap;
 import io.fireweed.server.config.MemberConfig;
-import io.fireweed.server.http.HttpRoutes;
 import io.fireweed.server.metrics.Metrics;
 import io.fireweed.server.peer.PeerClient;
 import io.fireweed.server.transport.DialledClient;
@@ -50,7 +50,7 @@ final class PeerSide implements AutoCloseable {
     PeerPort port =
         PeerPort.bind(
             config.urls().listenPeer(),
-            Doors.reuse(config.limits()),
+            PortSettings.reuse(config.limits()),
             tls,
             config.raft().readTimeout(),
             config.raft().writeTimeout(),
@@ -90,7 +90,7 @@ final class PeerSide implements AutoCloseable {
   void serve(PeerTransport transport, HttpRoutes routes) {
     port.serve(transport, routes);
     for (SocketAddress address : port.addresses()) {
-      LOG.atInfo().addKeyValue("address", Doors.text(address)).log("serving peer traffic");
+      LOG.atInfo().addKeyValue("address", PortSettings.text(address)).log("serving peer traffic");
     }
   }
 

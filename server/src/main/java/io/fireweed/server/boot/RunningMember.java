@@ -4,10 +4,10 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.UnforcedDisk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.net.port.ListeningPorts;
 import io.fireweed.server.auth.TokenOptions;
 import io.fireweed.server.auth.Tokens;
 import io.fireweed.server.config.MemberConfig;
-import io.fireweed.server.door.ClientPort;
 import io.fireweed.server.member.LiveMember;
 import io.fireweed.server.member.MemberClock;
 import io.fireweed.server.metrics.Metrics;
@@ -81,11 +81,12 @@ public final class RunningMember implements AutoCloseable {
             case BASIC -> Metrics.basic();
             case EXTENSIVE -> Metrics.extensive();
           };
-      Doors.requireCertificates(config);
+      PortSettings.requireCertificates(config);
       Tokens tokens = TokenOptions.tokens(config.auth());
       // Before anything is made or repaired: who finds a port taken must leave no trace.
       PeerSide peers = parts.opened(PeerSide.bind(config));
-      ClientPort port = parts.opened(ClientPort.bind(Doors.of(config), List.of(metrics.calls())));
+      ListeningPorts port =
+          parts.opened(ListeningPorts.bind(PortSettings.of(config), List.of(metrics.calls())));
       clientAddresses = port.addresses();
       Startup.Running running = new Startup(disk, config, metrics, peers).open(parts);
       member = running.member();

@@ -1,12 +1,12 @@
 package io.fireweed.server.boot;
 
 import io.fireweed.format.schema.EtcdVersion;
+import io.fireweed.net.http.RouteTable;
 import io.fireweed.server.cluster.Release;
 import io.fireweed.server.config.MemberConfig;
 import io.fireweed.server.http.HealthRoutes;
 import io.fireweed.server.http.InfoRoutes;
 import io.fireweed.server.http.LiveReadings;
-import io.fireweed.server.http.RouteTable;
 import io.fireweed.server.http.Versions;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.metrics.Metrics;
@@ -23,7 +23,7 @@ final class Site {
       Member member, Metrics metrics, Supplier<Optional<String>> recovery) {
     RouteTable routes = new RouteTable();
     HealthRoutes.install(routes, member, metrics.health(), recovery);
-    InfoRoutes.installMetrics(routes, metrics);
+    routes.at("/metrics", metrics.page());
     return routes;
   }
 

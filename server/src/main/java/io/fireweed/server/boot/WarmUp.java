@@ -5,11 +5,11 @@ import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.LeaseGrpc;
 import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.api.rpc.WatchGrpc;
+import io.fireweed.net.port.SocketlessPort;
 import io.fireweed.server.auth.CallOrigin;
-import io.fireweed.server.door.InnerPort;
-import io.fireweed.server.door.ReadableRequests;
 import io.fireweed.server.gateway.Gateway;
 import io.fireweed.server.gateway.GatewayPaths;
+import io.fireweed.server.guard.ReadableRequests;
 import io.fireweed.server.state.AnswerRoom;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -66,7 +66,7 @@ final class WarmUp {
     List<ServerServiceDefinition> services = kinds.stream().map(this::standIn).toList();
     try (Gateway gateway =
             Gateway.open(services, List.of(), ROOM_BYTES, () -> false, new AnswerRoom(ROOM_BYTES));
-        InnerPort port = new InnerPort(services, gateway)) {
+        SocketlessPort port = new SocketlessPort(services, gateway)) {
       port.call(methods);
       port.post(GatewayPaths.ROOT + "kv/range", "{\"key\":\"YQ==\"}");
       return answered.tryAcquire(methods.size() + 1, limit.toMillis(), TimeUnit.MILLISECONDS);

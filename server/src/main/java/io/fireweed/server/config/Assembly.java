@@ -5,6 +5,7 @@ import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.net.PortUrl;
 import io.fireweed.server.config.BackendTuning.Freelist;
 import io.fireweed.server.config.BackendTuning.Fsync;
 import io.fireweed.server.config.Security.TlsVersion;
@@ -108,9 +109,9 @@ final class Assembly {
   }
 
   /// An empty list of addresses is no list.
-  private List<MemberUrl> orInitial(String name) {
-    List<MemberUrl> urls = settings.urls(name);
-    return urls.isEmpty() ? MemberUrl.list(Flags.require(name).initial()) : urls;
+  private List<PortUrl> orInitial(String name) {
+    List<PortUrl> urls = settings.urls(name);
+    return urls.isEmpty() ? UrlText.list(Flags.require(name).initial()) : urls;
   }
 
   private Bootstrap bootstrap(Urls urls) {

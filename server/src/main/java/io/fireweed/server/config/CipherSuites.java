@@ -46,10 +46,6 @@ public final class CipherSuites {
           "TLS_AES_256_GCM_SHA384",
           "TLS_CHACHA20_POLY1305_SHA256");
 
-  /// Go uses all of these with TLS 1.3, whatever else it is told.
-  private static final List<String> OF_TLS_13 =
-      List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
-
   private CipherSuites() {}
 
   /// {@return the JDK's names of Go's suites}
@@ -69,15 +65,6 @@ public final class CipherSuites {
       standard.add(suite);
     }
     return List.copyOf(standard);
-  }
-
-  /// {@return the suites that were chosen, and those of TLS 1.3 if it is spoken}
-  public static List<String> spoken(List<String> chosen, List<String> versions) {
-    List<String> suites = new ArrayList<>(chosen);
-    if (versions.contains("TLSv1.3")) {
-      OF_TLS_13.stream().filter(suite -> !suites.contains(suite)).forEach(suites::add);
-    }
-    return List.copyOf(suites);
   }
 
   private static Set<String> possible() {

@@ -76,7 +76,7 @@ record Flag(String name, Kind kind, String initial, List<String> choices, String
       case DURATION -> GoText.duration(value);
       case URLS -> {
         if (!value.isEmpty()) {
-          MemberUrl.list(value);
+          UrlText.list(value);
         }
       }
       case PEER_URLS -> {
@@ -90,7 +90,7 @@ record Flag(String name, Kind kind, String initial, List<String> choices, String
       }
       case ORIGINS -> {
         if (!ListText.parts(value).equals(List.of("*"))) {
-          MemberUrl.list(value);
+          UrlText.list(value);
         }
       }
       case CHOICE -> {

@@ -1,6 +1,7 @@
 package io.fireweed.server.config;
 
 import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.net.PortUrl;
 import io.fireweed.server.config.FeatureGates.Gate;
 import io.fireweed.server.config.Invocation.Remark;
 import io.fireweed.server.config.LogSettings.Level;
@@ -66,7 +67,7 @@ final class Rules {
                 + "))");
       }
     }
-    for (MemberUrl url : urls.advertiseClient()) {
+    for (PortUrl url : urls.advertiseClient()) {
       if (url.host().isEmpty()) {
         throw new BadSettingException(
             "--advertise-client-urls \""
@@ -85,8 +86,8 @@ final class Rules {
 
   /// A name could be another machine's tomorrow: listening takes addresses, and the one name that
   /// cannot be.
-  private static void bindable(List<MemberUrl> urls) {
-    for (MemberUrl url : urls) {
+  private static void bindable(List<PortUrl> urls) {
+    for (PortUrl url : urls) {
       boolean bindable =
           url.scheme().local() || "localhost".equals(url.host()) || IpText.isAddress(url.host());
       if (!bindable) {

@@ -1,5 +1,6 @@
 package io.fireweed.server.config;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,6 +44,18 @@ public record Security(
     cipherSuites = List.copyOf(cipherSuites);
     corsOrigins = List.copyOf(corsOrigins);
     hostWhitelist = List.copyOf(hostWhitelist);
+  }
+
+  /// {@return the versions from the newest to the oldest, in the JDK's words}
+  public List<String> protocols() {
+    List<String> versions = new ArrayList<>();
+    for (TlsVersion version : TlsVersion.values()) {
+      boolean isTooNew = newest.isPresent() && version.compareTo(newest.get()) > 0;
+      if (version.compareTo(oldest) >= 0 && !isTooNew) {
+        versions.addFirst(version.protocol());
+      }
+    }
+    return versions;
   }
 
   /// {@return the same, with other certificates}

@@ -1,5 +1,6 @@
 package io.fireweed.server.config;
 
+import io.fireweed.net.PortUrl;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -61,9 +62,9 @@ final class Settings {
     return Duration.ofMillis(Math.min(longCount(name), Integer.MAX_VALUE));
   }
 
-  List<MemberUrl> urls(String name) {
+  List<PortUrl> urls(String name) {
     String value = text(name);
-    return value.isEmpty() ? List.of() : MemberUrl.list(value);
+    return value.isEmpty() ? List.of() : UrlText.list(value);
   }
 
   /// {@return the parts between commas, each once}

@@ -1,6 +1,7 @@
 package io.fireweed.server.config;
 
 import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.net.PortUrl;
 import java.util.List;
 
 /// Where a member listens, and what it tells others about that.
@@ -12,12 +13,12 @@ import java.util.List;
 /// @param advertisePeer what a new cluster is told for this member, `--initial-advertise-peer-urls`
 /// @param advertiseClient what clients are told
 public record Urls(
-    List<MemberUrl> listenPeer,
-    List<MemberUrl> listenClient,
-    List<MemberUrl> listenClientHttp,
-    List<MemberUrl> listenMetrics,
+    List<PortUrl> listenPeer,
+    List<PortUrl> listenClient,
+    List<PortUrl> listenClientHttp,
+    List<PortUrl> listenMetrics,
     List<PeerUrl> advertisePeer,
-    List<MemberUrl> advertiseClient) {
+    List<PortUrl> advertiseClient) {
   public Urls {
     listenPeer = List.copyOf(listenPeer);
     listenClient = List.copyOf(listenClient);

@@ -6,7 +6,7 @@
 /// - [Directories], [Urls], [Bootstrap], [RaftTuning], [BackendTuning], [CallLimits], [Security],
 ///   [TokenAuth], [Compaction], [IntegrityChecks], [Telemetry], [LogSettings], [FeatureGates]: the
 ///   subjects
-/// - [MemberUrl]: one address, as etcd's flags write it
+/// - [PortUrl]: one address, as etcd's flags write it
 /// - [Invocation]: what one call of the program asks for: run, show something, or complain
 ///
 /// Names, defaults, limits and complaints are those of etcd 3.7's flags. The package reads one

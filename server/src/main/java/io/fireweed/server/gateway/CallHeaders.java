@@ -1,6 +1,6 @@
 package io.fireweed.server.gateway;
 
-import io.fireweed.server.http.HttpHead;
+import io.fireweed.net.http.HttpHead;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import java.util.List;

@@ -1,11 +1,12 @@
 package io.fireweed.server.gateway;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
-import io.fireweed.server.http.HttpAnswer;
-import io.fireweed.server.http.HttpBody;
-import io.fireweed.server.http.HttpHead;
-import io.fireweed.server.http.HttpReply;
-import io.fireweed.server.http.HttpRoutes;
+import io.fireweed.net.http.HttpAnswer;
+import io.fireweed.net.http.HttpBody;
+import io.fireweed.net.http.HttpHead;
+import io.fireweed.net.http.HttpReply;
+import io.fireweed.net.http.HttpRoutes;
+import io.fireweed.net.http.RouteTable;
 import io.fireweed.server.state.AnswerRoom;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -70,6 +71,18 @@ public final class Gateway implements HttpRoutes, AutoCloseable {
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .build();
     return new Gateway(server, channel, maxMessageBytes, authEnabled, room);
+  }
+
+  /// Puts the gateway into a table, also where its paths began in earlier releases.
+  public void install(RouteTable table) {
+    table.under(GatewayPaths.ROOT, this);
+    for (String older : List.of("/v3beta/", "/v3alpha/")) {
+      table.under(
+          older,
+          (head, reply) ->
+              begin(
+                  head.withPath(GatewayPaths.ROOT + head.path().substring(older.length())), reply));
+    }
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.fireweed.server.gateway;
 
-import io.fireweed.server.http.HttpAnswer;
+import io.fireweed.net.http.HttpAnswer;
 import io.fireweed.server.http.JsonText;
 import io.grpc.Status;
 

@@ -2,9 +2,9 @@ package io.fireweed.server.gateway;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.fireweed.server.http.HttpAnswer;
-import io.fireweed.server.http.HttpBody;
-import io.fireweed.server.http.HttpReply;
+import io.fireweed.net.http.HttpAnswer;
+import io.fireweed.net.http.HttpBody;
+import io.fireweed.net.http.HttpReply;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;

@@ -1,5 +1,10 @@
 package io.fireweed.server.http;
 
+import io.fireweed.net.http.HttpAnswer;
+import io.fireweed.net.http.HttpBody;
+import io.fireweed.net.http.HttpHead;
+import io.fireweed.net.http.HttpReply;
+import io.fireweed.net.http.RouteTable;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.metrics.HealthMetrics;
 import java.util.ArrayList;

@@ -1,6 +1,9 @@
 package io.fireweed.server.http;
 
-import io.fireweed.server.metrics.Metrics;
+import io.fireweed.net.http.HttpAnswer;
+import io.fireweed.net.http.HttpBody;
+import io.fireweed.net.http.HttpRoutes;
+import io.fireweed.net.http.RouteTable;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.nio.charset.StandardCharsets;
@@ -9,20 +12,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// What a member tells about itself: `/version`, `/metrics`, `/debug/vars`, and with
+/// What a member tells about itself: `/version`, `/debug/vars`, and with
 /// `--enable-pprof` the threads under `/debug/pprof`, as far as a JVM has what Go has there.
 public final class InfoRoutes {
   private InfoRoutes() {}
-
-  /// Puts `/metrics` into a table.
-  public static void installMetrics(RouteTable table, Metrics metrics) {
-    table.at(
-        "/metrics",
-        (_, reply) -> {
-          reply.send(HttpAnswer.of(200, Metrics.CONTENT_TYPE, metrics.text()));
-          return HttpBody.ignored();
-        });
-  }
 
   /// Puts `/version` and `/debug/vars` into a table.
   public static void install(

@@ -3,10 +3,10 @@ package io.fireweed.server.http;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.net.metrics.Gauge;
+import io.fireweed.net.metrics.MetricFamily;
 import io.fireweed.server.member.ClusterView;
 import io.fireweed.server.member.Member;
-import io.fireweed.server.metrics.Family;
-import io.fireweed.server.metrics.Gauge;
 import io.fireweed.server.metrics.MemberMetrics;
 import io.fireweed.server.metrics.Metrics;
 import io.fireweed.server.metrics.MvccMetrics;
@@ -50,7 +50,7 @@ public final class LiveReadings {
   }
 
   /// As in etcd the member knows itself; whoever is removed stays, at 0.
-  private static Runnable showMembers(Family<Gauge> known, Member member) {
+  private static Runnable showMembers(MetricFamily<Gauge> known, Member member) {
     String self = new MemberId(member.id()).toString();
     Set<MemberId> shown = ConcurrentHashMap.newKeySet();
     return () -> {

@@ -1,5 +1,7 @@
 package io.fireweed.server.http;
 
+import io.fireweed.net.http.HttpAnswer;
+import io.fireweed.net.http.RouteTable;
 import java.time.InstantSource;
 
 /// What other members ask a member every few seconds, whoever it is: `/raft/probing`.

@@ -1,12 +1,9 @@
-/// What an HTTP/1.1 client can ask of a member, apart from the JSON gateway.
+/// What an HTTP/1.1 client can ask of a member, apart from the JSON gateway, as routes of
+/// `net.http`.
 ///
-/// Reading order:
-///
-/// 1. [HttpRoutes]: the one thing a port needs to know. A request arrives as [HttpHead], its body
-///    goes to an [HttpBody], and the answer leaves through an [HttpReply].
-/// 2. [HttpAnswer]: a whole answer.
-/// 3. [RouteTable]: which path goes where.
-/// 4. [HealthRoutes], [InfoRoutes]: what a member tells about itself.
+/// [HealthRoutes] answers with what [HealthChecks] find. [InfoRoutes] tells [Versions], variables
+/// and threads; [PeerRoutes] is what other members probe. [LiveReadings] keeps the member's gauges
+/// true.
 ///
 /// Invariants: a route answers every request once; nothing here blocks the thread it is called on.
 @NullMarked

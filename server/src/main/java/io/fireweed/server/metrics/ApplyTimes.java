@@ -1,6 +1,8 @@
 package io.fireweed.server.metrics;
 
 import io.fireweed.api.rpc.InternalRaftRequest;
+import io.fireweed.net.metrics.Histogram;
+import io.fireweed.net.metrics.MetricFamily;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Locale;
@@ -17,11 +19,11 @@ public final class ApplyTimes {
   private static final String NUMBER = "_FIELD_NUMBER";
   private static final int OLD_STORE = InternalRaftRequest.V2_FIELD_NUMBER;
 
-  private final Family<Histogram> family;
+  private final MetricFamily<Histogram> family;
   private final Map<Integer, Histogram> good = new HashMap<>();
   private final Map<Integer, Histogram> bad = new HashMap<>();
 
-  ApplyTimes(Family<Histogram> family) {
+  ApplyTimes(MetricFamily<Histogram> family) {
     this.family = family;
   }
 

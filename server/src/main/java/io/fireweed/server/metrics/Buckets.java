@@ -1,5 +1,7 @@
 package io.fireweed.server.metrics;
 
+import io.fireweed.net.metrics.Histogram;
+
 /// etcd's buckets: each bound is twice the one before.
 final class Buckets {
   private Buckets() {}

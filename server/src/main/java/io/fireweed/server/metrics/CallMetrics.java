@@ -1,5 +1,9 @@
 package io.fireweed.server.metrics;
 
+import io.fireweed.net.metrics.Counter;
+import io.fireweed.net.metrics.Histogram;
+import io.fireweed.net.metrics.MetricFamily;
+import io.fireweed.net.metrics.MetricRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
@@ -42,18 +46,18 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
       Map<Status.Code, Counter> handled,
       Optional<Histogram> seconds) {}
 
-  private final Family<Counter> started;
-  private final Family<Counter> received;
-  private final Family<Counter> sent;
-  private final Family<Counter> handled;
-  private final Optional<Family<Histogram>> seconds;
+  private final MetricFamily<Counter> started;
+  private final MetricFamily<Counter> received;
+  private final MetricFamily<Counter> sent;
+  private final MetricFamily<Counter> handled;
+  private final Optional<MetricFamily<Histogram>> seconds;
   private final NetworkMetrics network;
   private final Map<String, MethodDescriptor<?, ?>> known = new ConcurrentHashMap<>();
 
   /// Made by the first call or the first reader: a thousand series would delay the start.
   private final Map<String, Method> methods = new ConcurrentHashMap<>();
 
-  private CallMetrics(Registry registry, NetworkMetrics network, Detail detail) {
+  private CallMetrics(MetricRegistry registry, NetworkMetrics network, Detail detail) {
     String[] labels = {"grpc_method", "grpc_service", "grpc_type"};
     this.network = network;
     started = registry.counters("grpc_server_started_total", "Calls begun.", labels);
@@ -75,7 +79,7 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
                     "grpc_server_handling_seconds", "How long calls take.", SECONDS, labels));
   }
 
-  static CallMetrics in(Registry registry, NetworkMetrics network, Detail detail) {
+  static CallMetrics in(MetricRegistry registry, NetworkMetrics network, Detail detail) {
     CallMetrics calls = new CallMetrics(registry, network, detail);
     registry.beforeReading(() -> calls.known.values().forEach(calls::counted));
     return calls;

@@ -1,5 +1,9 @@
 package io.fireweed.server.metrics;
 
+import io.fireweed.net.metrics.Gauge;
+import io.fireweed.net.metrics.Histogram;
+import io.fireweed.net.metrics.MetricRegistry;
+
 /// The log, the db and snapshots on disk.
 ///
 /// @param walFsync seconds
@@ -33,7 +37,7 @@ public record DiskMetrics(
     Histogram snapMarshalling,
     Histogram snapDbFsync,
     Histogram snapDbSave) {
-  static DiskMetrics in(Registry registry) {
+  static DiskMetrics in(MetricRegistry registry) {
     double[] disk = Buckets.disk();
     return new DiskMetrics(
         registry.histogram(

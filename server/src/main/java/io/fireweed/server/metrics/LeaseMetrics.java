@@ -1,5 +1,10 @@
 package io.fireweed.server.metrics;
 
+import io.fireweed.net.metrics.Counter;
+import io.fireweed.net.metrics.Gauge;
+import io.fireweed.net.metrics.Histogram;
+import io.fireweed.net.metrics.MetricRegistry;
+
 /// Leases.
 ///
 /// @param granted since start
@@ -9,7 +14,7 @@ package io.fireweed.server.metrics;
 /// @param ttlSeconds of those granted
 public record LeaseMetrics(
     Counter granted, Counter revoked, Gauge renewed, Gauge expired, Histogram ttlSeconds) {
-  static LeaseMetrics in(Registry registry) {
+  static LeaseMetrics in(MetricRegistry registry) {
     return new LeaseMetrics(
         registry.counter("etcd_debugging_lease_granted_total", "Leases granted."),
         registry.counter("etcd_debugging_lease_revoked_total", "Leases revoked."),

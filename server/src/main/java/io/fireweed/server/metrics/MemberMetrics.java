@@ -1,5 +1,11 @@
 package io.fireweed.server.metrics;
 
+import io.fireweed.net.metrics.Counter;
+import io.fireweed.net.metrics.Gauge;
+import io.fireweed.net.metrics.Histogram;
+import io.fireweed.net.metrics.MetricFamily;
+import io.fireweed.net.metrics.MetricRegistry;
+
 /// How the member stands in its cluster and what it applies.
 ///
 /// @param hasLeader 1 or 0
@@ -44,18 +50,18 @@ public record MemberMetrics(
     Counter readIndexesFailed,
     Gauge snapshotApplying,
     Counter learnerPromotions,
-    Family<Counter> learnerPromotionFailures,
+    MetricFamily<Counter> learnerPromotionFailures,
     Gauge quotaBytes,
-    Family<Gauge> id,
-    Family<Gauge> version,
-    Family<Gauge> runtimeVersion,
-    Family<Gauge> clusterVersion,
-    Family<Gauge> features,
-    Family<Histogram> apply,
-    Family<Histogram> request,
-    Family<Histogram> range,
-    Family<Counter> clientRequests,
-    Family<Gauge> alarms,
+    MetricFamily<Gauge> id,
+    MetricFamily<Gauge> version,
+    MetricFamily<Gauge> runtimeVersion,
+    MetricFamily<Gauge> clusterVersion,
+    MetricFamily<Gauge> features,
+    MetricFamily<Histogram> apply,
+    MetricFamily<Histogram> request,
+    MetricFamily<Histogram> range,
+    MetricFamily<Counter> clientRequests,
+    MetricFamily<Gauge> alarms,
     Gauge authRevision) {
   private static final String SERVER = "etcd_server_";
 
@@ -64,7 +70,7 @@ public record MemberMetrics(
     return new ApplyTimes(apply);
   }
 
-  static MemberMetrics in(Registry registry) {
+  static MemberMetrics in(MetricRegistry registry) {
     return new MemberMetrics(
         registry.gauge(SERVER + "has_leader", "1 if there is a leader."),
         registry.gauge(SERVER + "is_leader", "1 if this member leads."),

@@ -1,12 +1,14 @@
 package io.fireweed.server.metrics;
 
+import io.fireweed.net.metrics.MetricRegistry;
+import io.fireweed.net.metrics.MetricsPage;
+import io.fireweed.net.metrics.ProcessMetrics;
+
 /// All that one member measures. Fields of the groups are recorded into directly:
 /// `metrics.disk().walFsync().observe(seconds)`.
 public final class Metrics {
-  /// What [#text()] is served as.
-  public static final String CONTENT_TYPE = ExpositionText.CONTENT_TYPE;
 
-  private final Registry registry = new Registry();
+  private final MetricRegistry registry = new MetricRegistry();
   private final DiskMetrics disk = DiskMetrics.in(registry);
   private final MvccMetrics mvcc = MvccMetrics.in(registry);
   private final LeaseMetrics leases = LeaseMetrics.in(registry);
@@ -14,7 +16,7 @@ public final class Metrics {
   private final MemberMetrics member = MemberMetrics.in(registry);
   private final HealthMetrics health = HealthMetrics.in(registry);
   private final WatchMetrics watches = WatchMetrics.in(registry, network);
-  private final ScrapeMetrics scrapes = ScrapeMetrics.in(registry);
+  private final MetricsPage page = new MetricsPage(registry);
   private final CallMetrics calls;
 
   private Metrics(CallMetrics.Detail detail) {
@@ -78,15 +80,8 @@ public final class Metrics {
     registry.beforeReading(task);
   }
 
-  /// {@return everything in the text format of Prometheus}
-  public byte[] text() {
-    scrapes.inFlight().add(1);
-    try {
-
-      return registry.text();
-    } finally {
-      scrapes.inFlight().add(-1);
-      scrapes.answered().increment();
-    }
+  /// {@return what `/metrics` answers with}
+  public MetricsPage page() {
+    return page;
   }
 }

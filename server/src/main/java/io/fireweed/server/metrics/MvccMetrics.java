@@ -1,5 +1,10 @@
 package io.fireweed.server.metrics;
 
+import io.fireweed.net.metrics.Counter;
+import io.fireweed.net.metrics.Gauge;
+import io.fireweed.net.metrics.Histogram;
+import io.fireweed.net.metrics.MetricRegistry;
+
 /// Keys, revisions, watchers and the size of the db.
 ///
 /// @param puts seen
@@ -51,7 +56,7 @@ public record MvccMetrics(
     Histogram indexCompactionPause) {
   private static final String DEBUGGING = "etcd_debugging_mvcc_";
 
-  static MvccMetrics in(Registry registry) {
+  static MvccMetrics in(MetricRegistry registry) {
     Counter ranges = registry.counter("etcd_mvcc_range_total", "Ranges seen.");
     registry.followedCounter(DEBUGGING + "range_total", "Ranges seen.").follow(ranges::count);
     Gauge compactRevision =

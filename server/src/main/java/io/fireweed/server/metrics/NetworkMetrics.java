@@ -1,5 +1,11 @@
 package io.fireweed.server.metrics;
 
+import io.fireweed.net.metrics.Counter;
+import io.fireweed.net.metrics.Gauge;
+import io.fireweed.net.metrics.Histogram;
+import io.fireweed.net.metrics.MetricFamily;
+import io.fireweed.net.metrics.MetricRegistry;
+
 /// Bytes and round trips to clients and peers.
 ///
 /// @param clientSent messages to gRPC clients
@@ -24,26 +30,26 @@ package io.fireweed.server.metrics;
 public record NetworkMetrics(
     Counter clientSent,
     Counter clientReceived,
-    Family<Counter> streamFailures,
-    Family<Counter> peerSent,
-    Family<Counter> peerReceived,
-    Family<Counter> peerSentFailures,
-    Family<Counter> peerReceivedFailures,
-    Family<Histogram> peerRoundTrip,
-    Family<Gauge> activePeers,
-    Family<Gauge> knownPeers,
-    Family<Counter> disconnectedPeers,
-    Family<Counter> snapshotSends,
-    Family<Counter> snapshotSendFailures,
-    Family<Gauge> snapshotSendsInflight,
-    Family<Histogram> snapshotSendSeconds,
-    Family<Counter> snapshotReceipts,
-    Family<Counter> snapshotReceiptFailures,
-    Family<Gauge> snapshotReceiptsInflight,
-    Family<Histogram> snapshotReceiptSeconds) {
+    MetricFamily<Counter> streamFailures,
+    MetricFamily<Counter> peerSent,
+    MetricFamily<Counter> peerReceived,
+    MetricFamily<Counter> peerSentFailures,
+    MetricFamily<Counter> peerReceivedFailures,
+    MetricFamily<Histogram> peerRoundTrip,
+    MetricFamily<Gauge> activePeers,
+    MetricFamily<Gauge> knownPeers,
+    MetricFamily<Counter> disconnectedPeers,
+    MetricFamily<Counter> snapshotSends,
+    MetricFamily<Counter> snapshotSendFailures,
+    MetricFamily<Gauge> snapshotSendsInflight,
+    MetricFamily<Histogram> snapshotSendSeconds,
+    MetricFamily<Counter> snapshotReceipts,
+    MetricFamily<Counter> snapshotReceiptFailures,
+    MetricFamily<Gauge> snapshotReceiptsInflight,
+    MetricFamily<Histogram> snapshotReceiptSeconds) {
   private static final String NETWORK = "etcd_network_";
 
-  static NetworkMetrics in(Registry registry) {
+  static NetworkMetrics in(MetricRegistry registry) {
     double[] transfers = Buckets.from(0.1, 10);
     return new NetworkMetrics(
         registry.counter(NETWORK + "client_grpc_sent_bytes_total", "Bytes sent to clients."),

@@ -1,10 +1,15 @@
 package io.fireweed.server.metrics;
 
+import io.fireweed.net.metrics.Counter;
+import io.fireweed.net.metrics.Gauge;
+import io.fireweed.net.metrics.MetricRegistry;
+import io.fireweed.net.metrics.ProcessMetrics;
+
 /// What a gRPC proxy tells of itself.
 public final class ProxyMetrics {
-  private final Registry registry = new Registry();
+  private final MetricRegistry registry = new MetricRegistry();
   private final CallMetrics calls =
-      CallMetrics.in(registry, NetworkMetrics.in(new Registry()), CallMetrics.Detail.BASIC);
+      CallMetrics.in(registry, NetworkMetrics.in(new MetricRegistry()), CallMetrics.Detail.BASIC);
   private final Gauge sharedWatches =
       registry.gauge(
           "etcd_grpc_proxy_watchers_coalescing_total",

@@ -1,5 +1,10 @@
 package io.fireweed.server.metrics;
 
+import io.fireweed.net.metrics.Counter;
+import io.fireweed.net.metrics.Gauge;
+import io.fireweed.net.metrics.MetricFamily;
+import io.fireweed.net.metrics.MetricRegistry;
+
 /// The store of the v2 API. There is none, so that nothing is ever read, written or watched there:
 /// dashboards that draw it show a line at 0 and no gap.
 final class StoreMetrics {
@@ -7,7 +12,7 @@ final class StoreMetrics {
 
   private StoreMetrics() {}
 
-  static void register(Registry registry) {
+  static void register(MetricRegistry registry) {
     String[] reads = {"get", "getRecursive"};
     String[] writes = {
       "create", "set", "update", "delete", "compareAndSwap", "compareAndDelete",
@@ -21,7 +26,7 @@ final class StoreMetrics {
     Gauge _ = registry.gauge(STORE + "watchers", "Watchers of the v2 store.");
   }
 
-  private static void zero(Family<Counter> family, String[] actions) {
+  private static void zero(MetricFamily<Counter> family, String[] actions) {
     for (String action : actions) {
       Counter _ = family.with(action);
     }

@@ -1,5 +1,9 @@
 package io.fireweed.server.metrics;
 
+import io.fireweed.net.metrics.Counter;
+import io.fireweed.net.metrics.Histogram;
+import io.fireweed.net.metrics.MetricRegistry;
+
 /// How long it takes to hand over to the network what watchers are told.
 ///
 /// @param events seconds for all events of one answer
@@ -11,7 +15,7 @@ public record WatchMetrics(
     Histogram events, Histogram event, Histogram control, Histogram progress, Counter failures) {
   private static final String LOOP = "etcd_debugging_server_watch_send_loop_";
 
-  static WatchMetrics in(Registry registry, NetworkMetrics network) {
+  static WatchMetrics in(MetricRegistry registry, NetworkMetrics network) {
     return new WatchMetrics(
         registry.histogram(
             LOOP + "watch_stream_duration_seconds",

@@ -1,6 +1,6 @@
 package io.fireweed.server.proxy;
 
-import io.fireweed.server.config.MemberUrl;
+import io.fireweed.net.PortUrl;
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Tells gRPC the addresses of the endpoints, anew when they change or a connection breaks.
 final class EndpointResolver extends NameResolver.Factory {
-  private volatile List<MemberUrl> endpoints;
+  private volatile List<PortUrl> endpoints;
   private volatile Runnable onChange = () -> {};
 
-  EndpointResolver(List<MemberUrl> endpoints) {
+  EndpointResolver(List<PortUrl> endpoints) {
     this.endpoints = endpoints;
   }
 
-  List<MemberUrl> endpoints() {
+  List<PortUrl> endpoints() {
     return endpoints;
   }
 
-  void replace(List<MemberUrl> others) {
+  void replace(List<PortUrl> others) {
     endpoints = others;
     onChange.run();
   }
@@ -83,7 +83,7 @@ final class EndpointResolver extends NameResolver.Factory {
         return;
       }
       List<EquivalentAddressGroup> groups = new ArrayList<>();
-      for (MemberUrl endpoint : endpoints) {
+      for (PortUrl endpoint : endpoints) {
         try {
           List<SocketAddress> addresses = new ArrayList<>();
           for (InetAddress address : InetAddress.getAllByName(endpoint.host())) {

@@ -10,10 +10,10 @@ import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.api.rpc.WatchGrpc;
 import io.fireweed.api.rpc.election.ElectionGrpc;
 import io.fireweed.api.rpc.lock.LockGrpc;
-import io.fireweed.server.door.ClientPort;
-import io.fireweed.server.door.Offered;
-import io.fireweed.server.door.ReadableRequests;
-import io.fireweed.server.http.HttpRoutes;
+import io.fireweed.net.http.HttpRoutes;
+import io.fireweed.net.port.ListeningPorts;
+import io.fireweed.net.port.OfferedServices;
+import io.fireweed.server.guard.ReadableRequests;
 import io.fireweed.server.metrics.ProxyMetrics;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
@@ -43,7 +43,7 @@ public final class GrpcProxy implements AutoCloseable {
   private static final int CHORE_COUNT = 3;
 
   private final ProxyOptions options;
-  private final ClientPort port;
+  private final ListeningPorts port;
   private final Upstream upstream;
   private final Namespace namespace;
   private final SharedWatches watches;
@@ -52,7 +52,7 @@ public final class GrpcProxy implements AutoCloseable {
       Executors.newScheduledThreadPool(
           CHORE_COUNT, Thread.ofPlatform().daemon().name("proxy-chores").factory());
 
-  private GrpcProxy(ProxyOptions options, ClientPort port, ProxyMetrics metrics)
+  private GrpcProxy(ProxyOptions options, ListeningPorts port, ProxyMetrics metrics)
       throws IOException {
     this.options = options;
     this.port = port;
@@ -67,9 +67,9 @@ public final class GrpcProxy implements AutoCloseable {
   /// @throws IOException if a port cannot be had or a certificate cannot be read
   public static GrpcProxy start(ProxyOptions options) throws IOException {
     ProxyMetrics metrics = new ProxyMetrics();
-    ClientPort port =
-        ClientPort.bind(
-            options.door(),
+    ListeningPorts port =
+        ListeningPorts.bind(
+            options.ports(),
             options.extras().contains(ProxyOptions.Extra.CALL_LOG)
                 ? List.of(metrics.calls(), new CallLog())
                 : List.of(metrics.calls()));
@@ -110,7 +110,7 @@ public final class GrpcProxy implements AutoCloseable {
             .toList();
     watches.metrics().calls().know(services);
     HttpRoutes routes = new ProxyRoutes(upstream, options.dialling().tls(), watches).table();
-    port.serve(new Offered(services, routes, routes));
+    port.serve(new OfferedServices(services, routes, routes));
     every(REDIAL, upstream::redial);
     if (options.dialling().syncInterval().isPositive()) {
       every(options.dialling().syncInterval(), upstream::sync);
@@ -121,7 +121,7 @@ public final class GrpcProxy implements AutoCloseable {
           roster::refresh);
     }
     LOG.atInfo()
-        .addKeyValue("address", options.door().clientUrls().getFirst().address())
+        .addKeyValue("address", options.ports().clientUrls().getFirst().address())
         .log("started gRPC proxy");
   }
 

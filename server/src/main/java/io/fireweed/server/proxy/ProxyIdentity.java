@@ -1,8 +1,8 @@
 package io.fireweed.server.proxy;
 
-import io.fireweed.server.door.ClientNames;
-import io.fireweed.server.door.FileStamp;
-import io.fireweed.server.door.PemFiles;
+import io.fireweed.net.tls.CommonNames;
+import io.fireweed.net.tls.FileStamp;
+import io.fireweed.net.tls.PemFiles;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ final class ProxyIdentity extends X509ExtendedKeyManager {
 
   private record Pair(PrivateKey key, List<X509Certificate> chain) {
     Optional<String> commonName() {
-      return ClientNames.commonName(chain.getFirst());
+      return CommonNames.commonName(chain.getFirst());
     }
   }
 

@@ -1,18 +1,18 @@
 package io.fireweed.server.proxy;
 
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.port.PortOptions;
 import io.fireweed.server.config.BadSettingException;
-import io.fireweed.server.config.MemberUrl;
-import io.fireweed.server.door.DoorOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
 /// Everything that a gRPC proxy is told.
 ///
-/// @param door where it listens
+/// @param ports where it listens
 /// @param namespace what stands before every key, empty for nothing
 public record ProxyOptions(
-    DoorOptions door,
+    PortOptions ports,
     Dialling dialling,
     Advertising advertising,
     String namespace,
@@ -30,7 +30,7 @@ public record ProxyOptions(
   /// @param syncInterval how often they are replaced by the members' client URLs, zero for never
   /// @param pingAfter zero for never
   public record Dialling(
-      List<MemberUrl> endpoints,
+      List<PortUrl> endpoints,
       UpstreamTls tls,
       Duration syncInterval,
       Duration pingAfter,
@@ -39,7 +39,7 @@ public record ProxyOptions(
       int maxReceiveBytes) {
     public Dialling {
       endpoints = List.copyOf(endpoints);
-      if (endpoints.stream().map(MemberUrl::scheme).distinct().count() != 1) {
+      if (endpoints.stream().map(PortUrl::scheme).distinct().count() != 1) {
         throw new BadSettingException(
             "--endpoints: expected all http or all https, found " + endpoints);
       }

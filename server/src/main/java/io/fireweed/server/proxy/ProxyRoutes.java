@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.RangeRequest;
-import io.fireweed.server.config.MemberUrl;
-import io.fireweed.server.http.HttpAnswer;
-import io.fireweed.server.http.HttpBody;
-import io.fireweed.server.http.HttpRoutes;
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.http.HttpAnswer;
+import io.fireweed.net.http.HttpBody;
+import io.fireweed.net.http.HttpRoutes;
+import io.fireweed.net.http.RouteTable;
 import io.fireweed.server.http.JsonText;
-import io.fireweed.server.http.RouteTable;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,7 +73,7 @@ final class ProxyRoutes {
   }
 
   private HttpAnswer memberMetrics() {
-    for (MemberUrl endpoint : upstream.endpoints()) {
+    for (PortUrl endpoint : upstream.endpoints()) {
       try {
         return HttpAnswer.of(200, EXPOSITION, scrape(endpoint));
       } catch (IOException | IllegalArgumentException e) {
@@ -86,7 +86,7 @@ final class ProxyRoutes {
     return HttpAnswer.error(500, "Internal server error");
   }
 
-  private byte[] scrape(MemberUrl endpoint) throws IOException {
+  private byte[] scrape(PortUrl endpoint) throws IOException {
     var connection =
         (HttpURLConnection)
             URI.create(endpoint + "/metrics").toURL().openConnection(Proxy.NO_PROXY);

@@ -1,6 +1,6 @@
 package io.fireweed.server.proxy;
 
-import io.fireweed.server.config.MemberUrl;
+import io.fireweed.net.PortUrl;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,12 +29,12 @@ public final class TcpGateway implements AutoCloseable {
   private static final long ACCEPT_PAUSE_NANOS = 100_000_000;
 
   private final ServerSocket port;
-  private final List<MemberUrl> endpoints;
+  private final List<PortUrl> endpoints;
   private final Duration retryDelay;
-  private final Map<MemberUrl, Long> failedAtNanos = new ConcurrentHashMap<>();
+  private final Map<PortUrl, Long> failedAtNanos = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
 
-  private TcpGateway(ServerSocket port, List<MemberUrl> endpoints, Duration retryDelay) {
+  private TcpGateway(ServerSocket port, List<PortUrl> endpoints, Duration retryDelay) {
     this.port = port;
     this.endpoints = List.copyOf(endpoints);
     this.retryDelay = retryDelay;
@@ -42,10 +42,10 @@ public final class TcpGateway implements AutoCloseable {
 
   /// @param retryDelay how long an endpoint that failed is tried only after all others
   /// @throws IOException if the port cannot be had, or an endpoint is unknown or the gateway itself
-  public static TcpGateway start(MemberUrl listen, List<MemberUrl> endpoints, Duration retryDelay)
+  public static TcpGateway start(PortUrl listen, List<PortUrl> endpoints, Duration retryDelay)
       throws IOException {
     InetAddress own = InetAddress.getByName(listen.host());
-    for (MemberUrl endpoint : endpoints) {
+    for (PortUrl endpoint : endpoints) {
       requireElsewhere(endpoint, own, listen);
     }
     ServerSocket port;
@@ -62,12 +62,12 @@ public final class TcpGateway implements AutoCloseable {
     TcpGateway gateway = new TcpGateway(port, endpoints, retryDelay);
     Thread.ofPlatform().daemon().name("gateway").start(gateway::accept);
     LOG.atInfo()
-        .addKeyValue("endpoints", endpoints.stream().map(MemberUrl::address).toList())
+        .addKeyValue("endpoints", endpoints.stream().map(PortUrl::address).toList())
         .log("ready to proxy client requests");
     return gateway;
   }
 
-  private static void requireElsewhere(MemberUrl endpoint, InetAddress own, MemberUrl listen)
+  private static void requireElsewhere(PortUrl endpoint, InetAddress own, PortUrl listen)
       throws IOException {
     InetAddress[] addresses;
     try {
@@ -134,7 +134,7 @@ public final class TcpGateway implements AutoCloseable {
   }
 
   private Socket dial() throws IOException {
-    for (MemberUrl endpoint : candidates()) {
+    for (PortUrl endpoint : candidates()) {
       Socket member = new Socket(Proxy.NO_PROXY);
       try {
         member.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), DIAL_MILLIS);
@@ -155,10 +155,10 @@ public final class TcpGateway implements AutoCloseable {
     throw new IOException("no endpoint answers");
   }
 
-  private List<MemberUrl> candidates() {
-    List<MemberUrl> active = new ArrayList<>();
-    List<MemberUrl> resting = new ArrayList<>();
-    for (MemberUrl endpoint : endpoints) {
+  private List<PortUrl> candidates() {
+    List<PortUrl> active = new ArrayList<>();
+    List<PortUrl> resting = new ArrayList<>();
+    for (PortUrl endpoint : endpoints) {
       Long failed = failedAtNanos.get(endpoint);
       boolean rests = failed != null && System.nanoTime() - failed < retryDelay.toNanos();
       (rests ? resting : active).add(endpoint);

@@ -2,8 +2,10 @@ package io.fireweed.server.proxy;
 
 import io.fireweed.api.rpc.ClusterGrpc;
 import io.fireweed.api.rpc.MemberListRequest;
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.dial.GrpcDialler;
 import io.fireweed.server.config.BadSettingException;
-import io.fireweed.server.config.MemberUrl;
+import io.fireweed.server.config.UrlText;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
@@ -20,7 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,19 +72,18 @@ final class Upstream implements AutoCloseable {
             .defaultLoadBalancingPolicy("round_robin")
             .directExecutor()
             .disableRetry()
-            .maxInboundMessageSize(dialling.maxReceiveBytes());
-    if (dialling.pingAfter().isPositive()) {
-      builder
-          .keepAliveTime(dialling.pingAfter().toNanos(), TimeUnit.NANOSECONDS)
-          .keepAliveTimeout(dialling.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
-          .keepAliveWithoutCalls(options.extras().contains(ProxyOptions.Extra.IDLE_PINGS));
-    }
+            .maxInboundMessageSize(dialling.maxReceiveBytes())
+            .keepAliveWithoutCalls(options.extras().contains(ProxyOptions.Extra.IDLE_PINGS));
     boolean secure = dialling.endpoints().getFirst().scheme().secure();
     channel =
-        (secure ? builder.sslContext(dialling.tls().forGrpc()) : builder.usePlaintext()).build();
+        GrpcDialler.open(
+            builder,
+            secure ? Optional.of(dialling.tls().forGrpc()) : Optional.empty(),
+            dialling.pingAfter(),
+            dialling.pingTimeout());
   }
 
-  List<MemberUrl> endpoints() {
+  List<PortUrl> endpoints() {
     return resolver.endpoints();
   }
 
@@ -140,14 +141,14 @@ final class Upstream implements AutoCloseable {
   void sync() {
     try {
       String scheme = endpoints().getFirst().scheme() + "://";
-      List<MemberUrl> listed =
+      List<PortUrl> listed =
           ask(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance(), PATIENCE)
               .getMembersList()
               .stream()
               .filter(member -> !member.getIsLearner())
               .flatMap(member -> member.getClientURLsList().stream())
               .filter(url -> url.startsWith(scheme))
-              .map(MemberUrl::parse)
+              .map(UrlText::parse)
               .distinct()
               .sorted()
               .toList();

@@ -1,41 +1,31 @@
 package io.fireweed.server.proxy;
 
 import io.fireweed.format.pem.CertificateNames;
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.dial.GrpcTls;
+import io.fireweed.net.tls.CertificateTrust;
+import io.fireweed.net.tls.TlsFiles.Proof;
 import io.fireweed.server.config.BadSettingException;
-import io.fireweed.server.config.MemberUrl;
-import io.fireweed.server.door.PemFiles;
-import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /// TLS towards members: whom to believe, and what to show.
 public final class UpstreamTls {
   private static final int HANDSHAKE_MILLIS = 5000;
 
-  /// Whether a member must prove who it is.
-  public enum Proof {
-    ASKED,
-    SKIPPED
-  }
-
-  private final TrustManagerFactory trust;
+  private final CertificateTrust trust;
   private final Optional<ProxyIdentity> identity;
   private final Proof proof;
   private final SSLSocketFactory sockets;
@@ -50,39 +40,22 @@ public final class UpstreamTls {
     }
     this.proof = proof;
     try {
-      trust = proof == Proof.SKIPPED ? InsecureTrustManagerFactory.INSTANCE : trusting(authority);
+      trust =
+          proof == Proof.SKIPPED ? CertificateTrust.inAnybody() : CertificateTrust.read(authority);
       identity =
           key.isEmpty()
               ? Optional.empty()
               : Optional.of(new ProxyIdentity(certificate.orElseThrow(), key.get()));
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(identity.stream().toArray(KeyManager[]::new), trust.getTrustManagers(), null);
-      sockets = context.getSocketFactory();
+      sockets = trust.context(List.copyOf(identity.stream().toList())).getSocketFactory();
     } catch (GeneralSecurityException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
-  private static TrustManagerFactory trusting(Optional<Path> authority)
-      throws IOException, GeneralSecurityException {
-    KeyStore store = null;
-    if (authority.isPresent()) {
-      store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      for (X509Certificate certificate : PemFiles.certificates(authority.get())) {
-        store.setCertificateEntry("ca" + store.size(), certificate);
-      }
-    }
-    TrustManagerFactory factory =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init(store);
-    return factory;
-  }
-
   /// Does not take the word of DNS that an endpoint belongs to a domain.
   ///
   /// @throws IOException unless it shows a trusted certificate for `domain`
-  public void requireOf(String domain, MemberUrl endpoint) throws IOException {
+  public void requireOf(String domain, PortUrl endpoint) throws IOException {
     if (!endpoint.scheme().secure()) {
       throw new IOException(endpoint + " is insecure");
     }
@@ -105,9 +78,7 @@ public final class UpstreamTls {
   }
 
   SslContext forGrpc() throws IOException {
-    SslContextBuilder builder = GrpcSslContexts.forClient().trustManager(trust);
-    identity.ifPresent(builder::keyManager);
-    return builder.build();
+    return GrpcTls.of(trust, identity);
   }
 
   void secure(HttpsURLConnection connection) {

@@ -7,8 +7,8 @@ import io.fireweed.format.raftlog.EntryType;
 import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoReader;
+import io.fireweed.net.metrics.Gauge;
 import io.fireweed.server.metrics.ApplyTimes;
-import io.fireweed.server.metrics.Gauge;
 import io.fireweed.storage.apply.Answered;
 import io.fireweed.storage.apply.ApplyResult;
 

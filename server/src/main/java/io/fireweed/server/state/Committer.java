@@ -2,7 +2,7 @@ package io.fireweed.server.state;
 
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.schema.RevisionKey;
-import io.fireweed.server.metrics.Histogram;
+import io.fireweed.net.metrics.Histogram;
 import io.fireweed.storage.backend.Batch;
 import io.fireweed.storage.backend.BufferedBackend;
 import java.io.IOException;

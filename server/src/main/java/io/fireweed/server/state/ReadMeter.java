@@ -1,7 +1,7 @@
 package io.fireweed.server.state;
 
 import io.fireweed.api.rpc.TxnRequest;
-import io.fireweed.server.metrics.Histogram;
+import io.fireweed.net.metrics.Histogram;
 import io.fireweed.storage.apply.Answered;
 import io.fireweed.storage.mvcc.RangeQuery;
 import io.fireweed.storage.mvcc.RangeRows;

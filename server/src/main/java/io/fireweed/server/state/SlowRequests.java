@@ -1,6 +1,6 @@
 package io.fireweed.server.state;
 
-import io.fireweed.server.metrics.Counter;
+import io.fireweed.net.metrics.Counter;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

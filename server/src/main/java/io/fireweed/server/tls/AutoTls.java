@@ -1,7 +1,7 @@
 package io.fireweed.server.tls;
 
+import io.fireweed.net.PortUrl;
 import io.fireweed.server.config.MemberConfig;
-import io.fireweed.server.config.MemberUrl;
 import io.fireweed.server.config.Security;
 import io.fireweed.server.config.TlsSettings;
 import java.io.IOException;
@@ -29,7 +29,7 @@ public final class AutoTls {
   public MemberConfig provide(MemberConfig config) throws IOException {
     Path fixtures = config.directories().data().resolve("fixtures");
     Security security = config.security();
-    List<MemberUrl> forClients =
+    List<PortUrl> forClients =
         Stream.concat(
                 config.urls().listenClient().stream(), config.urls().listenClientHttp().stream())
             .toList();
@@ -46,7 +46,7 @@ public final class AutoTls {
   }
 
   private TlsSettings provide(
-      TlsSettings settings, Path folder, List<MemberUrl> urls, Security security, String whom)
+      TlsSettings settings, Path folder, List<PortUrl> urls, Security security, String whom)
       throws IOException {
     if (!settings.auto()) {
       return settings;
@@ -55,7 +55,7 @@ public final class AutoTls {
       LOG.atWarn().log("ignoring {} auto TLS since certs given", whom);
       return settings.withoutAuto();
     }
-    List<String> hosts = urls.stream().map(MemberUrl::host).distinct().toList();
+    List<String> hosts = urls.stream().map(PortUrl::host).distinct().toList();
     SelfSigned made = SelfSigned.in(folder, hosts, security.selfSignedYears(), clock);
     return settings.withIdentity(made.certificate(), made.key());
   }

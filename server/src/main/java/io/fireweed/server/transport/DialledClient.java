@@ -1,7 +1,8 @@
 package io.fireweed.server.transport;
 
+import io.fireweed.net.PortUrl;
 import io.fireweed.server.config.BadSettingException;
-import io.fireweed.server.config.MemberUrl;
+import io.fireweed.server.config.UrlText;
 import io.fireweed.server.peer.PeerClient;
 import java.io.EOFException;
 import java.io.IOException;
@@ -33,7 +34,7 @@ public final class DialledClient implements PeerClient {
   private record Idle(Connection connection, long sinceNanos) {}
 
   private final Dialler dialler;
-  private final Map<MemberUrl, Deque<Idle>> idle = new HashMap<>();
+  private final Map<PortUrl, Deque<Idle>> idle = new HashMap<>();
 
   /// @param tls what members prove to each other
   public DialledClient(PeerTls tls) {
@@ -46,7 +47,7 @@ public final class DialledClient implements PeerClient {
 
   @Override
   public Answer ask(Question question, Duration limit) throws IOException {
-    MemberUrl url = url(question.url());
+    PortUrl url = url(question.url());
     long until = System.nanoTime() + limit.toNanos();
     Optional<Connection> kept = take(url);
     if (kept.isPresent()) {
@@ -63,15 +64,15 @@ public final class DialledClient implements PeerClient {
         dialler.dial(url, Duration.ofNanos(until - System.nanoTime())), url, question, until);
   }
 
-  private static MemberUrl url(String text) throws IOException {
+  private static PortUrl url(String text) throws IOException {
     try {
-      return MemberUrl.parse(text);
+      return UrlText.parse(text);
     } catch (BadSettingException e) {
       throw new IOException(e.getMessage(), e);
     }
   }
 
-  private Answer ask(Connection connection, MemberUrl url, Question question, long until)
+  private Answer ask(Connection connection, PortUrl url, Question question, long until)
       throws IOException {
     boolean keeps = false;
     try {
@@ -103,7 +104,7 @@ public final class DialledClient implements PeerClient {
     return new Read(new Answer(status, headers(head), content), keeps);
   }
 
-  private static byte[] bytes(MemberUrl url, Question question) {
+  private static byte[] bytes(PortUrl url, Question question) {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put("Host", url.scheme().local() ? "localhost" : url.address());
     headers.put("User-Agent", "fireweed");
@@ -163,7 +164,7 @@ public final class DialledClient implements PeerClient {
     return first;
   }
 
-  private synchronized Optional<Connection> take(MemberUrl url) {
+  private synchronized Optional<Connection> take(PortUrl url) {
     Deque<Idle> known = idle.get(url);
     while (known != null && !known.isEmpty()) {
       Idle latest = known.removeLast();
@@ -177,7 +178,7 @@ public final class DialledClient implements PeerClient {
   }
 
   /// The watchdog closes what nobody asks for again.
-  private synchronized void keep(MemberUrl url, Connection connection) {
+  private synchronized void keep(PortUrl url, Connection connection) {
     connection.endAfter(Duration.ofNanos(2 * IDLE_NANOS));
     Deque<Idle> known = idle.computeIfAbsent(url, ignored -> new ArrayDeque<>());
     known.removeIf(each -> each.connection().isClosed());

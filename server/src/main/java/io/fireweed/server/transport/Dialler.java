@@ -1,6 +1,6 @@
 package io.fireweed.server.transport;
 
-import io.fireweed.server.config.MemberUrl;
+import io.fireweed.net.PortUrl;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +39,7 @@ final class Dialler {
   /// unless that is lifted}
   ///
   /// @throws IOException in Go's words, if there is none in time
-  Connection dial(MemberUrl url, Duration limit) throws IOException {
+  Connection dial(PortUrl url, Duration limit) throws IOException {
     long until = System.nanoTime() + limit.toNanos();
     if (url.scheme().local()) {
       return greet(local(url), url, until);
@@ -55,7 +55,7 @@ final class Dialler {
     throw failure;
   }
 
-  private Connection greet(Socket raw, MemberUrl url, long until) throws IOException {
+  private Connection greet(Socket raw, PortUrl url, long until) throws IOException {
     Connection connection = new Connection(raw, watchdog, read, write);
     boolean greeted = false;
     try {
@@ -72,7 +72,7 @@ final class Dialler {
     }
   }
 
-  private static Socket local(MemberUrl url) throws IOException {
+  private static Socket local(PortUrl url) throws IOException {
     SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
     try {
       channel.connect(UnixDomainSocketAddress.of(Path.of(url.host())));

@@ -3,9 +3,10 @@ package io.fireweed.server.transport;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.metrics.Counter;
 import io.fireweed.raft.message.PeerMessage;
-import io.fireweed.server.config.MemberUrl;
-import io.fireweed.server.metrics.Counter;
+import io.fireweed.server.config.UrlText;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -166,12 +167,12 @@ final class InStream {
   /// {@return the body of the answer, whose first byte may not have come}
   private InputStream open(String url) throws IOException {
     TransportOptions options = here.options();
-    Connection opened = here.dialler().dial(MemberUrl.parse(url), options.dialTimeout());
+    Connection opened = here.dialler().dial(UrlText.parse(url), options.dialTimeout());
     connection = opened;
     if (ended) {
       throw new EOFException("EOF");
     }
-    opened.out().write(request(MemberUrl.parse(url)));
+    opened.out().write(request(UrlText.parse(url)));
     HttpText head = DialledClient.readHead(opened.in());
     int code = DialledClient.status(head);
     InputStream body = DialledClient.body(head, code, opened.in()).orElse(opened.in());
@@ -187,7 +188,7 @@ final class InStream {
     return body;
   }
 
-  private byte[] request(MemberUrl url) {
+  private byte[] request(PortUrl url) {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put("Host", url.scheme().local() ? "localhost" : url.address());
     headers.putAll(here.options().headers());

@@ -1,7 +1,7 @@
 package io.fireweed.server.transport;
 
-import io.fireweed.server.config.MemberUrl;
-import io.fireweed.server.door.DoorOptions.SocketReuse;
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.port.PortOptions.SocketReuse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -26,7 +26,7 @@ interface Listener extends AutoCloseable {
   void close() throws IOException;
 
   /// @throws IOException if the address cannot be had
-  static Listener at(MemberUrl url, SocketReuse reuse) throws IOException {
+  static Listener at(PortUrl url, SocketReuse reuse) throws IOException {
     return url.scheme().local() ? new OfFile(url) : new OfNetwork(url, reuse);
   }
 
@@ -34,7 +34,7 @@ interface Listener extends AutoCloseable {
   final class OfNetwork implements Listener {
     private final ServerSocket socket;
 
-    OfNetwork(MemberUrl url, SocketReuse reuse) throws IOException {
+    OfNetwork(PortUrl url, SocketReuse reuse) throws IOException {
       socket = ServerSocketChannel.open().socket();
       boolean bound = false;
       try {
@@ -85,7 +85,7 @@ interface Listener extends AutoCloseable {
     private final ServerSocketChannel channel;
     private final Path path;
 
-    OfFile(MemberUrl url) throws IOException {
+    OfFile(PortUrl url) throws IOException {
       path = Path.of(url.host());
       if (Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path)) {
         Files.delete(path);

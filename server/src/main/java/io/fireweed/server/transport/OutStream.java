@@ -1,8 +1,8 @@
 package io.fireweed.server.transport;
 
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.net.metrics.Counter;
 import io.fireweed.raft.message.PeerMessage;
-import io.fireweed.server.metrics.Counter;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

@@ -1,11 +1,11 @@
 package io.fireweed.server.transport;
 
 import io.fireweed.format.pem.CertificateNames;
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.http.HttpRoutes;
+import io.fireweed.net.port.PortOptions.SocketReuse;
+import io.fireweed.net.tls.CommonNames;
 import io.fireweed.server.cluster.PeerVersion;
-import io.fireweed.server.config.MemberUrl;
-import io.fireweed.server.door.ClientNames;
-import io.fireweed.server.door.DoorOptions.SocketReuse;
-import io.fireweed.server.http.HttpRoutes;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +49,7 @@ public final class PeerPort implements AutoCloseable {
 
   private static final long ACCEPT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private record Bound(MemberUrl url, Listener listener) {}
+  private record Bound(PortUrl url, Listener listener) {}
 
   /// What is served.
   private record Served(PeerTransport transport, RaftPaths raft, HttpRoutes others) {}
@@ -76,7 +76,7 @@ public final class PeerPort implements AutoCloseable {
   /// @param write how long a single write may take
   /// @throws BindException if a port cannot be had, in the words of etcd
   public static PeerPort bind(
-      List<MemberUrl> urls,
+      List<PortUrl> urls,
       SocketReuse reuse,
       PeerTls tls,
       Duration read,
@@ -86,7 +86,7 @@ public final class PeerPort implements AutoCloseable {
     PeerPort port = new PeerPort(tls, read, write, clock);
     boolean bound = false;
     try {
-      for (MemberUrl url : urls) {
+      for (PortUrl url : urls) {
         port.bind(url, reuse);
       }
       bound = true;
@@ -98,7 +98,7 @@ public final class PeerPort implements AutoCloseable {
     return port;
   }
 
-  private void bind(MemberUrl url, SocketReuse reuse) throws IOException {
+  private void bind(PortUrl url, SocketReuse reuse) throws IOException {
     if (url.scheme().secure() && !tls.canAnswer()) {
       throw new IOException(
           "cannot listen on TLS for " + url.address() + ": KeyFile and CertFile are not presented");
@@ -159,7 +159,7 @@ public final class PeerPort implements AutoCloseable {
     }
   }
 
-  private void converse(Socket socket, MemberUrl url, Served served) {
+  private void converse(Socket socket, PortUrl url, Served served) {
     try (Connection connection = new Connection(socket, watchdog, read, write)) {
       connections.add(connection);
       try {
@@ -181,7 +181,7 @@ public final class PeerPort implements AutoCloseable {
   }
 
   /// {@return whether the caller may ask}
-  private boolean greet(Connection connection, Socket raw, MemberUrl url) {
+  private boolean greet(Connection connection, Socket raw, PortUrl url) {
     if (!url.scheme().secure()) {
       return true;
     }
@@ -234,7 +234,7 @@ public final class PeerPort implements AutoCloseable {
   }
 
   private static String commonName(Connection connection) {
-    return certificate(connection).flatMap(ClientNames::commonName).orElse("");
+    return certificate(connection).flatMap(CommonNames::commonName).orElse("");
   }
 
   /// {@return whether another request may follow}

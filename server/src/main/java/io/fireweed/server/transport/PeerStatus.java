@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether messages get through to a member: from the first success until something fails.
+/// Whether messages get through to a member: from a success until something fails.
 final class PeerStatus {
   private static final Logger LOG = LoggerFactory.getLogger(PeerStatus.class);
 

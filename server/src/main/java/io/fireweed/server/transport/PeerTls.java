@@ -1,30 +1,27 @@
 package io.fireweed.server.transport;
 
-import io.fireweed.server.config.CipherSuites;
+import io.fireweed.net.tls.AnyServerName;
+import io.fireweed.net.tls.CertificateTrust;
+import io.fireweed.net.tls.FileStamp;
+import io.fireweed.net.tls.PemFiles;
+import io.fireweed.net.tls.SpokenSuites;
 import io.fireweed.server.config.Security;
 import io.fireweed.server.config.TlsSettings;
-import io.fireweed.server.door.FileStamp;
-import io.fireweed.server.door.PemFiles;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.StandardConstants;
-import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,34 +111,20 @@ public final class PeerTls {
     if (!settings.auto()) {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
     }
-    if (!PeerTrust.isComparedByJdk(host)) {
-      parameters.setServerNames(List.of(new AnyName(host)));
+    if (!AnyServerName.isTakenByJdk(host)) {
+      parameters.setServerNames(List.of(new AnyServerName(host)));
     }
     socket.setSSLParameters(parameters);
     return socket;
   }
 
-  /// The host in the greeting. The JDK's own type refuses names such as `stack_etcd_1`.
-  private static final class AnyName extends SNIServerName {
-    AnyName(String host) {
-      super(StandardConstants.SNI_HOST_NAME, host.getBytes(StandardCharsets.US_ASCII));
-    }
-  }
-
   private SSLParameters parameters(SSLSocket socket) {
     SSLParameters parameters = socket.getSSLParameters();
-    List<String> versions = new ArrayList<>();
-    for (Security.TlsVersion version : Security.TlsVersion.values()) {
-      boolean isTooNew =
-          security.newest().isPresent() && version.compareTo(security.newest().get()) > 0;
-      if (version.compareTo(security.oldest()) >= 0 && !isTooNew) {
-        versions.addFirst(version.protocol());
-      }
-    }
+    List<String> versions = security.protocols();
     parameters.setProtocols(versions.toArray(String[]::new));
     if (!security.cipherSuites().isEmpty()) {
       parameters.setCipherSuites(
-          CipherSuites.spoken(security.cipherSuites(), versions).toArray(String[]::new));
+          SpokenSuites.of(security.cipherSuites(), versions).toArray(String[]::new));
     }
     return parameters;
   }
@@ -167,28 +150,26 @@ public final class PeerTls {
 
   private static Contexts read(TlsSettings settings) throws IOException {
     try {
-      TrustManager[] trust = {PeerTrust.read(settings)};
+      // Members that each made a certificate of their own cannot know whose is whose.
+      boolean isAnybody = settings.auto() && settings.authority().isEmpty();
+      CertificateTrust trust =
+          (isAnybody ? CertificateTrust.inAnybody() : CertificateTrust.read(settings.authority()))
+              .refusing(settings.revoked())
+              .allowing(settings.allowedHosts(), settings.allowedNames());
       boolean hasOwn = settings.clientCertificate().isPresent() && settings.clientKey().isPresent();
-      KeyManager[] answering = keys(settings.certificate(), settings.key());
-      KeyManager[] calling =
+      List<KeyManager> answering = keys(settings.certificate(), settings.key());
+      List<KeyManager> calling =
           hasOwn ? keys(settings.clientCertificate(), settings.clientKey()) : answering;
-      return new Contexts(context(answering, trust), context(calling, trust));
+      return new Contexts(trust.context(answering), trust.context(calling));
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException("cannot use the certificates of peers: " + e.getMessage(), e);
     }
   }
 
-  private static SSLContext context(KeyManager[] keys, TrustManager[] trust)
-      throws GeneralSecurityException {
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keys, trust, null);
-    return context;
-  }
-
-  private static KeyManager[] keys(Optional<Path> certificate, Optional<Path> key)
+  private static List<KeyManager> keys(Optional<Path> certificate, Optional<Path> key)
       throws IOException, GeneralSecurityException {
     if (certificate.isEmpty() || key.isEmpty()) {
-      return new KeyManager[0];
+      return List.of();
     }
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
@@ -202,6 +183,6 @@ public final class PeerTls {
     KeyManagerFactory factory =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     factory.init(store, noPassword);
-    return factory.getKeyManagers();
+    return List.of(factory.getKeyManagers());
   }
 }

@@ -1,13 +1,14 @@
 package io.fireweed.server.transport;
 
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.net.PortUrl;
 import io.fireweed.raft.SnapshotOutcome;
 import io.fireweed.raft.message.LogMessage.AppendAccepted;
 import io.fireweed.raft.message.LogMessage.InstallSnapshot;
 import io.fireweed.raft.message.Message;
 import io.fireweed.raft.message.PeerMessage;
 import io.fireweed.server.config.BadSettingException;
-import io.fireweed.server.config.MemberUrl;
+import io.fireweed.server.config.UrlText;
 import io.fireweed.server.metrics.NetworkMetrics;
 import io.fireweed.server.peer.Inbox;
 import io.fireweed.server.peer.PeerClient;
@@ -243,7 +244,7 @@ public final class PeerTransport implements Transport, AutoCloseable {
       return;
     }
     try {
-      List<String> urls = MemberUrl.list(peerUrls).stream().map(MemberUrl::toString).toList();
+      List<String> urls = UrlText.list(peerUrls).stream().map(PortUrl::toString).toList();
       MemberId id = new MemberId(member);
       remotes.put(member, Remote.of(id, urls, begun.get().here()));
       LOG.atInfo()

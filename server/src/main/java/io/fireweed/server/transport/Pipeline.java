@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends messages to a member one by one, each as a request: while there is no stream, and to those
-/// that are not known as members yet. Several go at the same time, so they may overtake each other.
+/// that are not known as members yet. Several go at once, so they may overtake each other.
 ///
 /// Its threads live while there is something to send.
 final class Pipeline {

@@ -1,10 +1,10 @@
 package io.fireweed.server.transport;
 
-import io.fireweed.server.http.HttpAnswer;
-import io.fireweed.server.http.HttpBody;
-import io.fireweed.server.http.HttpHead;
-import io.fireweed.server.http.HttpReply;
-import io.fireweed.server.http.HttpRoutes;
+import io.fireweed.net.http.HttpAnswer;
+import io.fireweed.net.http.HttpBody;
+import io.fireweed.net.http.HttpHead;
+import io.fireweed.net.http.HttpReply;
+import io.fireweed.net.http.HttpRoutes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;

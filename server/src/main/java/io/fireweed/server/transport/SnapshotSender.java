@@ -2,10 +2,11 @@ package io.fireweed.server.transport;
 
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.net.PortUrl;
 import io.fireweed.raft.SnapshotOutcome;
 import io.fireweed.raft.message.LogMessage.InstallSnapshot;
 import io.fireweed.raft.wire.MessageCodec;
-import io.fireweed.server.config.MemberUrl;
+import io.fireweed.server.config.UrlText;
 import io.fireweed.server.metrics.NetworkMetrics;
 import io.fireweed.server.peer.PeerClient.Answer;
 import io.fireweed.server.state.RaftImage;
@@ -125,7 +126,7 @@ final class SnapshotSender {
   }
 
   private void post(String url, InstallSnapshot trigger) throws IOException {
-    MemberUrl address = MemberUrl.parse(url);
+    PortUrl address = UrlText.parse(url);
     // First the image: to be ready may take a while, and who is called expects to hear something.
     try (RaftImage image = images.open();
         Connection connection = dial(address)) {
@@ -141,7 +142,7 @@ final class SnapshotSender {
     }
   }
 
-  private Connection dial(MemberUrl address) throws IOException {
+  private Connection dial(PortUrl address) throws IOException {
     Connection connection = dialler.dial(address, here.options().dialTimeout());
     open.removeIf(Connection::isClosed);
     open.add(connection);
@@ -171,7 +172,7 @@ final class SnapshotSender {
         .log(text);
   }
 
-  private byte[] head(MemberUrl url) {
+  private byte[] head(PortUrl url) {
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put("Host", url.scheme().local() ? "localhost" : url.address());
     headers.putAll(here.options().headers());

@@ -16,6 +16,12 @@
 /// writes have deadlines, which [Watchdog] keeps; [HttpText] and [ChunkedInput] read what HTTP/1.1
 /// says over it.
 ///
+/// Why HTTP of its own, when `net.port` has Netty's: what passes between members is a few streams
+/// that never end, and snapshots of gigabytes that go to a disk. Each has a thread that blocks on
+/// its socket, so a slow reader holds up its writer without buffers in between, each read and
+/// write has a deadline, and no client can keep a heartbeat waiting on a shared network thread.
+/// Both ends are needed, and `net.port` only answers. The pages are the same: `net.http`.
+///
 /// Who may call: whoever assembles a member. Others know the interfaces of `server.peer` alone.
 /// Invariants: nothing here waits on the caller's thread; every queue and every body is bounded in
 /// bytes; a connection that stands still is ended within seconds; nobody is told of its removal who

@@ -3,7 +3,6 @@ package io.fireweed.server.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.server.door.OpenPort;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -30,7 +29,7 @@ class GatewayTest {
   private static final String HEADER =
       "\"header\":{\"cluster_id\":\"1\",\"member_id\":\"2\",\"revision\":\"3\"}";
 
-  private static HttpResponse<String> post(OpenPort port, String path, String body)
+  private static HttpResponse<String> post(GatewayPort port, String path, String body)
       throws Exception {
     return HTTP.send(
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port.number() + path))
@@ -42,7 +41,7 @@ class GatewayTest {
 
   @Test
   void anAnswerIsJsonInTheProtocolsNames() throws Exception {
-    try (OpenPort port = OpenPort.plain()) {
+    try (GatewayPort port = new GatewayPort()) {
       for (String root : List.of("/v3/", "/v3beta/", "/v3alpha/")) {
         HttpResponse<String> put =
             post(port, root + "kv/put", "{\"key\":\"_-8\",\"value\":\"Yg==\",\"nobody\":[{}]}");
@@ -62,7 +61,7 @@ class GatewayTest {
 
   @Test
   void whatCannotBeReadIsCode3() throws Exception {
-    try (OpenPort port = OpenPort.plain()) {
+    try (GatewayPort port = new GatewayPort()) {
       for (String body :
           List.of(
               "{",
@@ -86,7 +85,7 @@ class GatewayTest {
 
   @Test
   void whatIsNestedTooDeepIsToldWithoutTheParser() throws Exception {
-    try (OpenPort port = OpenPort.plain()) {
+    try (GatewayPort port = new GatewayPort()) {
       for (int depth : List.of(100, 254)) {
         String body = "{\"nobody\":" + "[".repeat(depth) + "]".repeat(depth) + ",\"key\":\"YQ==\"}";
         assertThat(post(port, "/v3/kv/put", body).statusCode()).as("depth " + depth).isEqualTo(200);
@@ -110,7 +109,7 @@ class GatewayTest {
 
   @Test
   void pathsAndMethodsThatAreNotThereAreTold() throws Exception {
-    try (OpenPort port = OpenPort.plain()) {
+    try (GatewayPort port = new GatewayPort()) {
       HttpResponse<String> unknown = post(port, "/v3/nope", "{}");
       assertThat(unknown.statusCode()).isEqualTo(404);
       assertThat(unknown.body()).isEqualTo("{\"code\":5,\"message\":\"Not Found\"}");
@@ -126,7 +125,7 @@ class GatewayTest {
 
   @Test
   void aMessageThatIsTooLongIsCode8() throws Exception {
-    try (OpenPort port = OpenPort.plain()) {
+    try (GatewayPort port = new GatewayPort()) {
       for (int valueBytes : List.of(3_000_000, 9_000_000)) {
         String value = Base64.getEncoder().encodeToString(new byte[valueBytes]);
         HttpResponse<String> answer =
@@ -141,7 +140,7 @@ class GatewayTest {
 
   @Test
   void everyValueOfABodyIsAMessageOfTheStream() throws Exception {
-    try (OpenPort port = OpenPort.plain()) {
+    try (GatewayPort port = new GatewayPort()) {
       HttpResponse<String> answer =
           post(port, "/v3/lease/keepalive", "{\"ID\":7} {\"ID\":\"8\"}{\"ID\":9}");
       assertThat(answer.statusCode()).isEqualTo(200);
@@ -167,7 +166,7 @@ class GatewayTest {
   /// next request may be on the way.
   @Test
   void anAnswerThatIsCompleteBeforeItsBodyKeepsTheConnection() throws Exception {
-    try (OpenPort port = OpenPort.plain();
+    try (GatewayPort port = new GatewayPort();
         Socket socket = new Socket("127.0.0.1", port.number())) {
       socket.setSoTimeout(60_000);
       OutputStream out = socket.getOutputStream();
@@ -203,7 +202,7 @@ class GatewayTest {
   /// The body goes on while the answer comes.
   @Test
   void aWatchIsAConversation() throws Exception {
-    try (OpenPort port = OpenPort.plain();
+    try (GatewayPort port = new GatewayPort();
         Socket socket = new Socket("127.0.0.1", port.number())) {
       socket.setSoTimeout(60_000);
       OutputStream out = socket.getOutputStream();
@@ -235,7 +234,7 @@ class GatewayTest {
 
   @Test
   void aClientThatDoesNotReadHoldsUpItsStream() throws Exception {
-    try (OpenPort port = OpenPort.plain();
+    try (GatewayPort port = new GatewayPort();
         Socket socket = new Socket("127.0.0.1", port.number())) {
       socket
           .getOutputStream()
@@ -249,7 +248,7 @@ class GatewayTest {
       Thread.sleep(1_000);
       assertThat(port.services().snapshotChunksSent()).isLessThan(500);
     }
-    try (OpenPort port = OpenPort.plain()) {
+    try (GatewayPort port = new GatewayPort()) {
       HttpResponse<String> whole = post(port, "/v3/maintenance/snapshot", "{}");
       assertThat(whole.body().lines().count()).isEqualTo(1_000);
     }

@@ -28,7 +28,7 @@ class MetricsIT {
                   HttpRequest.newBuilder(URI.create(etcd.clientUrl() + "/metrics")).build(),
                   BodyHandlers.ofString())
               .body();
-      String ours = new String(Metrics.basic().text(), StandardCharsets.UTF_8);
+      String ours = new String(Metrics.basic().page().text(), StandardCharsets.UTF_8);
       Map<String, String> types = types(theirs);
       // What the newer releases dropped, another program's, and what has its value as a label.
       types

@@ -3,7 +3,7 @@ package io.fireweed.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.InternalRaftRequest;
-import io.fireweed.server.door.TinyServices;
+import io.fireweed.server.gateway.TinyServices;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class MetricsTest {
   private static String text(Metrics metrics) {
-    return new String(metrics.text(), StandardCharsets.UTF_8);
+    return new String(metrics.page().text(), StandardCharsets.UTF_8);
   }
 
   /// What etcd's dashboards and alerts draw, and what they could not tell from an outage if it came

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.TestAuthority;
+import io.fireweed.fixtures.TestAuthority.Issued;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.raft.message.LogMessage.Heartbeat;
-import io.fireweed.server.door.TestAuthority;
-import io.fireweed.server.door.TestAuthority.Issued;
 import io.fireweed.server.peer.PeerClient.Question;
 import java.io.IOException;
 import java.nio.file.Path;

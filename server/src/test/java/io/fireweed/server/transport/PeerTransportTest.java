@@ -67,7 +67,7 @@ class PeerTransportTest {
           SOON, () -> two.inbox.messages.size() + " came", () -> two.inbox.messages.size() == 3000);
       assertThat(two.inbox.messages).isEqualTo(sent);
       assertThat(one.inbox.unreachable).hasValue(0);
-      assertThat(new String(one.metrics.text(), java.nio.charset.StandardCharsets.UTF_8))
+      assertThat(new String(one.metrics.page().text(), java.nio.charset.StandardCharsets.UTF_8))
           .contains("etcd_network_active_peers{Local=\"1\",Remote=\"2\"} 1")
           .contains("etcd_network_peer_sent_bytes_total{To=\"2\"}");
     }

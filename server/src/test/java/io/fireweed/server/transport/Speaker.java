@@ -6,11 +6,11 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.schema.MemberId;
-import io.fireweed.server.config.MemberUrl;
-import io.fireweed.server.door.DoorOptions.SocketReuse;
-import io.fireweed.server.http.HttpAnswer;
-import io.fireweed.server.http.HttpBody;
-import io.fireweed.server.http.HttpRoutes;
+import io.fireweed.net.http.HttpAnswer;
+import io.fireweed.net.http.HttpBody;
+import io.fireweed.net.http.HttpRoutes;
+import io.fireweed.net.port.PortOptions.SocketReuse;
+import io.fireweed.server.config.UrlText;
 import io.fireweed.server.metrics.Metrics;
 import io.fireweed.server.peer.Inbox;
 import io.fireweed.server.state.RaftImage;
@@ -69,7 +69,7 @@ final class Speaker implements AutoCloseable {
             new ReceivedDbs(new LocalDisk(), MemberDir.of(work.resolve("m" + id)), metrics.disk()),
             metrics.network(),
             clock);
-    doors = PeerPort.bind(List.of(MemberUrl.parse(url)), SocketReuse.NONE, tls, read, read, clock);
+    doors = PeerPort.bind(List.of(UrlText.parse(url)), SocketReuse.NONE, tls, read, read, clock);
   }
 
   static Speaker of(long id, Path work) throws IOException {

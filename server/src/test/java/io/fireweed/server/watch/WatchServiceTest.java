@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// What etcd cannot be asked in a moment: rights, leaders, time, overload.
+/// What etcd cannot be asked quickly: rights, leaders, time, overload.
 @Timeout(300)
 class WatchServiceTest {
   private static final Duration SOON = Duration.ofSeconds(60);
