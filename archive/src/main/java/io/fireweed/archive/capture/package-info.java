@@ -6,8 +6,7 @@
 ///
 /// | part | job | with |
 /// |---|---|---|
-/// | [Present] | what the cluster is now, and whether it is the saved one | [Reading], [Continuity]
-/// |
+/// | [Present] | what the cluster is, and if it is the saved one | [Reading], [Continuity] |
 /// | [Following] | new revisions from a watch, also during [SlowWork] | [WatchRows] |
 /// | [Witnessing] | other members confirm what is saved | [Hearing] |
 /// | [Snapshotting] | a base, or revisions from a snapshot | [Turn], [LiveSnapshot], [Lineage] |
