@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Downloads objects of one folder as they are stored, several at a time, to be read twice.
+/// Downloads objects of one folder as they are stored, several at a time, and each once.
 final class Fetcher implements AutoCloseable {
   private static final int THREADS = 8;
 

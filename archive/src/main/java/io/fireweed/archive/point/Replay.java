@@ -160,6 +160,10 @@ final class Replay implements AutoCloseable {
 
   /// Hands over the rows of the route's segments once more, except segments of which a compaction
   /// left nothing.
+  ///
+  /// Which rows a db keeps is known only at the end of the route. They are unpacked again from the
+  /// downloads, and the store is not asked: keeping them unpacked would take as long, and several
+  /// times the room.
   void readSegmentsAgain(RowSource.Sink sink) throws IOException {
     for (ObjectName name : route.segments()) {
       if (!ledger.holdsAnyOf(name.from(), name.to())) {

@@ -61,7 +61,9 @@ class ModulesTest {
                 "client",
                 "api")),
         // Shipped without the rest of its module.
-        new Arrows("testkit.embedded", List.of("server", "recovery", "host", "format")),
+        new Arrows("testkit.embedded", List.of("server", "recovery.restore", "host", "format")),
+        // So that is shipped without the archive.
+        new Arrows("recovery.restore", List.of("host", "format")),
         new Arrows(
             "testkit",
             List.of(

@@ -20,7 +20,7 @@ class WorkedExampleTest {
   private static final String HEAD =
       """
       package io.fireweed.cli.fireweed;
-      import io.fireweed.cli.command.*; import io.fireweed.cli.packed.*;
+      import io.fireweed.cli.command.*; import io.fireweed.recovery.point.*;
       import io.fireweed.format.disk.*; import io.fireweed.recovery.history.*;
       import io.fireweed.storage.mvcc.*; import java.io.*; import java.util.*;
       """;

@@ -92,7 +92,8 @@ public final class PointRestore implements AutoCloseable {
 
   /// {@return what would be done} Nothing is written.
   public RestorePreview preview() throws IOException {
-    return new Restore(opener.disk(), Progress.NONE).preview(plan);
+    return new Restore(opener.disk(), Progress.NONE)
+        .preview(plan, built().map(BuiltPoint::examination));
   }
 
   /// Builds the members, and records them in the repository that they came from.

@@ -58,9 +58,6 @@ public final class Restore {
   /// The same, without walking a file again that was examined when its digest was made.
   public RestoreOutcome execute(RestorePlan plan, Optional<Examination> examined)
       throws IOException {
-    Optional<Examination> known =
-        examined.filter(
-            earlier -> plan.proof() == Proof.DIGEST && earlier.file().equals(plan.source()));
     requireFree(plan);
     try (SnapshotImage image = SnapshotImage.open(disk, plan.source())) {
       boolean unproven =
@@ -69,7 +66,7 @@ public final class Restore {
         return new RestoreOutcome.DigestMissing();
       }
       try (ExecutorService other = Executors.newSingleThreadExecutor()) {
-        return build(plan, image, known, other);
+        return build(plan, image, examined, other);
       }
     }
   }
@@ -78,7 +75,8 @@ public final class Restore {
   ///
   /// @throws io.fireweed.format.fault.RefusedException if a place is taken
   /// @throws CorruptException if the snapshot would be refused
-  public RestorePreview preview(RestorePlan plan) throws IOException {
+  public RestorePreview preview(RestorePlan plan, Optional<Examination> examined)
+      throws IOException {
     requireFree(plan);
     try (SnapshotImage image = SnapshotImage.open(disk, plan.source());
         ExecutorService other = Executors.newSingleThreadExecutor()) {
@@ -86,7 +84,7 @@ public final class Restore {
         throw new RestoreOutcome.DigestMissing().refusal(plan.source());
       }
       Future<SnapshotImage.Digest> digest = other.submit(() -> digest(plan, image));
-      Examination content = Examination.of(image);
+      Examination content = examine(plan, image, examined);
       if (Waiting.on(digest) instanceof SnapshotImage.Digest.Invalid invalid) {
         throw mismatch(invalid, image).refusal(plan.source());
       }
@@ -125,6 +123,14 @@ public final class Restore {
     }
   }
 
+  /// An earlier examination holds only if the digest is checked: that says the bytes are the same.
+  private static Examination examine(
+      RestorePlan plan, SnapshotImage image, Optional<Examination> earlier) throws IOException {
+    Optional<Examination> known =
+        earlier.filter(one -> plan.proof() == Proof.DIGEST && one.file().equals(plan.source()));
+    return known.isPresent() ? known.get() : Examination.of(image);
+  }
+
   private static SnapshotImage.Digest digest(RestorePlan plan, SnapshotImage image) {
     return switch (plan.proof()) {
       case DIGEST -> image.digest();
@@ -133,7 +139,7 @@ public final class Restore {
   }
 
   private RestoreOutcome build(
-      RestorePlan plan, SnapshotImage image, Optional<Examination> known, ExecutorService other)
+      RestorePlan plan, SnapshotImage image, Optional<Examination> examined, ExecutorService other)
       throws IOException {
     List<MemberDir> places = plan.placements().stream().map(Placement::places).toList();
     try (Publication publication = Publication.begin(disk, places)) {
@@ -144,7 +150,7 @@ public final class Restore {
         Examination content;
         Bytes computed;
         try {
-          content = known.isPresent() ? known.get() : Examination.of(image);
+          content = examine(plan, image, examined);
         } finally {
           computed = Waiting.on(digest);
         }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +32,8 @@ class ContentTokenTest {
   private NewCluster restore(Path file, MembersFile members) throws IOException {
     RestorePlan plan =
         RestorePlan.ofAll(file, members, scratch.resolve("r" + restores++), Proof.STRUCTURE);
-    RestorePreview preview = new Restore(new LocalDisk(), Progress.NONE).preview(plan);
+    RestorePreview preview =
+        new Restore(new LocalDisk(), Progress.NONE).preview(plan, Optional.empty());
     RestoreOutcome outcome = new Restore(new LocalDisk(), Progress.NONE).execute(plan);
     RestorePlan done = ((RestoreOutcome.Restored) outcome).report().plan();
     assertThat(done).as("what was done is what was planned").isEqualTo(preview.plan());
