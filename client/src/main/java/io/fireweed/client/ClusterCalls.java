@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.AuthGrpc;
 import io.fireweed.api.rpc.AuthenticateRequest;
+import io.fireweed.host.Waiting;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -127,10 +128,7 @@ final class ClusterCalls {
   /// {@return whether there is time left after a pause}
   private static boolean pause(Deadline deadline) {
     long left = deadline.timeRemaining(TimeUnit.MILLISECONDS);
-    try {
-      Thread.sleep(Math.clamp(left, 0, ROUND_PAUSE_MILLIS));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Waiting.hasPaused(Duration.ofMillis(Math.min(left, ROUND_PAUSE_MILLIS)))) {
       return false;
     }
     // A round without time would fail for that alone, and hide why the others did.

@@ -1,6 +1,8 @@
 package io.fireweed.client;
 
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
 import io.fireweed.net.dial.GrpcDialler;
 import io.fireweed.net.dial.GrpcTls;
 import io.fireweed.net.tls.PemFiles;
@@ -20,7 +22,7 @@ import java.util.Optional;
 /// One connection an endpoint, all on one network thread. A connection opens with its first call.
 final class Connections implements AutoCloseable {
 
-  private static final long STATE_PAUSE_MILLIS = 2;
+  private static final Duration STATE_PAUSE = Duration.ofMillis(2);
 
   /// How long the preferred endpoint may take to connect before the others are tried, too.
   private static final long HEAD_START_NANOS = 250_000_000;
@@ -84,7 +86,7 @@ final class Connections implements AutoCloseable {
         }
         isHopeless &= !isTrying(state);
       }
-      if (isHopeless || waited >= limit.toNanos() || !pause()) {
+      if (isHopeless || waited >= limit.toNanos() || !Waiting.hasPaused(STATE_PAUSE)) {
         return from;
       }
     }
@@ -99,30 +101,13 @@ final class Connections implements AutoCloseable {
     return state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING;
   }
 
-  private static boolean pause() {
-    try {
-      Thread.sleep(STATE_PAUSE_MILLIS);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-  }
-
   /// Makes connections until one stands.
   ///
   /// @return whether one stands before the limit is over
   boolean awaitOne(Duration limit) throws InterruptedException {
-    long end = System.nanoTime() + limit.toNanos();
-    while (true) {
-      if (channels.keySet().stream().anyMatch(this::stands)) {
-        return true;
-      }
-      if (System.nanoTime() >= end) {
-        return false;
-      }
-      Thread.sleep(STATE_PAUSE_MILLIS);
-    }
+    return Retry.every(STATE_PAUSE)
+        .within(limit)
+        .until(() -> channels.keySet().stream().anyMatch(this::stands));
   }
 
   private ManagedChannel channel(Endpoint endpoint, ClientOptions options) {

@@ -3,6 +3,7 @@ package io.fireweed.client;
 import io.fireweed.api.rpc.LeaseGrpc;
 import io.fireweed.api.rpc.LeaseKeepAliveRequest;
 import io.fireweed.api.rpc.LeaseKeepAliveResponse;
+import io.fireweed.host.Waiting;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -54,7 +55,7 @@ public final class LeaseRenewals implements AutoCloseable {
         if (CallFaults.wantsLogin(e)) {
           calls.forgetToken();
         }
-        Thread.sleep(REOPEN_PAUSE);
+        Waiting.sleep(REOPEN_PAUSE);
       }
       close();
       endpoint = calls.after(endpoint);

@@ -2,6 +2,7 @@ package io.fireweed.client;
 
 import io.fireweed.api.rpc.LeaseKeepAliveResponse;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.host.Waiting;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -70,7 +71,7 @@ public final class LeaseSession implements AutoCloseable {
       long lifeSeconds = timeToLiveSeconds;
       while (true) {
         Duration pause = LeaseRenewals.pause(lifeSeconds);
-        Thread.sleep(pause);
+        Waiting.sleep(pause);
         Duration left = Duration.ofSeconds(lifeSeconds).minus(pause);
         LeaseKeepAliveResponse answer = renewals.renew(leaseId, left);
         lifeSeconds = answer.getTTL();

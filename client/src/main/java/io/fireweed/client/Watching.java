@@ -7,6 +7,7 @@ import io.fireweed.api.rpc.WatchProgressRequest;
 import io.fireweed.api.rpc.WatchRequest;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.host.Waiting;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -190,7 +191,7 @@ public final class Watching implements AutoCloseable {
   }
 
   private void reopen() throws InterruptedException {
-    Thread.sleep(REOPEN_PAUSE);
+    Waiting.sleep(REOPEN_PAUSE);
     calls.forgetToken(); // A watch outlives its token, and a member that starts has forgotten it.
     endpoint = calls.after(endpoint);
     synchronized (this) {

@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
-/// Waits for another thread and goes on with its answer or its trouble.
+/// The one place where a thread waits for time to pass, or for the answer of another. The pauses
+/// differ in how they tell of an interruption; none forgets it.
 public final class Waiting {
   private Waiting() {}
 
@@ -29,13 +30,35 @@ public final class Waiting {
     }
   }
 
-  /// Lets some time pass before another try.
+  /// Lets time pass, for a thread whose work ends when it is interrupted.
+  public static void sleep(Duration time) throws InterruptedException {
+    Thread.sleep(time.isNegative() ? Duration.ZERO : time);
+  }
+
+  /// Lets time pass, amid work with files or the network.
+  ///
+  /// @throws InterruptedIOException if this thread is interrupted, which it stays
   public static void pause(Duration time) throws InterruptedIOException {
-    try {
-      Thread.sleep(time);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!hasPaused(time)) {
       throw new InterruptedIOException("interrupted while waiting");
     }
+  }
+
+  /// Lets time pass.
+  ///
+  /// @return false if this thread is interrupted, which it stays
+  public static boolean hasPaused(Duration time) {
+    try {
+      sleep(time);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /// Waits while another thread ends the program.
+  public static void forever() throws InterruptedException {
+    Thread.sleep(Long.MAX_VALUE);
   }
 }

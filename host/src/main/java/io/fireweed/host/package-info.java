@@ -3,6 +3,7 @@
 /// | type | job |
 /// |---|---|
 /// | [Waiting] | waits for another thread, or for time to pass |
+/// | [Retry] | the pace of a loop that polls or tries again |
 /// | [Progress] | hears how far a long step has come |
 /// | [Room], [TemporaryFolders] | where a file fits |
 /// | `verify` | what a snapshot file is worth |

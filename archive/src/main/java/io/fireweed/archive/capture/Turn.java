@@ -3,6 +3,7 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,9 +66,9 @@ final class Turn implements AutoCloseable {
   }
 
   void await() throws IOException {
-    long end = System.nanoTime() + length.multipliedBy(MAX_TURNS_AHEAD).toNanos();
-    while (!tryToTake() && end - System.nanoTime() > 0) {
-      Waiting.pause(PAUSE);
+    Retry retry = Retry.every(PAUSE).within(length.multipliedBy(MAX_TURNS_AHEAD));
+    while (!tryToTake() && !retry.isOver()) {
+      Waiting.pause(retry.nextPause());
     }
   }
 

@@ -4,12 +4,12 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /// Tries a request a few times, each within a time limit. No library retries below it.
@@ -18,7 +18,8 @@ import java.util.function.Function;
 /// @param translation of a library's failure; only an [UnavailableException] is tried again
 record Attempts(String location, Duration timeout, Function<Exception, Fault> translation) {
   private static final int TRIES = 4;
-  private static final long FIRST_PAUSE_MILLIS = 100;
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(400);
   private static final long SLOWEST_BYTES_PER_SECOND = 32 << 10;
 
   /// {@return the time that one try has for so many bytes}
@@ -31,18 +32,18 @@ record Attempts(String location, Duration timeout, Function<Exception, Fault> tr
   }
 
   <T> T run(String name, Duration limit, Step<T> request) throws IOException {
+    Retry retry = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE).scattered().atMost(TRIES);
     try {
-      for (int tried = 1; ; tried++) {
+      while (true) {
         try {
           return once(limit, request);
         } catch (IOException | RuntimeException failure) {
           Fault fault = failure instanceof Fault told ? told : translation.apply(failure);
-          if (tried == TRIES || !(fault instanceof UnavailableException)) {
+          if (retry.isOver() || !(fault instanceof UnavailableException)) {
             throw located(name, fault, failure);
           }
         }
-        long pauseMillis = FIRST_PAUSE_MILLIS << (tried - 1);
-        Thread.sleep(ThreadLocalRandom.current().nextLong(pauseMillis, 2 * pauseMillis));
+        Waiting.sleep(retry.nextPause());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
@@ -19,6 +20,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.Stream;
 
 /// The few calls of Linux that the JDK has no method for.
@@ -70,10 +72,8 @@ final class Posix {
       int sent = (int) kill.invokeExact(Math.toIntExact(ProcessHandle.current().pid()), number);
       // The signal may reach another thread a moment later.
       if (before != -1 && sent == 0) {
-        Thread.sleep(1_000);
+        var _ = Waiting.hasPaused(Duration.ofSeconds(1));
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } catch (Throwable e) {
       throw new IllegalStateException("a call of the system failed", e);
     }

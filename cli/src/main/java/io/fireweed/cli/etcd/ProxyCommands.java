@@ -10,6 +10,7 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.etcd.log.MemberLog;
+import io.fireweed.host.Waiting;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.tls.TlsFiles;
 import io.fireweed.server.config.BadSettingException;
@@ -102,7 +103,7 @@ final class ProxyCommands {
                 stop.run();
               });
       daemon.tellReady();
-      Thread.sleep(Long.MAX_VALUE);
+      Waiting.forever();
     } catch (BadSettingException e) {
       throw new CommandFailure(ExitCode.FAILED, e.getMessage());
     } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.fireweed.cli.etcd;
 
+import io.fireweed.host.Waiting;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -67,7 +68,7 @@ final class Signals {
   /// Returns only if no signal has come: otherwise the process ends meanwhile.
   void letItEnd() throws InterruptedException {
     if (seen.getCount() == 0) {
-      Thread.sleep(Long.MAX_VALUE);
+      Waiting.forever();
     }
   }
 

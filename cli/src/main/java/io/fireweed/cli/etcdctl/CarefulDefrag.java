@@ -16,6 +16,7 @@ import io.fireweed.cli.etcdctl.Dialling.Place;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.host.Waiting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -156,10 +157,7 @@ final class CarefulDefrag {
 
   /// Waits between two members, if asked to.
   void pause() {
-    try {
-      Thread.sleep(call.duration(WAIT));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Waiting.hasPaused(call.duration(WAIT))) {
       throw new CommandFailure(ExitCode.ETCD_INTERRUPTED, "interrupted");
     }
   }

@@ -2,6 +2,7 @@ package io.fireweed.cli.etcdctl;
 
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.host.Waiting;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -44,13 +45,8 @@ final class CheckPerf {
       if (due - start >= DURATION.toNanos()) {
         return false;
       }
-      try {
-        Thread.sleep(Duration.ofNanos(Math.max(0, due - System.nanoTime())));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return false;
-      }
-      return System.nanoTime() - start < DURATION.toNanos();
+      return Waiting.hasPaused(Duration.ofNanos(due - System.nanoTime()))
+          && System.nanoTime() - start < DURATION.toNanos();
     };
   }
 

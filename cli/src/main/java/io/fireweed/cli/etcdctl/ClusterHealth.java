@@ -12,6 +12,7 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.host.Waiting;
 import io.fireweed.net.tls.TlsFiles;
 import io.fireweed.server.config.Security;
 import io.fireweed.server.config.TlsSettings;
@@ -107,7 +108,7 @@ final class ClusterHealth {
         ExitCode _ = check(members);
         out.print("\nnext check after 10 second...\n\n");
         out.flush();
-        Thread.sleep(PAUSE);
+        Waiting.sleep(PAUSE);
       }
     } catch (InterruptedException ended) {
       // That is how it is meant to end.

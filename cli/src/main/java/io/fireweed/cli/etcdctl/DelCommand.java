@@ -11,6 +11,7 @@ import io.fireweed.cli.command.GoQuote;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.print.Fields;
 import io.fireweed.client.Rpc;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -75,10 +76,7 @@ final class DelCommand {
                 .formatted(
                     GoQuote.quote(call.arguments().getFirst()),
                     GoQuote.quote(call.arguments().getLast())));
-    try {
-      Thread.sleep(SECOND_THOUGHT);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Waiting.hasPaused(SECOND_THOUGHT)) {
       throw new CommandFailure(ExitCode.ETCD_INTERRUPTED, "interrupted, nothing was deleted");
     }
   }

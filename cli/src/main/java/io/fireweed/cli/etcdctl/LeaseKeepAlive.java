@@ -14,6 +14,7 @@ import io.fireweed.client.LeaseRenewals;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,7 @@ final class LeaseKeepAlive {
       while (answer.getTTL() > 0 && print(online, answer) == ExitCode.DONE) {
         online.out().flush();
         Duration pause = LeaseRenewals.pause(answer.getTTL());
-        Thread.sleep(pause);
+        Waiting.sleep(pause);
         answer = renewals.renew(first.getID(), Duration.ofSeconds(answer.getTTL()).minus(pause));
       }
     } catch (InterruptedException e) {

@@ -18,6 +18,7 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Waiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -182,10 +183,7 @@ final class MemberJoin {
     if (limit.isPositive() && System.nanoTime() - beganNanos >= limit.toNanos()) {
       throw unfinished("--wait-timeout is over");
     }
-    try {
-      Thread.sleep(PAUSE);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Waiting.hasPaused(PAUSE)) {
       throw unfinished("interrupted");
     }
   }

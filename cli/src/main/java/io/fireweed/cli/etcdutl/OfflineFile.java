@@ -12,6 +12,8 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.host.verify.Examination.Contents;
 import io.fireweed.recovery.packed.Packing;
@@ -109,15 +111,14 @@ final class OfflineFile {
 
   private static void awaitLock(DiskFile file, LockMode mode, Invocation call) throws IOException {
     Duration limit = call.findDuration("timeout").orElse(DEFAULT_LIMIT);
-    long start = System.nanoTime();
+    Retry retry = limit.isPositive() ? Retry.every(PAUSE).within(limit) : Retry.every(PAUSE);
     boolean told = false;
     while (true) {
       try {
         file.lock(mode);
         return;
       } catch (RefusedException held) {
-        boolean forever = limit.isZero() || limit.isNegative();
-        if (!forever && System.nanoTime() - start >= limit.toNanos()) {
+        if (retry.isOver()) {
           throw held;
         }
         if (!told) {
@@ -126,17 +127,10 @@ final class OfflineFile {
               .err()
               .println("waiting for etcd to close and release its lock on \"" + file.path() + "\"");
         }
-        pause();
+        if (!Waiting.hasPaused(retry.nextPause())) {
+          throw new IOException("interrupted while waiting for a lock");
+        }
       }
-    }
-  }
-
-  private static void pause() throws IOException {
-    try {
-      Thread.sleep(PAUSE);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted while waiting for a lock", e);
     }
   }
 }

@@ -21,6 +21,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What no code may do, whatever its module; and what `format`, `raft` and `storage` may not do.
@@ -28,6 +29,12 @@ class CodeRulesTest {
   private static final String[] DETERMINISTIC = {
     ROOT + "format..", ROOT + "raft..", ROOT + "storage.."
   };
+
+  /// What is shipped and has a clock.
+  private static final String[] WAITING =
+      Stream.of("host", "net", "server", "client", "archive", "recovery", "cli", "testkit.embedded")
+          .map(name -> ROOT + name + "..")
+          .toArray(String[]::new);
 
   @Test
   void onlyTheCommandLineTalksToTheTerminal() {
@@ -131,6 +138,33 @@ class CodeRulesTest {
         .dependOnClassesThat()
         .haveNameMatching(
             "java\\.lang\\.System\\$Logger.*|java\\.util\\.logging\\..*|org\\.slf4j.*")
+        .check(ProjectClasses.all());
+  }
+
+  @Test
+  void theProductSleepsInOnePlace() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(WAITING)
+        .and()
+        .doNotHaveFullyQualifiedName(ROOT + "host.Waiting")
+        .should()
+        .callMethodWhere(calls("java.lang.Thread|java.util.concurrent.TimeUnit", "sleep"))
+        .check(ProjectClasses.all());
+  }
+
+  /// These loops are woken by another thread for each request or message, and a lock would cost
+  /// them time. Whoever only lets time pass takes `host.Waiting` or `host.Retry`.
+  @Test
+  void onlyTheHotLoopsOfAMemberPark() {
+    String hot = "loop.(RaftLoop|Worker)|transport.(InStream|OutStream)|watch.Watch(Sender|Ticker)";
+    noClasses()
+        .that()
+        .resideInAnyPackage(WAITING)
+        .and()
+        .haveNameNotMatching(ROOT + "server.(" + hot + ")")
+        .should()
+        .callMethodWhere(calls("java.util.concurrent.locks.LockSupport", "park.*"))
         .check(ProjectClasses.all());
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.net.port;
 
+import io.fireweed.host.Retry;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.http.HttpRoutes;
 import io.fireweed.net.port.PortOptions.SocketReuse;
@@ -30,7 +31,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ public final class ListeningPorts implements AutoCloseable {
   private static final int MAX_RESETS = 5_000;
 
   private static final int RESET_WINDOW_SECONDS = 10;
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final Duration POLL = Duration.ofMillis(5);
 
   private final EventLoops loops;
   private final PortOptions options;
@@ -289,11 +289,11 @@ public final class ListeningPorts implements AutoCloseable {
   /// Lets nobody in any more, waits for calls that end by themselves, at most `grace`, and then
   /// ends the others.
   public void stop(Duration grace) {
-    long deadlineNanos = System.nanoTime() + grace.toNanos();
+    Retry retry = Retry.every(POLL).within(grace);
     servers.forEach(Server::shutdown);
     plainPorts.forEach(ChannelWrites::close);
-    while (!calls.areNone() && System.nanoTime() - deadlineNanos < 0) {
-      LockSupport.parkNanos(POLL_NANOS);
+    for (boolean waits = true; waits && !calls.areNone(); ) {
+      waits = retry.again();
     }
     hangUp();
     servers.forEach(Server::shutdownNow);

@@ -1,8 +1,8 @@
 package io.fireweed.recovery.drill;
 
 import io.fireweed.format.disk.Disk;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
-import java.util.concurrent.locks.LockSupport;
 
 /// Rehearses a recovery in a directory of its own, and says what came back.
 public final class Drill {
@@ -44,7 +44,11 @@ public final class Drill {
   /// Lets the end of the program come, instead of telling a failure that is none.
   private static void awaitEnd() {
     while (true) {
-      LockSupport.parkNanos(Long.MAX_VALUE);
+      try {
+        Waiting.forever();
+      } catch (InterruptedException tooLate) {
+        // Nothing is left to give up.
+      }
     }
   }
 }

@@ -4,13 +4,14 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 
 /// What a cluster is given to do before it is lost: puts, changes and deletes of keys like those of
 /// Kubernetes, some of them on leases, by many writers at once.
@@ -84,15 +85,14 @@ final class DrillLoad {
   }
 
   private long grant() {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    Retry retry = Retry.every(BACKOFF).within(PATIENCE);
     while (true) {
       try {
         return clients.getFirst().grantLease(0, LEASE);
       } catch (UnavailableException notYet) {
-        if (System.nanoTime() - deadline >= 0) {
+        if (!retry.again()) {
           throw notYet;
         }
-        LockSupport.parkNanos(BACKOFF.toNanos());
       }
     }
   }
@@ -118,7 +118,7 @@ final class DrillLoad {
         }
       } catch (Fault e) {
         unanswered.incrementAndGet();
-        LockSupport.parkNanos(BACKOFF.toNanos());
+        var _ = Waiting.hasPaused(BACKOFF);
       }
     }
   }

@@ -9,6 +9,7 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Retry;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,7 +26,7 @@ final class LostCluster {
   private static final int ATTEMPTS_MAX = 3;
   private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
   private static final Duration SAVE_LIMIT = Duration.ofMinutes(2);
-  private static final long PAUSE_MILLIS = 20;
+  private static final Duration PAUSE = Duration.ofMillis(20);
   private static final RangeRequest ANY_KEY =
       RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("any")).build();
 
@@ -196,16 +197,16 @@ final class LostCluster {
 
   /// A member that follows may have to apply the last writes first.
   private static int hashKv(EtcdClient client, long revision) throws IOException {
-    long deadline = System.nanoTime() + CALL_LIMIT.toNanos();
+    Retry retry = Retry.every(PAUSE).within(CALL_LIMIT);
     while (true) {
       try {
         HashKVResponse answer = client.hashKv(client.endpoints().getFirst(), revision);
         return answer.getHash();
       } catch (NotFoundException behind) {
-        if (System.nanoTime() > deadline) {
+        if (retry.isOver()) {
           throw behind;
         }
-        TrialCluster.pause(PAUSE_MILLIS);
+        TrialCluster.pause(retry.nextPause());
       }
     }
   }

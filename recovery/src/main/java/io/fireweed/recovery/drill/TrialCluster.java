@@ -9,6 +9,8 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +22,7 @@ import java.util.Optional;
 final class TrialCluster {
   private static final Duration CALL_LIMIT = Duration.ofSeconds(2);
   private static final Duration OBEY_LIMIT = Duration.ofSeconds(15);
-  private static final long PAUSE_MILLIS = 50;
+  private static final Duration PAUSE = Duration.ofMillis(50);
   private static final String PORT_TAKEN = "address already in use";
 
   /// Asked for as etcd's own health check does; it need not exist.
@@ -72,7 +74,7 @@ final class TrialCluster {
 
   /// Waits until every member is healthy.
   Start awaitHealthy(Duration limit) throws IOException {
-    long deadline = System.nanoTime() + limit.toNanos();
+    Retry retry = Retry.every(PAUSE).within(limit);
     for (TrialPorts.Member member : ports.members()) {
       Endpoint endpoint = Endpoint.parse(member.clientUrl());
       String last = "nothing";
@@ -88,13 +90,13 @@ final class TrialCluster {
             break;
           }
           last = trouble.get();
-          if (System.nanoTime() > deadline) {
+          if (retry.isOver()) {
             return new Start.Failed(
                 new StepResult.Unhealthy(
                     member.name() + " not healthy after " + limit.toSeconds() + " s: " + last,
                     process(member.name()).logEnd()));
           }
-          pause(PAUSE_MILLIS);
+          pause(retry.nextPause());
         }
       }
     }
@@ -171,12 +173,9 @@ final class TrialCluster {
     return processes.stream().filter(p -> p.name().equals(name)).findFirst().orElseThrow();
   }
 
-  static void pause(long millis) throws IOException {
-    try {
-      Thread.sleep(millis);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted while waiting for etcd", e);
+  static void pause(Duration time) throws IOException {
+    if (!Waiting.hasPaused(time)) {
+      throw new IOException("interrupted while waiting for etcd");
     }
   }
 }

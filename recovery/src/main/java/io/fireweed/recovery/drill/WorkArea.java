@@ -2,6 +2,7 @@ package io.fireweed.recovery.drill;
 
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.host.Retry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ final class WorkArea implements AutoCloseable {
 
   private static final Duration WORKER_LIMIT = Duration.ofSeconds(3);
   private static final int DELETE_ATTEMPTS_MAX = 20;
-  private static final long DELETE_PAUSE_MILLIS = 50;
+  private static final Duration DELETE_PAUSE = Duration.ofMillis(50);
 
   private final Path directory;
   private final DrillPlan.Remains remains;
@@ -117,18 +118,13 @@ final class WorkArea implements AutoCloseable {
 
   /// Tries again for a while: a thread that is being interrupted may still create a file.
   private void remove() throws IOException {
-    for (int attempt = 1; ; attempt++) {
+    Retry retry = Retry.every(DELETE_PAUSE).atMost(DELETE_ATTEMPTS_MAX);
+    while (true) {
       try {
         new LocalDisk().deleteTree(directory);
         return;
       } catch (IOException e) {
-        if (attempt == DELETE_ATTEMPTS_MAX) {
-          throw e;
-        }
-        try {
-          Thread.sleep(DELETE_PAUSE_MILLIS);
-        } catch (InterruptedException again) {
-          Thread.currentThread().interrupt();
+        if (!retry.again()) {
           throw e;
         }
       }

@@ -4,6 +4,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,9 +45,9 @@ final class ShellProcess implements MemberProcess {
   @Override
   public void stop() throws IOException {
     Process command = launch(machine.member().stop().orElseThrow(), ".stop.log");
-    long end = System.nanoTime() + STOP_LIMIT.toNanos();
+    Retry retry = Retry.every(Duration.ofMillis(20)).within(STOP_LIMIT);
     while (command.isAlive() || directories.isInUse()) {
-      if (end - System.nanoTime() < 0
+      if (retry.isOver()
           || (!command.isAlive() && command.exitValue() != 0 && directories.isInUse())) {
         command.destroy();
         throw new RefusedException(
@@ -56,7 +57,7 @@ final class ShellProcess implements MemberProcess {
                 + output(".stop.log"),
             "stop it, or correct member.stop; then run the command again");
       }
-      Waiting.pause(Duration.ofMillis(20));
+      Waiting.pause(retry.nextPause());
     }
     if (command.exitValue() != 0) {
       patience.say(

@@ -2,6 +2,8 @@ package io.fireweed.server.boot;
 
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.EtcdVersion;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.cluster.ClusterRoutes;
 import io.fireweed.server.cluster.CorruptionChecks;
@@ -147,7 +149,7 @@ final class Dialogue {
   /// moment to start. Blocks the caller.
   EntryForm entryForm() throws InterruptedException {
     Release release = new Release(member);
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    Retry retry = Retry.every(PAUSE).within(PATIENCE);
     while (true) {
       Optional<EtcdVersion> cluster = release.cluster();
       if (cluster
@@ -156,10 +158,10 @@ final class Dialogue {
         return EntryForm.V3;
       }
       VersionSurvey.Outcome others = survey(GLANCE).take();
-      if (cluster.isPresent() || others.isComplete() || System.nanoTime() - deadline >= 0) {
+      if (cluster.isPresent() || others.isComplete() || retry.isOver()) {
         return EntryForm.of(others, cluster);
       }
-      Thread.sleep(PAUSE);
+      Waiting.sleep(retry.nextPause());
     }
   }
 

@@ -5,6 +5,7 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberAttributes;
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.host.Retry;
 import io.fireweed.net.PortUrl;
 import io.fireweed.server.cluster.EntryForm;
 import io.fireweed.server.config.MemberConfig;
@@ -110,16 +111,16 @@ final class Introduction {
 
   /// Says meanwhile what etcd says, whose proposal times out again and again.
   private void awaitLeader(MemberId self) throws IOException, InterruptedException {
-    Duration next = FIRST_PAUSE;
+    Retry retry = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
     Duration silent = Duration.ZERO;
     while (!isListed(self) || !member.cluster().hasLeader()) {
+      Duration next = retry.nextPause();
       pause(next);
       silent = silent.plus(next);
       if (silent.compareTo(MemberLimits.DEFAULT.requestTimeout()) >= 0) {
         warn(self, EtcdError.TIMEOUT.text());
         silent = Duration.ZERO;
       }
-      next = next.compareTo(LONGEST_PAUSE) < 0 ? next.multipliedBy(2) : LONGEST_PAUSE;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.fireweed.server.boot;
 
 import io.fireweed.format.peers.HostNames;
+import io.fireweed.host.Waiting;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -33,8 +34,7 @@ final class PatientHostNames implements HostNames {
 
   /// {@return the names that this machine knows}
   static PatientHostNames ofSystem() {
-    return new PatientHostNames(
-        PatientHostNames::lookUp, System::nanoTime, PatientHostNames::sleep);
+    return new PatientHostNames(PatientHostNames::lookUp, System::nanoTime, Waiting::hasPaused);
   }
 
   @Override
@@ -53,16 +53,6 @@ final class PatientHostNames implements HostNames {
       return Optional.of(InetAddress.getByName(host).getHostAddress());
     } catch (UnknownHostException e) {
       return Optional.empty();
-    }
-  }
-
-  private static boolean sleep(Duration length) {
-    try {
-      Thread.sleep(length);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 }

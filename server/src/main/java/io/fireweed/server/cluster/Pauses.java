@@ -1,5 +1,6 @@
 package io.fireweed.server.cluster;
 
+import io.fireweed.host.Waiting;
 import java.time.Duration;
 
 /// Time for whoever asks again and again: this machine's in a program, made in a test.
@@ -20,7 +21,7 @@ public interface Pauses {
 
       @Override
       public void pause(Duration length) throws InterruptedException {
-        Thread.sleep(length);
+        Waiting.sleep(length);
       }
     };
   }

@@ -5,13 +5,14 @@ import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.server.state.Upkeep;
 import io.fireweed.server.state.Upkeep.KeyspaceHash;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -76,7 +77,7 @@ public final class RecoveryWatch implements AutoCloseable {
   }
 
   private void watch() {
-    Duration afterComparison = PAUSE;
+    Retry comparisons = Retry.doubling(PAUSE, LONGEST_PAUSE);
     try {
       while (findObjection().isPresent()) {
         List<MemberRow> in = present();
@@ -87,12 +88,10 @@ public final class RecoveryWatch implements AutoCloseable {
                 .toList();
         if (missing.isEmpty()) {
           openIfEqual(in);
-          Thread.sleep(afterComparison);
-          afterComparison =
-              Collections.min(List.of(afterComparison.multipliedBy(2), LONGEST_PAUSE));
+          Waiting.sleep(comparisons.nextPause());
         } else {
           note("waiting for " + missing + " to start, vote and connect");
-          Thread.sleep(PAUSE);
+          Waiting.sleep(PAUSE);
         }
       }
     } catch (InterruptedException closed) {

@@ -4,6 +4,8 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
 import io.fireweed.server.config.Bootstrap;
 import io.fireweed.server.discovery.Registry.Registration;
 import java.io.IOException;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class Meeting implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Meeting.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final long BACKOFF_MAX_SECONDS = 16;
+  private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(16);
   private static final String NEW_TOKEN =
       "do not reuse discovery token; generate a new one to bootstrap a cluster";
 
@@ -96,7 +98,7 @@ public final class Meeting implements AutoCloseable {
       if (roll.isComplete()) {
         return cluster(roll);
       }
-      Thread.sleep(INTERVAL);
+      Waiting.sleep(INTERVAL);
     }
   }
 
@@ -168,17 +170,18 @@ public final class Meeting implements AutoCloseable {
   }
 
   private static <T> T insist(String reason, Step<T> step) throws InterruptedException {
-    for (long seconds = 1; ; seconds = Math.min(2 * seconds, BACKOFF_MAX_SECONDS)) {
+    Retry retry = Retry.doubling(Duration.ofSeconds(1), LONGEST_BACKOFF);
+    while (true) {
       try {
         return step.take();
       } catch (IOException e) {
-        Duration backoff = Duration.ofSeconds(seconds);
+        Duration backoff = retry.nextPause();
         LOG.atWarn()
             .addKeyValue("reason", reason)
             .addKeyValue("error", String.valueOf(e.getMessage()))
             .addKeyValue("backoff", backoff)
             .log("retry connecting to discovery service");
-        Thread.sleep(backoff);
+        Waiting.sleep(backoff);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.fireweed.server.proxy;
 
+import io.fireweed.host.Waiting;
 import io.fireweed.net.PortUrl;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,7 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +26,7 @@ public final class TcpGateway implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TcpGateway.class);
   private static final int BACKLOG = 4096;
   private static final int DIAL_MILLIS = 5000;
-  private static final long ACCEPT_PAUSE_NANOS = 100_000_000;
+  private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
 
   private final ServerSocket port;
   private final List<PortUrl> endpoints;
@@ -95,7 +95,7 @@ public final class TcpGateway implements AutoCloseable {
       } catch (IOException e) {
         if (!port.isClosed()) {
           LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to accept a connection");
-          LockSupport.parkNanos(ACCEPT_PAUSE_NANOS);
+          var _ = Waiting.hasPaused(ACCEPT_PAUSE);
         }
       }
     }

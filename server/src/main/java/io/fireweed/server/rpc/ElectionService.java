@@ -15,17 +15,19 @@ import io.fireweed.api.rpc.election.ResignResponse;
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Retry;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.apply.Answered;
 import io.fireweed.storage.mvcc.KeyRange;
 import io.fireweed.storage.watch.Change;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.Optional;
 
 /// etcd's Election service: the oldest key under a name leads, and its value is what it proclaims.
 public final class ElectionService extends ElectionGrpc.ElectionImplBase {
-  private static final long READY_MILLIS = 10;
+  private static final Duration READY_PAUSE = Duration.ofMillis(10);
   private static final ByteString SLASH = ByteString.copyFromUtf8("/");
 
   private final PatientCalls calls;
@@ -161,9 +163,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
   /// Waits while the client does not read what it was sent.
   private static void send(StreamObserver<LeaderResponse> call, LeaderResponse response)
       throws InterruptedException {
-    while (!((ServerCallStreamObserver<LeaderResponse>) call).isReady()) {
-      Thread.sleep(READY_MILLIS);
-    }
+    var _ =
+        Retry.every(READY_PAUSE).until(((ServerCallStreamObserver<LeaderResponse>) call)::isReady);
     call.onNext(response);
   }
 

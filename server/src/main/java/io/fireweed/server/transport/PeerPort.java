@@ -1,6 +1,7 @@
 package io.fireweed.server.transport;
 
 import io.fireweed.format.pem.CertificateNames;
+import io.fireweed.host.Waiting;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.http.HttpRoutes;
 import io.fireweed.net.port.PortOptions.SocketReuse;
@@ -23,8 +24,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
@@ -47,7 +46,7 @@ public final class PeerPort implements AutoCloseable {
   /// Of a body that nobody wants, so that its sender sees why.
   private static final long MAX_UNWANTED_BYTES = 16L << 20;
 
-  private static final long ACCEPT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final Duration ACCEPT_PAUSE = Duration.ofMillis(50);
 
   private record Bound(PortUrl url, Listener listener) {}
 
@@ -153,7 +152,7 @@ public final class PeerPort implements AutoCloseable {
         if (!closed) {
           // Out of descriptors, perhaps: others may give some back.
           LOG.atWarn().addKeyValue("error", Words.of(e)).log("cannot accept a peer's connection");
-          LockSupport.parkNanos(ACCEPT_PAUSE_NANOS);
+          var _ = Waiting.hasPaused(ACCEPT_PAUSE);
         }
       }
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.host.Waiting;
 import io.fireweed.server.peer.PeerClient.Answer;
 import io.fireweed.server.peer.PeerClient.Question;
 import java.io.EOFException;
@@ -54,7 +55,7 @@ final class Prober {
   private void run() {
     try {
       while (true) {
-        Thread.sleep(PERIOD);
+        Waiting.sleep(PERIOD);
         probe();
       }
     } catch (InterruptedException e) {

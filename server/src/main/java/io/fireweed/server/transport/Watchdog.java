@@ -1,9 +1,9 @@
 package io.fireweed.server.transport;
 
+import io.fireweed.host.Waiting;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /// Ends connections on which something takes longer than it may. Its thread lives as long as there
 /// are connections.
@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 /// The timeouts of sockets know reads alone: a write to a peer that takes nothing off the network
 /// would wait for a quarter of an hour.
 final class Watchdog {
-  private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final Duration ROUND = Duration.ofMillis(50);
 
   private final Set<Connection> watched = ConcurrentHashMap.newKeySet();
   private boolean awake;
@@ -30,7 +30,7 @@ final class Watchdog {
 
   private void look() {
     do {
-      LockSupport.parkNanos(ROUND_NANOS);
+      var _ = Waiting.hasPaused(ROUND);
       long now = System.nanoTime();
       watched.forEach(connection -> connection.endIfLate(now));
     } while (goesOn());

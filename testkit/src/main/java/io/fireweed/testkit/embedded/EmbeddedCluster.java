@@ -1,6 +1,8 @@
 package io.fireweed.testkit.embedded;
 
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -214,13 +216,13 @@ public class EmbeddedCluster extends TestScoped implements DeclaredExtension {
   }
 
   private static <T> T await(String what, Supplier<T> look, Predicate<T> isThere) {
-    long began = System.nanoTime();
-    while (System.nanoTime() - began < PATIENCE.toNanos()) {
+    Retry retry = Retry.every(PAUSE).within(PATIENCE);
+    while (!retry.isOver()) {
       T found = look.get();
       if (isThere.test(found)) {
         return found;
       }
-      take(() -> Thread.sleep(PAUSE));
+      take(() -> Waiting.sleep(retry.nextPause()));
     }
     throw new IllegalStateException(
         what + " expected within " + PATIENCE.toSeconds() + " s: see the members' log");
