@@ -3,14 +3,12 @@ package io.fireweed.cli.fireweed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.FreePorts;
-import java.io.IOException;
+import io.fireweed.fixtures.LoggedProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,26 +19,20 @@ class StartLinesIT {
   @TempDir Path scratch;
 
   @Test
-  void theLastLineStartsTheMember() throws IOException, InterruptedException {
+  void theLastLineStartsTheMember() {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     List<Integer> ports = neighbours();
     FireweedRun restore = restore("m1=http://127.0.0.1:" + ports.getLast()).requireExit(0);
     String line = restore.lines().getLast();
     assertThat(line).startsWith("etcd --name m1 ");
-    ProcessBuilder builder =
-        new ProcessBuilder("sh", "-c", "exec " + programs.etcd().resolveSibling("") + "/" + line);
-    builder.environment().keySet().removeIf(name -> name.startsWith("ETCD"));
-    builder.redirectErrorStream(true).redirectOutput(scratch.resolve("log").toFile());
-    Process etcd = builder.start();
-    try {
+    List<String> command =
+        List.of("sh", "-c", "exec " + programs.etcd().resolveSibling("") + "/" + line);
+    try (LoggedProcess etcd = LoggedProcess.start(command, scratch.resolve("log"))) {
       String url = "http://127.0.0.1:" + ports.getFirst();
-      Eventually.within(
+      etcd.await(
           LIMIT,
-          () -> "keys are served at " + url + " by: " + line,
+          "keys are served at " + url + " by: " + line,
           () -> programs.etcdctl(List.of("--endpoints=" + url, "get", "a")).out().contains("a\n3"));
-    } finally {
-      etcd.destroyForcibly();
-      assertThat(etcd.waitFor(1, TimeUnit.MINUTES)).isTrue();
     }
   }
 

@@ -3,7 +3,9 @@ package io.fireweed.format.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
@@ -18,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,20 +30,17 @@ class GoEtcdIT {
 
   private final Disk disk = new LocalDisk();
 
+  private final EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
   @TempDir Path temporary;
-
-  @BeforeEach
-  void needEtcd() {
-    GoEtcd.assumeInstalled();
-  }
 
   @Test
   void etcdStartsFromALogThatWeWroteAndWeReadWhatItAdded() throws Exception {
-    int peerPort = FreePorts.one();
+    ClusterPlan plan = ClusterPlan.of(1);
     Path dataDir = temporary.resolve("m1");
     MemberDir member = MemberDir.of(dataDir);
     String json =
-        "{\"id\":77,\"peerURLs\":[\"http://127.0.0.1:%d\"],\"name\":\"m1\"}".formatted(peerPort);
+        "{\"id\":77,\"peerURLs\":[\"%s\"],\"name\":\"m1\"}"
+            .formatted(plan.members().getFirst().peerUrl());
     RestoreWal.write(
         disk,
         member.walDir(),
@@ -51,13 +49,14 @@ class GoEtcdIT {
     disk.createDirectories(member.snapDir());
     assertThat(member.inUse(disk)).isEqualTo(new InUse.Free());
 
-    try (GoEtcd etcd = GoEtcd.start("m1", dataDir, peerPort)) {
-      etcd.ctl("put", "greeting", "hello from the other side");
-      assertThat(etcd.ctl("member", "list")).contains("4d, started, m1");
+    try (RealEtcd etcd = RealEtcd.start(programs, plan, dataDir)) {
+      etcd.etcdctl("put", "greeting", "hello from the other side").requireSuccess();
+      assertThat(etcd.etcdctl("member", "list").out()).contains("4d, started, m1");
 
       assertThat(member.inUse(disk)).isInstanceOf(InUse.Held.class);
       assertThatThrownBy(() -> member.requireFree(disk)).isInstanceOf(RefusedException.class);
-      assertThat(etcd.ctl("get", "greeting")).contains("hello from the other side");
+      assertThat(etcd.etcdctl("get", "greeting").out()).contains("hello from the other side");
+      etcd.stop();
     }
 
     Map<Path, FileTime> before = times(dataDir);
@@ -79,15 +78,18 @@ class GoEtcdIT {
   void weReadTheLogOfARunningEtcdAcrossACut() throws Exception {
     Path dataDir = temporary.resolve("s1");
     MemberDir member = MemberDir.of(dataDir);
-    Path value = Files.writeString(temporary.resolve("value"), "B".repeat(VALUE_BYTES));
-    try (GoEtcd etcd = GoEtcd.start("s1", dataDir, FreePorts.one(), "--snapshot-count=20")) {
+    String value = "B".repeat(VALUE_BYTES);
+    try (RealEtcd etcd = RealEtcd.start(programs, dataDir, "--snapshot-count=20")) {
       for (int i = 1; i <= PUTS; i++) {
-        etcd.ctl(value, "put", "blob/" + i);
+        programs
+            .etcdctlReading(value, List.of("--endpoints=" + etcd.clientUrl(), "put", "blob/" + i))
+            .requireSuccess();
       }
       WalSurvey live = LenientWal.scan(disk, member.walDir());
       assertThat(live.segments()).hasSizeGreaterThan(1);
       assertThat(live.isWhole()).as("%s", live.findings()).isTrue();
       assertThat(live.log().lastIndex()).isGreaterThanOrEqualTo(PUTS);
+      etcd.stop();
     }
     WalSurvey survey = LenientWal.scan(disk, member.walDir());
     SnapshotPoint newest = survey.validSnapshots().getLast();

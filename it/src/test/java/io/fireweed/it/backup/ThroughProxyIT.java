@@ -3,13 +3,12 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.client.ClientOptions;
-import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.cluster.Kind;
-import io.fireweed.it.cluster.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,11 +24,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Nothing is saved through a gRPC proxy, which tells its own members and may hide keys.
 class ThroughProxyIT {
   @TempDir Path folder;
-  private final List<Process> proxies = new ArrayList<>();
+  private final List<LoggedProcess> proxies = new ArrayList<>();
 
   @AfterEach
   void end() {
-    proxies.forEach(proxy -> proxy.destroyForcibly().onExit().join());
+    proxies.forEach(LoggedProcess::close);
   }
 
   static List<Kind> kinds() {
@@ -111,14 +110,8 @@ class ThroughProxyIT {
                 "--endpoints=" + site.member(0).place().clientAddress()));
     words.addAll(List.of(flags));
     Path log = Files.createTempFile(folder, "proxy", ".log");
-    ProcessBuilder builder =
-        new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(log.toFile());
-    builder.environment().remove("NOTIFY_SOCKET");
-    proxies.add(builder.start());
-    Eventually.within(
-        Member.PATIENCE,
-        () -> "the start of " + words,
-        () -> Files.readString(log).contains("started gRPC proxy"));
+    proxies.add(LoggedProcess.start(words, log));
+    proxies.getLast().awaitLog("started gRPC proxy");
     return "http://" + address;
   }
 }

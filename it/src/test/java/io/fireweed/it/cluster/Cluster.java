@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /// Members that were started for each other.
 public final class Cluster implements AutoCloseable {
   /// Members that may join later. Their ports are chosen with the others: nobody else gets them.
-  private static final int LATER_MAX = 8;
+  static final int LATER_MAX = 8;
 
   private static final int FILL_AT_ONCE = 200;
 

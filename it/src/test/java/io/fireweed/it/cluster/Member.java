@@ -4,7 +4,6 @@ import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +23,6 @@ public final class Member implements AutoCloseable {
   /// A machine that is busy with other tests may need that long for what takes a second.
   public static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(30);
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(3);
 
   private volatile ClusterPlan.Member place;
@@ -139,23 +136,17 @@ public final class Member implements AutoCloseable {
   /// Takes away the processor: connections stay, answers do not come.
   public void freeze() {
     isFrozen = true;
-    signal("STOP");
+    running().process().signal("STOP");
   }
 
   public void thaw() {
-    signal("CONT");
+    running().process().signal("CONT");
     isFrozen = false;
   }
 
   /// {@return whether it may answer}
   public boolean isAwake() {
     return isRunning() && !isFrozen;
-  }
-
-  private void signal(String name) {
-    ProgramRun.of(
-            List.of("kill", "-" + name, Long.toString(running().pid())), Map.of(), SIGNAL_LIMIT)
-        .requireSuccess();
   }
 
   public RealEtcd running() {

@@ -1,7 +1,5 @@
 package io.fireweed.it.cluster;
 
-import static io.fireweed.it.cluster.Kind.GO_3_5;
-
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.format.schema.ClusterId;
@@ -31,9 +29,8 @@ final class TappedCluster implements AutoCloseable {
   /// @param scheme of the peer URLs
   TappedCluster(Path folder, String scheme, List<Kind> kinds, String... flags) throws IOException {
     kinds.forEach(Kind::programs);
-    // A cluster cannot be had without a founder.
-    cluster = Cluster.found(folder, List.of(GO_3_5), flags);
-    cluster.forget(cluster.members().getFirst());
+    cluster =
+        Cluster.planned(ClusterPlan.of(kinds.size() + Cluster.LATER_MAX), folder, List.of(flags));
     for (Kind kind : kinds) {
       Member member = cluster.place(kind);
       int port = URI.create(member.place().peerUrl()).getPort();

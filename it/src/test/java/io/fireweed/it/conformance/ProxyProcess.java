@@ -1,9 +1,8 @@
 package io.fireweed.it.conformance;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -23,7 +22,7 @@ final class ProxyProcess implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private final String address = "127.0.0.1:" + FreePorts.one();
-  private final Process process;
+  private final LoggedProcess process;
 
   ProxyProcess(Subject subject, Path folder, String command, String... flags) throws IOException {
     List<String> words =
@@ -38,17 +37,10 @@ final class ProxyProcess implements AutoCloseable {
     }
     words.addAll(List.of(flags));
     Path log = Files.createTempFile(folder, command, ".log");
-    ProcessBuilder builder =
-        new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(log.toFile());
-    builder.environment().remove("NOTIFY_SOCKET");
-    process = builder.start();
+    process = LoggedProcess.start(words, log);
     String ready = command.equals("gateway") ? "ready to proxy" : "started gRPC proxy";
     try {
-      Eventually.within(
-          PATIENCE,
-          () -> "the start of " + words,
-          () -> !process.isAlive() || Files.readString(log).contains(ready));
-      assertThat(Files.readString(log)).contains(ready);
+      process.awaitLog(ready);
     } catch (AssertionError | RuntimeException e) {
       close();
       throw e;
@@ -87,12 +79,12 @@ final class ProxyProcess implements AutoCloseable {
 
   /// {@return the exit code after SIGTERM}
   int stop() {
-    process.destroy();
-    return process.onExit().join().exitValue();
+    process.terminate();
+    return process.awaitEnd();
   }
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    process.close();
   }
 }

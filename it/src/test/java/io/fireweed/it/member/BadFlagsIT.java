@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.LoggedProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,8 +89,8 @@ class BadFlagsIT {
     command.addAll(all);
     command.add(1, "--data-dir=theirs");
     all.addFirst("--data-dir=ours");
-    try (EtcdProcess theirs = EtcdProcess.start(folder, Map.of(), command);
-        EtcdProcess ours = EtcdProcess.ours(folder, Map.of(), all.toArray(String[]::new))) {
+    try (LoggedProcess theirs = EtcdCommands.start(folder, Map.of(), command);
+        LoggedProcess ours = EtcdCommands.ours(folder, Map.of(), all.toArray(String[]::new))) {
       assertThat(theirs.endsWithin(LIMIT)).as(theirs.log()).isTrue();
       assertThat(ours.endsWithin(LIMIT)).as(ours.log()).isTrue();
       assertThat(ours.awaitEnd()).as(ours.log()).isEqualTo(theirs.awaitEnd());

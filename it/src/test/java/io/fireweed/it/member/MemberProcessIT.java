@@ -8,6 +8,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.CrashedCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.it.served.Subject;
@@ -41,8 +42,8 @@ class MemberProcessIT {
   @CsvSource({"TERM, 143, terminated", "INT, 130, interrupt"})
   void aSignalEndsItInGoodOrderWithTheSignalsOwnStatus(String signal, int status, String words)
       throws Exception {
-    try (EtcdProcess etcd = member(Map.of())) {
-      etcd.awaitReady();
+    try (LoggedProcess etcd = member(Map.of())) {
+      etcd.awaitLog(EtcdCommands.READY);
       etcdctl("put", "a", "b");
       etcd.signal(signal);
       assertThat(etcd.awaitEnd()).as(etcd.log()).isEqualTo(status);
@@ -50,16 +51,16 @@ class MemberProcessIT {
           .contains("received signal; shutting down", "\"signal\":\"" + words + "\"")
           .contains("closed etcd server");
     }
-    try (EtcdProcess etcd = member(Map.of())) {
-      etcd.awaitReady();
+    try (LoggedProcess etcd = member(Map.of())) {
+      etcd.awaitLog(EtcdCommands.READY);
       assertThat(etcdctl("get", "a", "--print-value-only").out()).isEqualTo("b\n");
     }
   }
 
   @Test
   void sigintEndsWhatAScriptHasStartedInTheBackground() throws Exception {
-    try (EtcdProcess etcd = EtcdProcess.inBackground(folder, flags())) {
-      etcd.awaitReady();
+    try (LoggedProcess etcd = EtcdCommands.inBackground(folder, flags())) {
+      etcd.awaitLog(EtcdCommands.READY);
       etcd.signal("INT");
       assertThat(etcd.awaitEnd()).as(etcd.log()).isEqualTo(130);
       assertThat(etcd.log()).contains("closed etcd server");
@@ -76,8 +77,8 @@ class MemberProcessIT {
       flags[i] = flags[i].replace(plan.peerUrl(), plan.peerUrl().replace("http:", "https:"));
     }
     flags = Stream.concat(Stream.of(flags), Stream.of("--peer-auto-tls")).toArray(String[]::new);
-    try (EtcdProcess etcd = EtcdProcess.ours(folder, Map.of(), flags)) {
-      etcd.awaitReady();
+    try (LoggedProcess etcd = EtcdCommands.ours(folder, Map.of(), flags)) {
+      etcd.awaitLog(EtcdCommands.READY);
       assertThat(etcd.log()).contains("check file permission", "rwxr-xr-x");
       URI peer = URI.create(plan.peerUrl());
       try (Socket plain = new Socket("127.0.0.1", peer.getPort())) {
@@ -92,9 +93,9 @@ class MemberProcessIT {
 
   @Test
   void whatCallsNeedIsLoadedBeforeTheFirstClientComes() throws Exception {
-    try (EtcdProcess etcd =
+    try (LoggedProcess etcd =
         member(Map.of("_JAVA_OPTIONS", "-Xlog:class+load:file=classes::filecount=0"))) {
-      etcd.awaitReady();
+      etcd.awaitLog(EtcdCommands.READY);
       assertThat(Files.readAllLines(folder.resolve("classes")))
           .anyMatch(line -> line.contains(" io.grpc.netty.NettyServerHandler "))
           .anyMatch(line -> line.contains(" io.netty.handler.codec.http.HttpServerCodec "));
@@ -115,8 +116,8 @@ class MemberProcessIT {
             "mv $q $(printf 'q\\357\\277\\275') && exec \"$@\" --data-dir $q/d");
     for (int life = 0; life < lines.size(); life++) {
       String line = "q=$(printf 'q\\344'); " + lines.get(life);
-      try (EtcdProcess etcd = EtcdProcess.byShell(folder, line, flags)) {
-        etcd.awaitReady();
+      try (LoggedProcess etcd = EtcdCommands.byShell(folder, line, flags)) {
+        etcd.awaitLog(EtcdCommands.READY);
         assertThat(etcdctl("put", "a", "b", "-w", "json").out())
             .contains("\"revision\":" + (life + 2));
         etcd.signal("TERM");
@@ -128,8 +129,8 @@ class MemberProcessIT {
   @Test
   void logAndMetricsTellWhatOperatorsToolsLookFor() throws Exception {
     String line = "exec \"$@\" --quota-backend-bytes=-1 --bootstrap-defrag-threshold-megabytes=9";
-    try (EtcdProcess etcd = EtcdProcess.byShell(folder, line, flags())) {
-      etcd.awaitReady();
+    try (LoggedProcess etcd = EtcdCommands.byShell(folder, line, flags())) {
+      etcd.awaitLog(EtcdCommands.READY);
       etcdctl("defrag");
       assertThat(etcd.log()).contains("Skipping defragmentation", "finished defragmenting");
       try (InputStream page = URI.create(plan.clientUrl() + "/metrics").toURL().openStream()) {
@@ -153,8 +154,9 @@ class MemberProcessIT {
     assumeTrue(OwnJvm.command().contains("-XX:-UsePerfData"), "needs the launcher's options");
     String line =
         "exec unshare --net \"$@\" --listen-client-urls unix://c:1 --listen-peer-urls unix://p:1";
-    try (EtcdProcess etcd = EtcdProcess.byShell(folder, line, flags())) {
-      assertThat(etcd.awaitReady().log()).doesNotContain("hardware address");
+    try (LoggedProcess etcd = EtcdCommands.byShell(folder, line, flags())) {
+      etcd.awaitLog(EtcdCommands.READY);
+      assertThat(etcd.log()).doesNotContain("hardware address");
     }
   }
 
@@ -162,8 +164,8 @@ class MemberProcessIT {
   void aDirectoryOfTheFirstReleaseOpensWhole() throws Exception {
     Files.move(
         CrashedCluster.unpack("first-release", folder).resolve("m1"), folder.resolve("data"));
-    try (EtcdProcess etcd = member(Map.of())) {
-      etcd.awaitReady();
+    try (LoggedProcess etcd = member(Map.of())) {
+      etcd.awaitLog(EtcdCommands.READY);
       assertThat(etcdctl("get", "/registry/", "--prefix", "--print-value-only").out().lines())
           .containsExactly("1", "2", "3", "4", "5", "6");
     }
@@ -173,8 +175,8 @@ class MemberProcessIT {
   void etcdctlNamesTheReasonOfAFailure() throws Exception {
     String secure = plan.clientUrl().replace("http:", "https:");
     String line = "exec \"$@\" --auto-tls --listen-client-urls " + secure;
-    try (EtcdProcess etcd = EtcdProcess.byShell(folder, line, flags())) {
-      etcd.awaitReady();
+    try (LoggedProcess etcd = EtcdCommands.byShell(folder, line, flags())) {
+      etcd.awaitLog(EtcdCommands.READY);
       EtcdPrograms ours = Subject.OURS.programs();
       String at = "--endpoints=" + secure;
       assertThat(ours.etcdctl(List.of(at, "snapshot", "save", folder + "/s.db")).err())
@@ -195,22 +197,22 @@ class MemberProcessIT {
 
   @Test
   void whatWasAcknowledgedOutlivesAKill() throws Exception {
-    try (EtcdProcess etcd = member(Map.of())) {
-      etcd.awaitReady();
+    try (LoggedProcess etcd = member(Map.of())) {
+      etcd.awaitLog(EtcdCommands.READY);
       etcdctl("put", "a", "b");
       etcd.signal("KILL");
       etcd.awaitEnd();
     }
-    try (EtcdProcess etcd = member(Map.of())) {
-      etcd.awaitReady();
+    try (LoggedProcess etcd = member(Map.of())) {
+      etcd.awaitLog(EtcdCommands.READY);
       assertThat(etcdctl("get", "a", "--print-value-only").out()).isEqualTo("b\n");
     }
   }
 
   @Test
   void everyLineOfTheLogHasEtcdsKeysFirst() throws Exception {
-    try (EtcdProcess etcd = member(Map.of("ETCD_VERIFY", "all"))) {
-      etcd.awaitReady();
+    try (LoggedProcess etcd = member(Map.of("ETCD_VERIFY", "all"))) {
+      etcd.awaitLog(EtcdCommands.READY);
       assertThat(etcd.log().lines())
           .allMatch(
               line ->
@@ -223,8 +225,8 @@ class MemberProcessIT {
   @Test
   void theLogTellsHowItCameUpInEtcdsWords() throws Exception {
     for (String first : List.of("starting local member", "restarting local member")) {
-      try (EtcdProcess etcd = member(Map.of())) {
-        etcd.awaitReady();
+      try (LoggedProcess etcd = member(Map.of())) {
+        etcd.awaitLog(EtcdCommands.READY);
         etcd.signal("KILL");
         etcd.awaitEnd();
         assertThat(etcd.log())
@@ -244,7 +246,7 @@ class MemberProcessIT {
     URI client = URI.create(plan.clientUrl());
     try (ServerSocket taken =
             new ServerSocket(client.getPort(), 1, InetAddress.getLoopbackAddress());
-        EtcdProcess etcd = member(Map.of())) {
+        LoggedProcess etcd = member(Map.of())) {
       assertThat(etcd.awaitEnd()).isEqualTo(1);
       assertThat(etcd.log())
           .contains(
@@ -276,7 +278,7 @@ class MemberProcessIT {
     try {
       io.fireweed.fixtures.Eventually.within(
           LIMIT, () -> "the socket is there", () -> Files.exists(socket));
-      try (EtcdProcess etcd = member(Map.of("NOTIFY_SOCKET", socket.toString()))) {
+      try (LoggedProcess etcd = member(Map.of("NOTIFY_SOCKET", socket.toString()))) {
         // Clients are served a moment before the manager is told.
         io.fireweed.fixtures.Eventually.within(
             LIMIT, etcd::log, () -> etcd.log().contains("successfully notified init daemon"));
@@ -293,8 +295,8 @@ class MemberProcessIT {
   /// What etcd's own end-to-end tests pass: both forms of a value, repeated flags, odd names.
   @Test
   void theFlagsOfEtcdsOwnTestsAreTaken() throws Exception {
-    try (EtcdProcess etcd =
-        EtcdProcess.ours(
+    try (LoggedProcess etcd =
+        EtcdCommands.ours(
             folder,
             Map.of("ETCD_VERIFY", "all", "ETCD_UNSUPPORTED_ARCH", "amd64"),
             "--name=Test a/b-0",
@@ -316,13 +318,13 @@ class MemberProcessIT {
             "--experimental-initial-corrupt-check=true",
             "--experimental-corrupt-check-time=1h",
             "--feature-gates=CompactHashCheck=true")) {
-      etcd.awaitReady();
+      etcd.awaitLog(EtcdCommands.READY);
       assertThat(etcdctl("put", "a", "b").out()).isEqualTo("OK\n");
     }
   }
 
-  private EtcdProcess member(Map<String, String> environment) throws Exception {
-    return EtcdProcess.ours(folder, environment, flags());
+  private LoggedProcess member(Map<String, String> environment) throws Exception {
+    return EtcdCommands.ours(folder, environment, flags());
   }
 
   private String[] flags() {

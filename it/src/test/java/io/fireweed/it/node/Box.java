@@ -1,5 +1,6 @@
 package io.fireweed.it.node;
 
+import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.settings.SettingsFile;
@@ -7,6 +8,7 @@ import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.RangeQuery;
+import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.OwnJvm;
@@ -297,6 +299,16 @@ final class Box {
   /// {@return the header of a linearizable read}
   ResponseHeader header() {
     return ask(client -> client.range(Ask.range("any").build()).getHeader());
+  }
+
+  /// Has its member remove another from the cluster, unless an earlier try has.
+  void removeMember(long id) {
+    ask(
+        client ->
+            client.members().stream().noneMatch(member -> member.getID() == id)
+                || client
+                    .ask(Rpc.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(id).build())
+                    .hasHeader());
   }
 
   Map<String, String> keys() {

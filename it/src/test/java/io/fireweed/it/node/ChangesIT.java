@@ -3,7 +3,6 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.MemberAddRequest;
-import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
@@ -237,13 +236,7 @@ class ChangesIT extends Scenarios {
   }
 
   private void remove(Box box) {
-    long id = box.header().getMemberId();
-    m1.ask(
-        client ->
-            client.members().stream().noneMatch(member -> member.getID() == id)
-                || client
-                    .ask(Rpc.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(id).build())
-                    .hasHeader());
+    m1.removeMember(box.header().getMemberId());
     box.kill();
   }
 }

@@ -2,12 +2,10 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
@@ -201,12 +199,7 @@ class MistakesIT extends Scenarios {
     site.begin();
     long third = m3.header().getMemberId();
     site.lose(m3);
-    m1.ask(
-        client ->
-            client.members().size() == 2
-                || client
-                    .ask(Rpc.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(third).build())
-                    .hasHeader());
+    m1.removeMember(third);
     site.write("of-two");
     site.backup();
     m3.node("join --peer-urls " + m3.peerUrl).ends(0);

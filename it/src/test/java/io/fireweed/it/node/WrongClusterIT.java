@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.api.rpc.DefragmentRequest;
-import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
@@ -74,12 +73,7 @@ class WrongClusterIT extends Scenarios {
     site.begin();
     long third = m3.header().getMemberId();
     site.lose(m3);
-    m1.ask(
-        client ->
-            client.members().size() == 2
-                || client
-                    .ask(Rpc.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(third).build())
-                    .hasHeader());
+    m1.removeMember(third);
     Box m4 = site.add("m4");
     List<Box> members = List.of(m1, m2, m4);
     members.forEach(box -> box.listed = Optional.of(members));

@@ -40,8 +40,7 @@ final class ServerProcess implements Server {
 
   @Override
   public String logText() {
-    String text = process.logText();
-    return text.substring(Math.max(0, text.length() - 4000));
+    return process.process().lastWords();
   }
 
   @Override

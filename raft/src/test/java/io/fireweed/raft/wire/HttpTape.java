@@ -24,7 +24,7 @@ final class HttpTape {
   }
 
   /// {@return the exchanges; none of a connection that is not HTTP/1.1}
-  static List<Exchange> exchanges(RecordingProxy.Recording recording) {
+  static List<Exchange> exchanges(RecordedConnection recording) {
     HttpTape requests = new HttpTape(recording.sent());
     HttpTape responses = new HttpTape(recording.received());
     List<Exchange> found = new ArrayList<>();

@@ -3,8 +3,10 @@ package io.fireweed.raft.wire;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.TcpRelay;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -12,9 +14,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// Real members whose peers reach them only through a [RecordingProxy].
+/// Real members whose peers reach them only through a [TcpRelay] that records.
 final class RecordedCluster implements AutoCloseable {
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
 
@@ -30,21 +34,33 @@ final class RecordedCluster implements AutoCloseable {
   private final EtcdPrograms programs;
   private final Path directory;
   private final ClusterPlan plan;
-  private final List<Integer> peerPorts;
-  private final List<RecordingProxy> proxies;
+  private final ClusterPlan direct = ClusterPlan.of(4);
+  private final List<TcpRelay> relays = new ArrayList<>();
+  private final List<RecordedConnection> connections = new CopyOnWriteArrayList<>();
+  private final AtomicInteger translatedCount = new AtomicInteger();
   private final List<RealEtcd> members = new ArrayList<>();
 
   private RecordedCluster(
-      EtcdPrograms programs,
-      Path directory,
-      ClusterPlan plan,
-      List<Integer> peerPorts,
-      List<RecordingProxy> proxies) {
+      EtcdPrograms programs, Path directory, Optional<WireRelease> translateInto)
+      throws IOException {
     this.programs = programs;
     this.directory = directory;
-    this.plan = plan;
-    this.peerPorts = peerPorts;
-    this.proxies = proxies;
+    List<ClusterPlan.Member> advertised = new ArrayList<>();
+    for (ClusterPlan.Member member : direct.members()) {
+      int port = FreePorts.one();
+      relays.add(
+          new TcpRelay(port, URI.create(member.peerUrl()).getPort(), () -> record(translateInto)));
+      advertised.add(
+          new ClusterPlan.Member(
+              member.name(), member.clientUrl(), "http://127.0.0.1:" + port, member.metricsUrl()));
+    }
+    this.plan = new ClusterPlan(direct.token(), advertised);
+  }
+
+  private RecordedConnection record(Optional<WireRelease> translateInto) {
+    RecordedConnection connection = new RecordedConnection(translateInto, translatedCount);
+    connections.add(connection);
+    return connection;
   }
 
   /// Starts three members; a fourth is planned, and starts with [#join].
@@ -53,21 +69,7 @@ final class RecordedCluster implements AutoCloseable {
   static RecordedCluster start(
       EtcdPrograms programs, Path directory, Optional<WireRelease> translateInto)
       throws IOException {
-    ClusterPlan direct = ClusterPlan.of(4);
-    List<RecordingProxy> proxies = new ArrayList<>();
-    List<Integer> ports = new ArrayList<>();
-    List<ClusterPlan.Member> advertised = new ArrayList<>();
-    for (ClusterPlan.Member member : direct.members()) {
-      int port = URI.create(member.peerUrl()).getPort();
-      RecordingProxy proxy = new RecordingProxy(port, translateInto);
-      ports.add(port);
-      proxies.add(proxy);
-      advertised.add(
-          new ClusterPlan.Member(
-              member.name(), member.clientUrl(), proxy.url(), member.metricsUrl()));
-    }
-    ClusterPlan plan = new ClusterPlan(direct.token(), advertised);
-    RecordedCluster cluster = new RecordedCluster(programs, directory, plan, ports, proxies);
+    RecordedCluster cluster = new RecordedCluster(programs, directory, translateInto);
     try {
       for (int i = 0; i < 3; i++) {
         cluster.launch(i, "--initial-cluster=" + cluster.initialCluster(3));
@@ -83,7 +85,7 @@ final class RecordedCluster implements AutoCloseable {
   private void launch(int number, String... flags) {
     ClusterPlan.Member member = plan.members().get(number);
     List<String> all = new ArrayList<>(FLAGS);
-    all.add("--listen-peer-urls=http://127.0.0.1:" + peerPorts.get(number));
+    all.add("--listen-peer-urls=" + direct.members().get(number).peerUrl());
     all.addAll(List.of(flags));
     members.add(RealEtcd.launch(programs, plan, member, directory.resolve(member.name()), all));
   }
@@ -185,8 +187,7 @@ final class RecordedCluster implements AutoCloseable {
   /// {@return the messages exchanged so far}
   PeerTape tape(WireRelease release) {
     PeerTape tape = new PeerTape(release);
-    proxies.stream()
-        .flatMap(proxy -> proxy.recordings().stream())
+    connections.stream()
         .flatMap(recording -> HttpTape.exchanges(recording).stream())
         .forEach(tape::add);
     return tape;
@@ -194,13 +195,15 @@ final class RecordedCluster implements AutoCloseable {
 
   /// {@return how many messages were translated so far}
   int translatedCount() {
-    return proxies.stream().mapToInt(RecordingProxy::translatedCount).sum();
+    return translatedCount.get();
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     members.forEach(RealEtcd::close);
-    proxies.forEach(RecordingProxy::close);
+    for (TcpRelay relay : relays) {
+      relay.close();
+    }
   }
 
   /// {@return the numbers of members 0 to 2 that are not among `others`}

@@ -1,7 +1,8 @@
 /// Tests of the wire form of messages, with etcd itself as the judge.
 ///
-/// [RecordingProxy] stands between real members and keeps what they say; [HttpTape] cuts that into
-/// requests and answers, [PeerTape] into raft messages. [RecordedMessages] keeps a few of those.
+/// [RecordedConnection] keeps what real members say to each other; [HttpTape] cuts that into
+/// into requests and answers, [PeerTape] into raft messages. [RecordedMessages] keeps a few of
+/// those.
 @NullMarked
 package io.fireweed.raft.wire;
 

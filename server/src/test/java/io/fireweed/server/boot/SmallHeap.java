@@ -1,20 +1,20 @@
 package io.fireweed.server.boot;
 
-import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.LoggedProcess;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
 
 /// A [SmallHeapMember] of 256 MB and a channel to it.
 final class SmallHeap implements AutoCloseable {
-  private final Process member;
+  private final LoggedProcess member;
   private final int port;
   private final ManagedChannel channel;
 
-  private SmallHeap(Process member, int port) {
+  private SmallHeap(LoggedProcess member, int port) {
     this.member = member;
     this.port = port;
     this.channel =
@@ -26,8 +26,9 @@ final class SmallHeap implements AutoCloseable {
 
   static SmallHeap start(Path directory) throws Exception {
     Path port = directory.resolve("port");
-    Process member =
-        new ProcessBuilder(
+    LoggedProcess member =
+        LoggedProcess.start(
+            List.of(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
                 "-Xmx256m",
                 "-XX:+ExitOnOutOfMemoryError",
@@ -36,14 +37,9 @@ final class SmallHeap implements AutoCloseable {
                 System.getProperty("java.class.path"),
                 SmallHeapMember.class.getName(),
                 directory.resolve("m1").toString(),
-                port.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("log").toFile())
-            .start();
-    Eventually.within(
-        Duration.ofSeconds(60),
-        () -> "the member has not started",
-        () -> Files.exists(port) || !member.isAlive());
+                port.toString()),
+            directory.resolve("log"));
+    member.await(Duration.ofSeconds(60), "the member has started", () -> Files.exists(port));
     return new SmallHeap(member, Integer.parseInt(Files.readString(port)));
   }
 
@@ -60,11 +56,8 @@ final class SmallHeap implements AutoCloseable {
   }
 
   @Override
-  public void close() throws InterruptedException {
+  public void close() {
     channel.shutdownNow();
-    member.destroy();
-    if (!member.waitFor(20, TimeUnit.SECONDS)) {
-      member.destroyForcibly();
-    }
+    member.stop();
   }
 }

@@ -19,15 +19,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// A disk in memory that can stop before any of its events, and tells what would be on it then.
+/// A disk in memory that can stop before any of its events, or fail one, and tells what would be on
+/// it then. Several threads may use it.
 ///
 /// A crash of the program leaves everything that was written; one of the machine leaves what was
 /// forced, and as much of the rest as chance decides: of each file the first writes, the last of
 /// them cut at a sector; of each directory the first names.
 public final class CrashDisk implements Disk {
   private static final int SECTOR = 512;
+
+  /// What a file that is mapped may grow to: mapped memory cannot move.
+  private static final int MAPPED_BYTES = 4 << 20;
 
   /// What is left after a crash.
   public enum Crash {
@@ -46,7 +51,11 @@ public final class CrashDisk implements Disk {
   }
 
   private static final class Inode {
-    byte[] bytes = new byte[0];
+    volatile byte[] bytes = new byte[0];
+
+    /// The same bytes, from the first time on that somebody maps them.
+    MemorySegment mapped = MemorySegment.NULL;
+
     byte[] durable = new byte[0];
     final List<Change> pending = new ArrayList<>();
     boolean locked;
@@ -71,39 +80,53 @@ public final class CrashDisk implements Disk {
   private final TreeMap<Path, Inode> files = new TreeMap<>();
   private final TreeMap<Path, Inode> durableFiles = new TreeMap<>();
   private final Set<Path> directories = new HashSet<>();
-  private final Map<Path, List<Runnable>> pendingNames = new TreeMap<>();
+  private final Map<Path, List<Consumer<Map<Path, Inode>>>> pendingNames = new TreeMap<>();
   private int events;
   private int forces;
   private int stopBefore = Integer.MAX_VALUE;
+  private int failAt = Integer.MAX_VALUE;
 
-  public int eventCount() {
+  /// {@return a disk with nothing but the directory of that file}
+  public static CrashDisk around(Path file) {
+    CrashDisk disk = new CrashDisk();
+    disk.createDirectories(file.getParent());
+    return disk;
+  }
+
+  public synchronized int eventCount() {
     return events;
   }
 
   /// {@return how often a file was synchronized}
-  public int forceCount() {
+  public synchronized int forceCount() {
     return forces;
   }
 
-  public void stopBefore(int event) {
+  public synchronized void stopBefore(int event) {
     stopBefore = event;
   }
 
+  /// Lets one event fail, and none after it.
+  public void failAt(int event) {
+    failAt = event;
+  }
+
   /// {@return the disk after a crash now}
-  public CrashDisk after(Crash crash, RandomGenerator random) {
+  public synchronized CrashDisk after(Crash crash, RandomGenerator random) {
     CrashDisk next = new CrashDisk();
     next.directories.addAll(directories);
     if (crash == Crash.OF_THE_PROGRAM) {
       files.forEach((path, inode) -> next.put(path, inode.bytes));
       return next;
     }
+    Map<Path, Inode> named = new TreeMap<>(durableFiles);
     if (crash == Crash.OF_THE_MACHINE_LOSING_SOME) {
-      for (List<Runnable> names : pendingNames.values()) {
+      for (List<Consumer<Map<Path, Inode>>> names : pendingNames.values()) {
         int kept = random.nextInt(names.size() + 1);
-        names.subList(0, kept).forEach(Runnable::run);
+        names.subList(0, kept).forEach(name -> name.accept(named));
       }
     }
-    durableFiles.forEach(
+    named.forEach(
         (path, inode) ->
             next.put(
                 path,
@@ -148,10 +171,12 @@ public final class CrashDisk implements Disk {
     if (events >= stopBefore) {
       throw new PowerCut();
     }
-    events++;
+    if (events++ == failAt) {
+      throw new IOException("no space left on device");
+    }
   }
 
-  private void name(Path path, Runnable durably) {
+  private void name(Path path, Consumer<Map<Path, Inode>> durably) {
     pendingNames.computeIfAbsent(path.getParent(), _ -> new ArrayList<>()).add(durably);
   }
 
@@ -168,29 +193,29 @@ public final class CrashDisk implements Disk {
   }
 
   @Override
-  public DiskFile openRead(Path path) throws IOException {
+  public synchronized DiskFile openRead(Path path) throws IOException {
     return new MemoryFile(path, require(path));
   }
 
   @Override
-  public DiskFile openWrite(Path path) throws IOException {
+  public synchronized DiskFile openWrite(Path path) throws IOException {
     return new MemoryFile(path, require(path));
   }
 
   @Override
-  public DiskFile create(Path path) throws IOException {
+  public synchronized DiskFile create(Path path) throws IOException {
     if (files.containsKey(key(path))) {
       throw new FileAlreadyExistsException(path.toString());
     }
     event();
     Inode inode = new Inode();
     files.put(key(path), inode);
-    name(key(path), () -> durableFiles.put(key(path), inode));
+    name(key(path), durable -> durable.put(key(path), inode));
     return new MemoryFile(path, inode);
   }
 
   @Override
-  public FileKind kind(Path path) {
+  public synchronized FileKind kind(Path path) {
     if (directories.contains(key(path))) {
       return FileKind.DIRECTORY;
     }
@@ -198,7 +223,7 @@ public final class CrashDisk implements Disk {
   }
 
   @Override
-  public List<Path> list(Path directory) throws IOException {
+  public synchronized List<Path> list(Path directory) throws IOException {
     if (!directories.contains(key(directory))) {
       throw new NoSuchFileException(directory.toString());
     }
@@ -212,14 +237,14 @@ public final class CrashDisk implements Disk {
   }
 
   @Override
-  public void createDirectories(Path directory) {
+  public synchronized void createDirectories(Path directory) {
     for (Path at = key(directory); at != null; at = at.getParent()) {
       directories.add(at);
     }
   }
 
   @Override
-  public void rename(Path from, Path to) throws IOException {
+  public synchronized void rename(Path from, Path to) throws IOException {
     if (exists(to)) {
       throw new FileAlreadyExistsException(to.toString());
     }
@@ -228,7 +253,7 @@ public final class CrashDisk implements Disk {
 
   /// A directory moves at once and durably: only new members do that, before their first promise.
   @Override
-  public void replace(Path from, Path to) throws IOException {
+  public synchronized void replace(Path from, Path to) throws IOException {
     event();
     if (directories.remove(key(from))) {
       directories.add(key(to));
@@ -248,32 +273,32 @@ public final class CrashDisk implements Disk {
     files.put(key(to), inode);
     name(
         key(to),
-        () -> {
-          durableFiles.remove(key(from));
-          durableFiles.put(key(to), inode);
+        durable -> {
+          durable.remove(key(from));
+          durable.put(key(to), inode);
         });
   }
 
   @Override
-  public void delete(Path path) throws IOException {
+  public synchronized void delete(Path path) throws IOException {
     if (files.containsKey(key(path))) {
       event();
       files.remove(key(path));
-      name(key(path), () -> durableFiles.remove(key(path)));
+      name(key(path), durable -> durable.remove(key(path)));
     }
   }
 
   @Override
-  public void forceDirectory(Path directory) throws IOException {
+  public synchronized void forceDirectory(Path directory) throws IOException {
     event();
-    List<Runnable> names = pendingNames.remove(key(directory));
+    List<Consumer<Map<Path, Inode>>> names = pendingNames.remove(key(directory));
     if (names != null) {
-      names.forEach(Runnable::run);
+      names.forEach(name -> name.accept(durableFiles));
     }
   }
 
   @Override
-  public void deleteTree(Path root) {
+  public synchronized void deleteTree(Path root) {
     directories.remove(key(root));
     files.keySet().removeIf(path -> path.startsWith(key(root)));
     durableFiles.keySet().removeIf(path -> path.startsWith(key(root)));
@@ -290,9 +315,19 @@ public final class CrashDisk implements Disk {
     }
 
     private void change(Change change) throws IOException {
-      event();
-      inode.bytes = change.apply(inode.bytes, Integer.MAX_VALUE);
-      inode.pending.add(change);
+      synchronized (CrashDisk.this) {
+        event();
+        int before = inode.bytes.length;
+        inode.bytes = change.apply(inode.bytes, Integer.MAX_VALUE);
+        inode.pending.add(change);
+        if (inode.mapped.byteSize() > 0) {
+          inode.mapped.asSlice(change.offset()).copyFrom(MemorySegment.ofArray(change.bytes()));
+          inode
+              .mapped
+              .asSlice(inode.bytes.length, Math.max(0, before - inode.bytes.length))
+              .fill((byte) 0);
+        }
+      }
     }
 
     @Override
@@ -307,11 +342,12 @@ public final class CrashDisk implements Disk {
 
     @Override
     public int read(ByteBuffer target, long offset) {
-      if (offset >= inode.bytes.length) {
+      byte[] bytes = inode.bytes;
+      if (offset >= bytes.length) {
         return -1;
       }
-      int count = (int) Math.min(target.remaining(), inode.bytes.length - offset);
-      target.put(inode.bytes, (int) offset, count);
+      int count = (int) Math.min(target.remaining(), bytes.length - offset);
+      target.put(bytes, (int) offset, count);
       return count;
     }
 
@@ -331,10 +367,12 @@ public final class CrashDisk implements Disk {
 
     @Override
     public void forceData() throws IOException {
-      event();
-      forces++;
-      inode.durable = inode.bytes;
-      inode.pending.clear();
+      synchronized (CrashDisk.this) {
+        event();
+        forces++;
+        inode.durable = inode.bytes;
+        inode.pending.clear();
+      }
     }
 
     @Override
@@ -343,8 +381,15 @@ public final class CrashDisk implements Disk {
     }
 
     @Override
+    @SuppressWarnings("restricted") // A part of memory that this process holds anyway.
     public MemorySegment map(long offset, long size, Arena arena) {
-      return MemorySegment.ofArray(inode.bytes).asSlice(offset, size);
+      synchronized (CrashDisk.this) {
+        if (inode.mapped.byteSize() == 0) {
+          inode.mapped = Arena.ofAuto().allocate(MAPPED_BYTES);
+          inode.mapped.copyFrom(MemorySegment.ofArray(inode.bytes));
+        }
+        return inode.mapped.asSlice(offset, size).reinterpret(arena, _ -> {}).asReadOnly();
+      }
     }
 
     @Override

@@ -7,7 +7,8 @@ import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.RaftSnapshot;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.server.state.MappedDisk.Left;
+import io.fireweed.server.log.CrashDisk;
+import io.fireweed.server.log.CrashDisk.Crash;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,11 +38,11 @@ class InstallCrashPropertyTest {
         random -> {
           Scenario scenario = new Scenario(random);
           for (int cut = 0; cut <= scenario.events; cut++) {
-            for (Left left : Left.values()) {
-              MappedDisk disk = scenario.prepared();
-              disk.cutBefore(cut);
+            for (Crash crash : Crash.values()) {
+              CrashDisk disk = scenario.prepared();
+              disk.stopBefore(cut);
               boolean _ = scenario.install(disk);
-              scenario.requireNextStart(disk.after(left, random), "cut " + cut + ", " + left);
+              scenario.requireNextStart(disk.after(crash, random), "cut " + cut + ", " + crash);
             }
           }
         });
@@ -54,10 +55,11 @@ class InstallCrashPropertyTest {
         random -> {
           Scenario scenario = new Scenario(random);
           for (int failed = 0; failed < scenario.events; failed++) {
-            MappedDisk disk = scenario.prepared();
+            CrashDisk disk = scenario.prepared();
             disk.failAt(failed);
             boolean _ = scenario.install(disk);
-            scenario.requireNextStart(disk.after(Left.NOTHING, random), "failure " + failed);
+            scenario.requireNextStart(
+                disk.after(Crash.OF_THE_MACHINE_LOSING_ALL, random), "failure " + failed);
           }
         });
   }
@@ -67,7 +69,7 @@ class InstallCrashPropertyTest {
     private final Random random;
     private final List<Entry> entries;
     private final DbContent expected;
-    private final MappedDisk prepared = new MappedDisk();
+    private final CrashDisk prepared = CrashDisk.around(DB);
     private final RaftSnapshot snapshot;
     private final int events;
 
@@ -79,22 +81,22 @@ class InstallCrashPropertyTest {
         member.apply(entries.subList(0, BEHIND));
         member.flush();
       }
-      try (LiveState leader = open(new MappedDisk())) {
+      try (LiveState leader = open(CrashDisk.around(DB))) {
         leader.apply(entries.subList(0, SNAPSHOT));
         this.snapshot = ReceivedFile.send(leader, prepared, DB);
       }
-      MappedDisk whole = prepared();
+      CrashDisk whole = prepared();
       assertThat(install(whole)).isTrue();
       this.events = whole.eventCount();
       requireNextStart(whole, "nothing happened");
     }
 
-    MappedDisk prepared() {
-      return prepared.after(Left.EVERYTHING, random);
+    CrashDisk prepared() {
+      return prepared.after(Crash.OF_THE_PROGRAM, random);
     }
 
     /// {@return whether the disk held out}
-    boolean install(MappedDisk disk) {
+    boolean install(CrashDisk disk) {
       try (LiveState member = open(disk)) {
         member.install(snapshot);
         assertThat(member.appliedIndex()).isEqualTo(SNAPSHOT);
@@ -105,7 +107,7 @@ class InstallCrashPropertyTest {
     }
 
     /// Starts with a log that begins after the snapshot, and applies the rest.
-    void requireNextStart(MappedDisk disk, String after) throws IOException {
+    void requireNextStart(CrashDisk disk, String after) throws IOException {
       assertThat(ReceivedDb.settle(disk, DB, Optional.of(snapshot)).index()).isEqualTo(SNAPSHOT);
       try (LiveState member = open(disk)) {
         assertThat(member.appliedIndex()).as(after).isEqualTo(SNAPSHOT);
@@ -120,7 +122,7 @@ class InstallCrashPropertyTest {
     }
   }
 
-  private static LiveState open(MappedDisk disk) throws IOException {
+  private static LiveState open(CrashDisk disk) throws IOException {
     return LiveState.openStepped(
         disk, DB, DbContent.RULES, _ -> Bytes.ofUtf8("hash"), OPTIONS, () -> 0);
   }

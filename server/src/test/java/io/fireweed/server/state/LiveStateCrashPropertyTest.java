@@ -8,7 +8,8 @@ import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.server.state.MappedDisk.Left;
+import io.fireweed.server.log.CrashDisk;
+import io.fireweed.server.log.CrashDisk.Crash;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,18 +36,18 @@ class LiveStateCrashPropertyTest {
           long seed = random.nextLong();
           List<Entry> entries = entries(seed);
           DbContent expected = DbContent.replayed(work.resolve("replayed"), entries);
-          MappedDisk whole = new MappedDisk();
+          CrashDisk whole = CrashDisk.around(DB);
           assertThat(run(whole, entries, seed)).isTrue();
           assertThat(DbContent.of(whole, DB)).isEqualTo(expected);
           int created = created();
           for (int cut = created; cut < whole.eventCount(); cut++) {
-            MappedDisk disk = new MappedDisk();
-            disk.cutBefore(cut);
+            CrashDisk disk = CrashDisk.around(DB);
+            disk.stopBefore(cut);
             run(disk, entries, seed);
-            for (Left left : Left.values()) {
-              MappedDisk after = disk.after(left, random);
+            for (Crash crash : Crash.values()) {
+              CrashDisk after = disk.after(crash, random);
               assertThat(run(after, entries, seed + 1)).isTrue();
-              assertThat(DbContent.of(after, DB)).as("cut %d, %s", cut, left).isEqualTo(expected);
+              assertThat(DbContent.of(after, DB)).as("cut %d, %s", cut, crash).isEqualTo(expected);
             }
           }
         });
@@ -60,13 +61,13 @@ class LiveStateCrashPropertyTest {
           long seed = random.nextLong();
           List<Entry> entries = entries(seed);
           DbContent expected = DbContent.replayed(work.resolve("replayed"), entries);
-          MappedDisk whole = new MappedDisk();
+          CrashDisk whole = CrashDisk.around(DB);
           assertThat(run(whole, entries, seed)).isTrue();
           for (int failed = created(); failed < whole.eventCount(); failed++) {
-            MappedDisk disk = new MappedDisk();
+            CrashDisk disk = CrashDisk.around(DB);
             disk.failAt(failed);
             run(disk, entries, seed);
-            MappedDisk after = disk.after(Left.NOTHING, random);
+            CrashDisk after = disk.after(Crash.OF_THE_MACHINE_LOSING_ALL, random);
             assertThat(run(after, entries, seed + 1)).isTrue();
             assertThat(DbContent.of(after, DB)).as("failure %d", failed).isEqualTo(expected);
           }
@@ -76,14 +77,14 @@ class LiveStateCrashPropertyTest {
   @Test
   void whenTheDiskFailsApplyingAndWaitingFailButReadingGoesOn() throws Exception {
     List<Entry> entries = entries(7);
-    MappedDisk disk = new MappedDisk();
+    CrashDisk disk = CrashDisk.around(DB);
     try (LiveState state = open(disk)) {
       state.apply(entries.subList(0, 50));
-      disk.cutBefore(disk.eventCount());
+      disk.stopBefore(disk.eventCount());
       assertThatThrownBy(state::flush).isInstanceOf(IOException.class);
       assertThatThrownBy(() -> state.apply(entries.subList(50, 60)))
           .isInstanceOf(UnavailableException.class)
-          .hasMessageContaining("no space left on device");
+          .hasMessageContaining("power cut");
       assertThatThrownBy(state::flush).isInstanceOf(UnavailableException.class);
       assertThat(state.appliedIndex()).isEqualTo(50);
       long live = state.look(tables -> tables.keys().index().liveKeys());
@@ -98,19 +99,19 @@ class LiveStateCrashPropertyTest {
 
   /// {@return events until a new db is there, whole}
   private static int created() throws IOException {
-    MappedDisk disk = new MappedDisk();
+    CrashDisk disk = CrashDisk.around(DB);
     open(disk).close();
     return disk.eventCount();
   }
 
-  private static LiveState open(MappedDisk disk) throws IOException {
+  private static LiveState open(CrashDisk disk) throws IOException {
     StateOptions options =
         new StateOptions(Duration.ofHours(1), 1_000_000, 3, Duration.ZERO, Durability.EACH_COMMIT);
     return LiveState.open(disk, DB, DbContent.RULES, _ -> Bytes.ofUtf8("hash"), options);
   }
 
   /// Applies what the db does not reflect yet. {@return whether the disk held out}
-  private static boolean run(MappedDisk disk, List<Entry> entries, long seed) {
+  private static boolean run(CrashDisk disk, List<Entry> entries, long seed) {
     Random random = new Random(seed);
     try (LiveState state = open(disk)) {
       int at = (int) state.durableIndex();

@@ -6,6 +6,7 @@ import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.server.log.CrashDisk;
 import io.fireweed.server.state.Upkeep.KeyspaceHash;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class SteppedStateTest {
   @Test
   void aCommitIsDueWhenTheIntervalIsOverAndNotBefore() throws IOException {
     List<Entry> entries = RandomRequests.ofMember(new Random(1), 5, 3);
-    try (LiveState state = open(new MappedDisk(), StateOptions.DEFAULT)) {
+    try (LiveState state = open(CrashDisk.around(DB), StateOptions.DEFAULT)) {
       assertThat(state.step()).isEqualTo(Long.MAX_VALUE);
       now = 5 * MILLI;
       state.apply(entries);
@@ -48,7 +49,7 @@ class SteppedStateTest {
   @Test
   void whoWaitsDoesTheWork() throws IOException {
     List<Entry> entries = RandomRequests.ofMember(new Random(2), 5, 200);
-    try (LiveState state = open(new MappedDisk(), StateOptions.DEFAULT)) {
+    try (LiveState state = open(CrashDisk.around(DB), StateOptions.DEFAULT)) {
       state.apply(entries);
       assertThat(state.flush()).isEqualTo(200);
       assertThat(state.hashKv(0).currentRevision()).isEqualTo(state.revision());
@@ -62,8 +63,8 @@ class SteppedStateTest {
         4,
         random -> {
           long seed = random.nextLong();
-          MappedDisk one = new MappedDisk();
-          MappedDisk other = new MappedDisk();
+          CrashDisk one = CrashDisk.around(DB);
+          CrashDisk other = CrashDisk.around(DB);
           assertThat(drive(one, new Random(seed))).isEqualTo(drive(other, new Random(seed)));
           assertThat(one.eventCount()).isEqualTo(other.eventCount());
           assertThat(DbContent.of(one, DB)).isEqualTo(DbContent.of(other, DB));
@@ -71,7 +72,7 @@ class SteppedStateTest {
   }
 
   /// {@return what was durable at each step}
-  private List<Long> drive(MappedDisk disk, Random random) throws IOException {
+  private List<Long> drive(CrashDisk disk, Random random) throws IOException {
     List<Entry> entries = RandomRequests.ofMember(random, 8, 300);
     List<Long> durable = new ArrayList<>();
     now = 0;
@@ -102,8 +103,8 @@ class SteppedStateTest {
     now = 0;
     int compared = 0;
     Map<List<Long>, Integer> noted = new HashMap<>();
-    try (LiveState one = open(new MappedDisk(), few(random));
-        LiveState other = open(new MappedDisk(), few(random))) {
+    try (LiveState one = open(CrashDisk.around(DB), few(random));
+        LiveState other = open(CrashDisk.around(DB), few(random))) {
       for (int at = 0; at < entries.size(); at += 10) {
         for (LiveState state : List.of(one, other)) {
           state.apply(entries.subList(at, at + 10));
@@ -143,7 +144,7 @@ class SteppedStateTest {
         Durability.EACH_COMMIT);
   }
 
-  private LiveState open(MappedDisk disk, StateOptions options) throws IOException {
+  private LiveState open(CrashDisk disk, StateOptions options) throws IOException {
     return LiveState.openStepped(
         disk, DB, DbContent.RULES, _ -> Bytes.ofUtf8("hash"), options, () -> now);
   }
