@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.RecordingDisk;
 import io.fireweed.format.fault.CorruptException;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The power fails, or the disk does, at every point of a series of commits.
 class DbCrashPropertyTest {
-  private static final int ROUNDS = 4;
+  private static final int ROUNDS = TestTier.rounds(1, 4);
   private static final int COMMITS = 10;
   private static final int CHOICES = 4;
 

@@ -3,6 +3,7 @@ package io.fireweed.format.bbolt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Random transactions against a model.
 class DbPropertyTest {
-  private static final int ROUNDS = 5;
+  private static final int ROUNDS = TestTier.rounds(2, 5);
   private static final int STEPS = 40;
   private static final int MAX_READERS = 3;
 

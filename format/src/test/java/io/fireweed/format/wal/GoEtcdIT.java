@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
@@ -75,6 +76,7 @@ class GoEtcdIT {
   }
 
   @Test
+  @Slow
   void weReadTheLogOfARunningEtcdAcrossACut() throws Exception {
     Path dataDir = temporary.resolve("s1");
     MemberDir member = MemberDir.of(dataDir);

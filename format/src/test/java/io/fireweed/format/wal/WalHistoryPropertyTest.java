@@ -2,6 +2,7 @@ package io.fireweed.format.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// list in memory. One seed alone: `./dev quick format WalHistoryPropertyTest -Dseed=N`.
 class WalHistoryPropertyTest {
   private static final WalMetadata METADATA = new WalMetadata(7, 8);
-  private static final int SEEDS = 40;
+  private static final int SEEDS = TestTier.rounds(10, 40);
   private static final int DAMAGES = 25;
 
   private final Disk disk = new LocalDisk();

@@ -10,6 +10,7 @@ import io.fireweed.archive.capture.GuardedSnapshot;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
@@ -89,6 +90,7 @@ class HarmIT {
   }
 
   @Test
+  @Slow
   void memberNeedNotCutAResponseOfSomeMegabytesIntoFragments() throws IOException {
     saver.backup();
     IntStream.range(0, 3).forEach(_ -> site.client().put("a", "v".repeat(1 << 20)));
@@ -106,6 +108,7 @@ class HarmIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Slow
   void largeRevisionIsReadOnce(boolean isInABase) throws IOException {
     putKeys(2000, 10);
     saver.backup();
@@ -127,6 +130,7 @@ class HarmIT {
   }
 
   @Test
+  @Slow
   void otherClusterIsNoticedAtALargeRevisionToo() throws IOException {
     saver.client = ClientOptions.of(site.urls().getFirst());
     putKeys(2000, 10);
@@ -142,6 +146,7 @@ class HarmIT {
   }
 
   @Test
+  @Slow
   void deletionOfVeryManyKeysIsNotAskedForInFragments() throws IOException {
     putKeys(12_000, 800);
     saver.backup();
@@ -171,6 +176,7 @@ class HarmIT {
 
   /// A compaction makes room that the new rows take, so that the db does not grow.
   @Test
+  @Slow
   void manyBytesBehindAreReadFromASnapshotAlsoIfTheDbHasNotGrown() throws IOException {
     saver.client = ClientOptions.of(site.urls().getFirst());
     saver.backup();
@@ -200,6 +206,7 @@ class HarmIT {
   }
 
   @Test
+  @Slow
   void manyNewLeasesAreReadFromASnapshot() throws IOException {
     saver.backup();
     site.grant(2500, 900);

@@ -72,6 +72,7 @@ class MembersIT {
   }
 
   @Test
+  @Slow
   void followerIsPreferredAndAFrozenOneIsPassedOver() throws IOException {
     assertThat(backupWithLeader(0).isProven()).isTrue();
     assertThat(saver.head().baseMember()).isEqualTo(site.id(1));
@@ -111,6 +112,7 @@ class MembersIT {
   }
 
   @Test
+  @Slow
   void memberWithADamagedDbIsNamed() throws IOException {
     site.change(0, rows -> rows.delete(RevisionKey.put(Revision.of(2)).encode()));
 
@@ -124,6 +126,7 @@ class MembersIT {
   }
 
   @Test
+  @Slow
   void memberDoesNotProveTheRowsThatItGave() throws IOException {
     String history = backupWithLeader(0).history();
     put("c");
@@ -141,6 +144,7 @@ class MembersIT {
   }
 
   @Test
+  @Slow
   void hashOfOneCorruptMemberIsNotHeldAgainstTheOthers() throws IOException {
     put("c");
     String history = backupWithLeader(2).history();
@@ -153,6 +157,7 @@ class MembersIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Slow
   void memberThatLostItsLastWriteIsNeitherANewHistoryNorNow(boolean wasSaved) throws IOException {
     String history = backupWithLeader(2).history();
     long last = wasSaved ? 3 : put("c");

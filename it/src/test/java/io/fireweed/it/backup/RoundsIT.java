@@ -2,6 +2,7 @@ package io.fireweed.it.backup;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.fixtures.TestTier;
@@ -10,19 +11,16 @@ import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// 20 seeded rounds against three members of Go's etcd; 120 with `-Dslow=true`.
+/// Five seeded rounds against three members of Go's etcd; 120 with `-Dslow=true`.
 ///
 /// `-Dtrouble=PATTERN` plays only some.
 class RoundsIT {
@@ -34,21 +32,16 @@ class RoundsIT {
 
   @ParameterizedTest
   @EnumSource
+  @GateCases({2, 3, 7, 9})
   void onEtcd34EveryPointIsTheModelOrRefusedForACause(Trouble trouble) throws IOException {
     play(Kind.GO_3_4, trouble);
   }
 
   @ParameterizedTest
-  @MethodSource
+  @EnumSource
+  @GateCases(1)
   void onEtcd35Too(Trouble trouble) throws IOException {
     play(Kind.GO_3_5, trouble);
-  }
-
-  /// Every check has those in which the release matters.
-  static Set<Trouble> onEtcd35Too() {
-    return TestTier.isSlow()
-        ? EnumSet.allOf(Trouble.class)
-        : EnumSet.range(Trouble.LEADERS_CHANGE, Trouble.EQUAL_IDS);
   }
 
   private static void play(Kind kind, Trouble trouble) throws IOException {

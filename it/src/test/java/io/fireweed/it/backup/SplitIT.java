@@ -153,6 +153,7 @@ class SplitIT {
   }
 
   @Test
+  @Slow
   void memberThatBeganAClusterOfItsOwnIsAnAlarmAndTheOthersAreSaved() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
       Saver all = machine("all", site.urls().reversed());

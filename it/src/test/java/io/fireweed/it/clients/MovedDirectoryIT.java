@@ -3,6 +3,7 @@ package io.fireweed.it.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.HashKVResponse;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A data directory that goes from an etcd to our member, and back.
+@Slow
 class MovedDirectoryIT {
   @TempDir Path temporary;
 

@@ -9,6 +9,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Subject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A member that is stopped as service managers stop it, and started again: clients go on with what
 /// they had, as after a crash. Their libraries take any end of a stream for final, but one that
 /// says that the member cannot be reached.
+@Slow
 class PlannedRestartIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

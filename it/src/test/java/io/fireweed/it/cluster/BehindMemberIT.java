@@ -7,6 +7,7 @@ import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.served.Ask;
@@ -46,6 +47,7 @@ class BehindMemberIT {
 
   @ParameterizedTest
   @MethodSource("pairs")
+  @GateCases(2)
   void whoWasAwayAndWhoIsNewComeBySnapshot(List<Kind> pair) {
     Kind sender = pair.getFirst();
     Kind receiver = pair.getLast();

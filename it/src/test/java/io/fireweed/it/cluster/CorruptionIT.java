@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// One letter of a value is changed in one member's db, and each of the three checks finds it.
+@Slow
 class CorruptionIT {
   private static final String WRITTEN = "a value as it was written";
   private static final String ALTERED = "a value as it was wrItten";
@@ -43,7 +44,6 @@ class CorruptionIT {
 
   @ParameterizedTest
   @MethodSource("roles")
-  @Slow
   void everyCheckFindsAnAlteredValue(List<Kind> roles) throws IOException {
 
     List<Kind> kinds = new ArrayList<>(roles);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster that began at 3.7 goes down release by release, until Go's 3.5 takes its directories.
+@Slow
 class DowngradeIT {
   @TempDir Path temporary;
 
@@ -48,7 +49,6 @@ class DowngradeIT {
   }
 
   @Test
-  @Slow
   void aCancelledDowngradeIsTakenBack() {
     try (Cluster cluster = Cluster.found(temporary, List.of(OURS), "--downgrade-check-time=1h")) {
       Member member = cluster.members().getFirst();

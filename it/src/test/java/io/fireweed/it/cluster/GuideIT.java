@@ -8,6 +8,7 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.client.RangeQuery;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// etcd's guide to disaster recovery, to its last line, with the programs of one project alone.
+@Slow
 class GuideIT {
   private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
 

@@ -6,6 +6,7 @@ import static io.fireweed.it.cluster.Kind.GO_3_7;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
@@ -43,6 +44,7 @@ class KilledClusterIT {
 
   @ParameterizedTest
   @MethodSource("splits")
+  @GateCases(2)
   void clusterKeepsWhatItAcknowledged(List<Kind> kinds) {
     SeededRandom.check(1, random -> live(kinds, random));
   }

@@ -3,6 +3,7 @@ package io.fireweed.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// A member of ours whose directory is gone has forgotten its votes: it is not let back, whatever
 /// it is told of the cluster, until it comes as a new member.
+@Slow
 class LostDirectoryIT {
   @TempDir Path temporary;
 

@@ -3,6 +3,7 @@ package io.fireweed.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Directories where they do not belong, as they come about when somebody restores machines by hand
 /// at night.
+@Slow
 class MisplacedDirectoryIT {
   @TempDir Path temporary;
 

@@ -3,6 +3,7 @@ package io.fireweed.it.cluster;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.conformance.Authority;
 import io.fireweed.it.served.OurPrograms;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Hosts with names as Docker and people give them, which `java.net.URI` and the JDK's TLS refuse:
 /// in the URLs of members and clients, in certificates and in the greetings of TLS.
+@Slow
 class NamedHostsIT {
   private static final int HEAP_MEBIBYTES = 128;
 

@@ -5,6 +5,7 @@ import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Etcd 3.7 ends at what members of 3.4 and 3.5 write into the log. Once those have gone, whoever
 /// joins is not sent it.
+@Slow
 class OldEntriesIT {
   @TempDir Path temporary;
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whose certificates members of both kinds take, and how they get new ones while they run.
+@Slow
 class PeerCertificatesIT {
   @TempDir Path temporary;
 
@@ -68,7 +69,6 @@ class PeerCertificatesIT {
 
   /// Trap 15.
   @Test
-  @Slow
   void whoIsRefusedForItsAddressSaysWhereToLook() throws IOException {
 
     Authority authority = Authority.create(temporary, "peers");

@@ -3,6 +3,7 @@ package io.fireweed.it.cluster;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.conformance.Authority;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Members of both kinds that show each other certificates, whoever calls and whoever leads.
+@Slow
 class PeerTlsIT {
   @TempDir Path temporary;
 

@@ -12,6 +12,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.Disk;
@@ -112,6 +113,7 @@ class RecoveredMemberIT {
   }
 
   @Test
+  @Slow
   void bothKindsOfJoinerFollowALeaderThatTheyDoNotKnowButOnlyOnce() throws Exception {
     build(0, founderId(0), "hello", "m1");
     open(0);
@@ -147,6 +149,7 @@ class RecoveredMemberIT {
   }
 
   @Test
+  @Slow
   void membersThatDifferStayUnreadyUntilTheMarkIsDeleted() throws Exception {
     founders = founders(2);
     build(0, founderId(0), "hello", "m1", "m2");
@@ -173,6 +176,7 @@ class RecoveredMemberIT {
   }
 
   @Test
+  @Slow
   void doctorAndSalvagePassOverWhatARecoveryLeaves() throws IOException {
     build(0, founderId(0), "hello", "m1");
     for (String verb : List.of("doctor", "salvage --output=" + work.resolve("out.db"))) {

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,6 +46,7 @@ class RestoredClusterIT {
 
   @ParameterizedTest
   @MethodSource("origins")
+  @GateCases(3)
   void membersOfOneSnapshotFindEachOther(Origin origin) {
     EtcdPrograms tool = origin.restorer().programs();
     List<Kind> kinds = origin.members();
@@ -78,6 +81,7 @@ class RestoredClusterIT {
   /// rows of the one that took its place.
   @ParameterizedTest
   @MethodSource("replaced")
+  @Slow
   void whoWasReplacedIsBackAfterARestoreForTheFounders(Kind lost, Kind first) {
     Path snapshot = temporary.resolve("replaced.db");
     ClusterPlan founders;

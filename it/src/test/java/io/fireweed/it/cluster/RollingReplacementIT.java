@@ -4,6 +4,7 @@ import static io.fireweed.it.cluster.Kind.GO_3_5;
 import static io.fireweed.it.cluster.Kind.GO_3_7;
 import static io.fireweed.it.cluster.Kind.OURS;
 
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
@@ -49,6 +50,7 @@ class RollingReplacementIT {
   /// only the slow tests go it.
   @ParameterizedTest
   @MethodSource("pairs")
+  @Slow
   void membersAreReplacedByEmptyOnes(Kind etcd, Kind other) {
     replaceAll(
         etcd,

@@ -28,13 +28,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Ours and Go's members find each other by SRV records, in namespaces where the test's name server
 /// is the machine's and loopback is the only network.
+@Slow
 class SrvDiscoveryIT {
   @TempDir Path work;
 
   /// 3.4.23 does not start without records for TLS.
   @ParameterizedTest
   @CsvSource({"_etcd-server, GO_3_5", "_etcd-server-ssl, GO_3_4"})
-  @Slow
   void membersOfAllKindsAgreeOnTheCluster(String service, Kind third) throws Exception {
 
     OwnNames names = OwnNames.assume(work, "127.0.0.1 localhost m1.a.test m2.a.test m3.a.test\n");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.WatchStream;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// One member of three is left, and was started again: it elects nobody, and still gives out what
 /// it has, which a survivor of Go's does not.
+@Slow
 class SurvivorIT {
   @TempDir Path temporary;
 

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Fixtures;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Subject;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -68,6 +70,7 @@ class DrillCommandIT {
   }
 
   @Test
+  @Slow
   void withoutAnythingElseOurOwnMembersAreLostAndBroughtBack() throws IOException {
     Path etcd = Subject.OURS.programs().etcd();
     List<String> command = new ArrayList<>(command("--load=1s"));
@@ -86,6 +89,7 @@ class DrillCommandIT {
   }
 
   @Test
+  @Slow
   void jsonTellsEveryStep() {
     ProgramRun run = drill("--etcd=none", "-w", "json");
     assertThat(run.exitCode()).as("%s", run).isZero();
@@ -101,6 +105,7 @@ class DrillCommandIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
+  @GateCases(2)
   void withEtcdEverythingIsProven(String release) throws IOException {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     ProgramRun run = drill("--etcd=" + programs.etcd(), "--load=1s");
@@ -113,6 +118,7 @@ class DrillCommandIT {
   }
 
   @Test
+  @Slow
   void whatIsKeptCanBeUsed() throws IOException {
     ProgramRun run = drill("--etcd=none", "--keep");
     assertThat(run.exitCode()).as("%s", run).isZero();
@@ -154,6 +160,7 @@ class DrillCommandIT {
   }
 
   @Test
+  @Slow
   void aFullDiskLeavesNothing() throws IOException {
     ProgramRun mount =
         ProgramRun.of(
@@ -174,6 +181,7 @@ class DrillCommandIT {
   /// The moment is that in which the members have been started, and others around it.
   @ParameterizedTest
   @ValueSource(longs = {-400, -100, 0, 100, 300, 1000})
+  @Slow
   void anInterruptedDrillLeavesNoProcessAndNoDirectory(long millisAfterStart) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     List<String> command = command("--etcd=" + programs.etcd());
@@ -201,6 +209,7 @@ class DrillCommandIT {
   }
 
   @Test
+  @Slow
   void aKilledDrillLeavesNoProcess() throws Exception {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     Process process =

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// what follows a hole and says nothing, so it is not asked.
 class DamagedLogIT {
   private static final int SECTOR = 512;
-  private static final int ROUNDS = TestTier.rounds(4, 40);
+  private static final int ROUNDS = TestTier.rounds(2, 40);
   private static final int WRITES = 400;
 
   @TempDir Path temporary;

@@ -3,6 +3,7 @@ package io.fireweed.it.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// The log holds the term and the vote, the durable mark how far the log goes. A member that forgot
 /// them could vote twice: it does not start, or starts with all it knew and in a later term.
+@Slow
 class ForgottenVoteIT {
   /// What happens to a file.
   enum Damage {

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.PutRequest;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.TestTier;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A member whose disk has no more space, or room for no more files; then it grows. An etcd 3.5
 /// does not always find its way back, so none is asked.
@@ -33,16 +34,9 @@ class FullMemberIT {
 
   @TempDir Path temporary;
 
-  static List<String> sizes() {
-    return TestTier.isSlow() ? List.of("66m", "75m", "90m", "140m") : List.of("66m", "90m");
-  }
-
-  static List<Integer> files() {
-    return TestTier.isSlow() ? List.of(4, 8, 10, 12) : List.of(4, 10);
-  }
-
   @ParameterizedTest
-  @MethodSource("sizes")
+  @ValueSource(strings = {"66m", "75m", "90m", "140m"})
+  @GateCases(3)
   void keepsWhatItAcknowledgedAndGoesOnWhenThereIsSpace(String size) throws IOException {
     Path disk = Files.createDirectory(temporary.resolve("small"));
     Assumptions.assumeTrue(
@@ -69,7 +63,8 @@ class FullMemberIT {
 
   /// What it has room for are the first few files; each snapshot is one more.
   @ParameterizedTest
-  @MethodSource("files")
+  @ValueSource(ints = {4, 8, 10, 12})
+  @Slow
   void keepsWhatItAcknowledgedAndGoesOnWhenThereMayBeMoreFiles(int files) throws IOException {
     Path disk = Files.createDirectory(temporary.resolve("few"));
     Assumptions.assumeTrue(
@@ -96,6 +91,7 @@ class FullMemberIT {
   }
 
   @Test
+  @Slow
   void aDiskThatMayOnlyBeReadIsRefused() throws IOException {
     Path disk = Files.createDirectory(temporary.resolve("read"));
     Assumptions.assumeTrue(

@@ -7,6 +7,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// A member killed in the middle of a snapshot, a new segment, a compaction, a defrag, or while it
 /// comes up: at each call that changes the disk there, or at some with no `-Dslow=true`.
+@Slow
 class InnerCrashPointIT {
   private static final int DRAWN = 2;
   private static final int DRAWN_AT_MOST = 5;

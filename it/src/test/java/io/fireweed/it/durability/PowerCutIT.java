@@ -3,7 +3,9 @@ package io.fireweed.it.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
@@ -37,6 +39,7 @@ class PowerCutIT {
 
   @ParameterizedTest
   @EnumSource
+  @GateCases(1)
   void keepsWhatItAcknowledgedOn(LoopDisk.Kind kind) throws IOException {
     int all = rounds(kind);
     for (int done = 0; done < all; done += ROUNDS_OF_A_MEMBER) {
@@ -77,6 +80,7 @@ class PowerCutIT {
 
   /// Otherwise the disk would not lose anything, and the test above proved nothing.
   @Test
+  @Slow
   void losesThemOrDoesNotStartIfNothingIsForced() throws IOException {
     try (LoopDisk disk = LoopDisk.assume(LoopDisk.Kind.EXT4, temporary.resolve("control"))) {
       boolean lost = false;

@@ -7,6 +7,7 @@ import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A lone member whose disk takes its time, or stands still for a while. There is nobody to hand
 /// the lead to: calls wait or time out, nothing is lost, and it goes on when the disk does.
+@Slow
 class SlowDiskIT {
   private static final int LIFE_MILLIS = TestTier.rounds(3_000, 20_000);
   private static final Duration LIMIT = Duration.ofSeconds(60);

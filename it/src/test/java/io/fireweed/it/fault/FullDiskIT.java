@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ class FullDiskIT {
   /// The db has 73 MB, so the sizes end the disk in the first, second and third member.
   @ParameterizedTest
   @ValueSource(strings = {"4m", "72m", "100m", "190m"})
+  @Slow
   void threeMembersAreRestoredAfterTheDiskGrew(String size) throws IOException {
     Path backup = Fixtures.copyFile("v34-segments/member/snap/db", temporary.resolve("backup.db"));
     List<String> fresh = restore(backup, temporary.resolve("fresh"));
@@ -58,6 +60,7 @@ class FullDiskIT {
   }
 
   @Test
+  @Slow
   void aDefragLeavesTheDbAsItWasUntilTheDiskGrew() throws IOException {
     Path small = temporary.resolve("small");
     try (SmallDisk disk = SmallDisk.assume(small, "100m")) {

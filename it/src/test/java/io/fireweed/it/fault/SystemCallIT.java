@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.fault.Traces.Disturbance;
 import io.fireweed.it.fault.Traces.Point;
@@ -53,6 +54,7 @@ class SystemCallIT {
   }
 
   @Test
+  @Slow
   void aRestoreIntoAnEmptyDirectoryWithTheWalBesideTheMember() {
     sweep(
         Program.ETCDUTL,
@@ -64,6 +66,7 @@ class SystemCallIT {
   }
 
   @Test
+  @Slow
   void aRestoreWithTheWalElsewhere() {
     sweep(
         Program.ETCDUTL,
@@ -72,6 +75,7 @@ class SystemCallIT {
   }
 
   @Test
+  @Slow
   void aRestoreOfThreeMembers() {
     List<String> words =
         List.of("restore", at("backup.db"), "--members", THREE, "--output-dir", at("three"));
@@ -85,6 +89,7 @@ class SystemCallIT {
   }
 
   @Test
+  @Slow
   void aDefrag() {
     sweep(
         Program.ETCDUTL,
@@ -103,6 +108,7 @@ class SystemCallIT {
   }
 
   @Test
+  @Slow
   void whatOnlyReadsWritesNothing() {
     backup(folder);
     Path log = temporary.resolve("log");

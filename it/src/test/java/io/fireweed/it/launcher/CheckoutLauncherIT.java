@@ -2,6 +2,7 @@ package io.fireweed.it.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.launcher.Shell.Outcome;
@@ -51,6 +52,7 @@ class CheckoutLauncherIT {
 
   /// With `-Dslow=true` the builds that follow, too: each takes some twenty seconds.
   @Test
+  @Slow
   void firstCallBuildsOnceAndNewerSourcesBuildAgain() throws IOException {
     Path root = folder.resolve("a checkout");
     copy(Checkout.root(), root);

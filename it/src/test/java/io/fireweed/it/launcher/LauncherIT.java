@@ -2,6 +2,7 @@ package io.fireweed.it.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.launcher.Shell.Outcome;
 import io.fireweed.it.launcher.Shell.Started;
 import java.io.IOException;
@@ -57,6 +58,7 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
   void archiveMadeBesideTheFirstRunServesTheNext() throws Exception {
     release.awaitArchive();
     Path log = folder.resolve("loaded.txt");
@@ -71,6 +73,7 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
   void replacedJarIsSeenUnderAnOldArchive() throws Exception {
     Path old = release.awaitArchive();
     assertCleanRun(version(), "one version\n");
@@ -85,6 +88,7 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
   void damagedArchiveIsPassedOver() throws Exception {
     Path archive = release.awaitArchive();
     byte[] good = Files.readAllBytes(archive);
@@ -107,6 +111,7 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
   void archiveFolderThatCannotBeWrittenDoesNotMatter() throws IOException {
     Path file = Files.writeString(folder.resolve("file"), "not a folder");
     for (String cache : List.of(file.toString(), file + "/below", "/proc/none", "/dev/null")) {
@@ -124,6 +129,7 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
   void firstCallsAtTheSameTimeAllSucceed() throws Exception {
     List<Started> started = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
@@ -208,6 +214,7 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
   void bytesOfUtf8PassThroughInAnyLocale() {
     for (String locale : List.of("C", "POSIX", "C.UTF-8")) {
       assertCleanRun(
@@ -220,6 +227,7 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
   void signalReachesTheProgram() throws Exception {
     Started started = release.shell().start(release.launcher("fireweed"), "sleep");
     for (int tries = 0; tries < 300 && Files.size(started.out()) == 0; tries++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `./dev run`: a cluster to play with, which survives a kill, goes on with its data, and ends with
 /// the script.
+@Slow
 class RunClusterIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final Pattern KILL = Pattern.compile("kill -9 (\\d+) ");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.LoggedProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,6 +77,7 @@ class BadFlagsIT {
         "--initial-cluster=a=PEER,a=http://127.0.0.1:1",
         "--initial-cluster-state=existing",
       })
+  @GateCases({1, 10, 20, 42})
   void isToldAsByEtcd(String flags) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume("3.5");
     List<String> all = new ArrayList<>();

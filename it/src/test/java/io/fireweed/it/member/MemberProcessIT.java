@@ -8,9 +8,11 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.CrashedCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Subject;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -40,6 +42,7 @@ class MemberProcessIT {
 
   @ParameterizedTest
   @CsvSource({"TERM, 143, terminated", "INT, 130, interrupt"})
+  @GateCases(1)
   void aSignalEndsItInGoodOrderWithTheSignalsOwnStatus(String signal, int status, String words)
       throws Exception {
     try (LoggedProcess etcd = member(Map.of())) {
@@ -58,6 +61,7 @@ class MemberProcessIT {
   }
 
   @Test
+  @Slow
   void sigintEndsWhatAScriptHasStartedInTheBackground() throws Exception {
     try (LoggedProcess etcd = EtcdCommands.inBackground(folder, flags())) {
       etcd.awaitLog(EtcdCommands.READY);
@@ -69,6 +73,7 @@ class MemberProcessIT {
 
   /// Operators tell by the words which of the two ports somebody cannot reach, and who may look in.
   @Test
+  @Slow
   void theLogTellsOfRefusedPeersAndOfADirectoryOpenToOthers() throws Exception {
     Path data = Files.createDirectory(folder.resolve("data"));
     Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -92,6 +97,7 @@ class MemberProcessIT {
   }
 
   @Test
+  @Slow
   void whatCallsNeedIsLoadedBeforeTheFirstClientComes() throws Exception {
     try (LoggedProcess etcd =
         member(Map.of("_JAVA_OPTIONS", "-Xlog:class+load:file=classes::filecount=0"))) {
@@ -105,6 +111,7 @@ class MemberProcessIT {
 
   /// By flag, by variable and from inside; and where the first release put it.
   @Test
+  @Slow
   void aDirectoryWhoseNameIsNoUtf8IsFound() throws Exception {
     String[] flags =
         Stream.of(flags()).filter(f -> !f.startsWith("--data-dir")).toArray(String[]::new);
@@ -127,6 +134,7 @@ class MemberProcessIT {
   }
 
   @Test
+  @Slow
   void logAndMetricsTellWhatOperatorsToolsLookFor() throws Exception {
     String line = "exec \"$@\" --quota-backend-bytes=-1 --bootstrap-defrag-threshold-megabytes=9";
     try (LoggedProcess etcd = EtcdCommands.byShell(folder, line, flags())) {
@@ -148,6 +156,7 @@ class MemberProcessIT {
   }
 
   @Test
+  @Slow
   void aHostWithoutANetworkCardCausesNoWarningOfALibrary() throws Exception {
     List<String> probe = List.of("sh", "-c", "unshare --net true");
     assumeTrue(ProgramRun.of(probe, Map.of(), LIMIT).exitCode() == 0, "needs a network namespace");
@@ -172,6 +181,7 @@ class MemberProcessIT {
   }
 
   @Test
+  @Slow
   void etcdctlNamesTheReasonOfAFailure() throws Exception {
     String secure = plan.clientUrl().replace("http:", "https:");
     String line = "exec \"$@\" --auto-tls --listen-client-urls " + secure;
@@ -196,6 +206,7 @@ class MemberProcessIT {
   }
 
   @Test
+  @Slow
   void whatWasAcknowledgedOutlivesAKill() throws Exception {
     try (LoggedProcess etcd = member(Map.of())) {
       etcd.awaitLog(EtcdCommands.READY);
@@ -223,6 +234,7 @@ class MemberProcessIT {
 
   /// Operators and etcd's own tests look for these.
   @Test
+  @Slow
   void theLogTellsHowItCameUpInEtcdsWords() throws Exception {
     for (String first : List.of("starting local member", "restarting local member")) {
       try (LoggedProcess etcd = member(Map.of())) {
@@ -257,6 +269,7 @@ class MemberProcessIT {
 
   /// The other end is Python's, so that one implementation does not confirm itself.
   @Test
+  @Slow
   void theServiceManagerIsToldWhenItIsReadyAndWhenItStops() throws Exception {
     Path python = Path.of("/usr/bin/python3");
     assumeTrue(Files.isExecutable(python), "python3 is not installed");
@@ -294,6 +307,7 @@ class MemberProcessIT {
 
   /// What etcd's own end-to-end tests pass: both forms of a value, repeated flags, odd names.
   @Test
+  @Slow
   void theFlagsOfEtcdsOwnTestsAreTaken() throws Exception {
     try (LoggedProcess etcd =
         EtcdCommands.ours(

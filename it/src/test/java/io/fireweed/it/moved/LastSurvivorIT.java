@@ -6,6 +6,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.moved.Contents.Shell;
 import io.fireweed.it.served.Subject;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// One member is left of three: `--force-new-cluster` goes on with it, in our member and then again
 /// in etcd.
+@Slow
 class LastSurvivorIT {
   private static final Optional<String> NOBODY = Optional.empty();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.it.moved.Contents.Shell;
 import io.fireweed.it.served.Subject;
@@ -26,6 +27,7 @@ class ThereAndBackIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5", "3.7"})
+  @GateCases(2)
   void keysLeasesUsersAndAlarmsStay(String release) {
     EtcdPrograms etcd = EtcdPrograms.assume(release);
     EtcdPrograms ours = Subject.OURS.programs();

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /// A command inside this process dies at each change of the store and of its directories, and is
 /// called again. Each call gets one step further than those before it.
+@Slow
 class DyingIT extends Scenarios {
   private static final int MAX_CALLS = 400;
 
@@ -76,7 +77,6 @@ class DyingIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aFounderAndAJoinerDieAtEveryStep() throws IOException {
     loseAllButTheFirst();
     site.awaitStaleBackup();
@@ -91,7 +91,6 @@ class DyingIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aJoinerWithoutAPlanDiesAtEveryStep() throws IOException {
     m3.keepWalApart();
     site.begin();

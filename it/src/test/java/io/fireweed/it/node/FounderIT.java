@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// A founder, and joiners.
+@Slow
 class FounderIT extends Scenarios {
   @Test
   void joinersBuildFromTheRepositoryAndTheirDisksCount() throws IOException {
@@ -51,7 +52,6 @@ class FounderIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void clientsStayOutUntilAllAreIn() throws IOException {
     loseAllButTheFirst();
     String members =
@@ -100,7 +100,6 @@ class FounderIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aCopyOfTheFounderIsRefusedAndThenJoins() throws IOException {
     foundAlone();
     m1.kill();
@@ -122,7 +121,6 @@ class FounderIT extends Scenarios {
 
   /// Go's etcd does not read the mark. Its copy is a second leader with the founder's ids.
   @Test
-  @Slow
   void aCopyThatWasStartedPastTheGuardIsStoppedByItsJoin() throws IOException {
     foundAlone();
     m1.kill();
@@ -139,7 +137,6 @@ class FounderIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aFounderThatLosesItsDiskNeedsANewPlan() throws IOException {
     foundAlone();
     site.lose(m1);
@@ -150,7 +147,6 @@ class FounderIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void joinersThatNoBackupHasSeenCountInTheNextPlan() throws IOException {
     foundAlone();
     site.backup();

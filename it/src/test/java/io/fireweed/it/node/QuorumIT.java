@@ -14,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Nothing is stopped while a quorum may live, and who was left out stays out.
+@Slow
 class QuorumIT extends Scenarios {
   @Test
   void aLivingQuorumIsHealedInstead() throws IOException {
@@ -28,7 +29,6 @@ class QuorumIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aQuorumThatIsOnlySlowIsLeftAlone() throws IOException {
     site.begin();
     List.of(m2, m3).forEach(box -> box.signal("STOP"));
@@ -38,7 +38,6 @@ class QuorumIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void silentMembersCountAsAliveAndMayComeBack() throws IOException {
     site.begin();
     List.of(m2, m3).forEach(Box::kill);
@@ -54,7 +53,6 @@ class QuorumIT extends Scenarios {
 
   /// On loopback the two are dead, which looks the same from `m1`.
   @Test
-  @Slow
   void aFreshReadOutweighsTheOperator() throws IOException {
     site.every = "2m";
     site.begin();
@@ -73,7 +71,6 @@ class QuorumIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void oneCutOffButAliveTakesNoWritesAndJoinsLater() throws IOException {
     site.begin();
     site.lose(m1, m2);
@@ -97,7 +94,6 @@ class QuorumIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aMajorityThatWasLeftOutIsKeptFromStarting() throws IOException {
     site.begin();
     site.write("newer");
@@ -121,7 +117,6 @@ class QuorumIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void theGuardLetsEtcdStartIfTheStoreHangs() throws IOException {
     Site.assumeProgram("rclone");
     Path pipe = site.folder.resolve("pipe");

@@ -6,10 +6,12 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
@@ -38,6 +40,7 @@ class RestoreIT {
 
   @ParameterizedTest
   @CsvSource({"3.4, 3.4", "3.5, 3.5", "3.4, 3.5", "3.5, 3.4"})
+  @GateCases(3)
   void threeMembersStartOnEtcdAndServeTheKeyspace(String from, String to) {
     EtcdPrograms source = EtcdPrograms.assume(from);
     EtcdPrograms target = EtcdPrograms.assume(to);
@@ -70,6 +73,7 @@ class RestoreIT {
   }
 
   @Test
+  @Slow
   void aRestoreKilledAtAnyMomentLeavesNothingThatLooksComplete() throws Exception {
     Path snapshot = Fixtures.copyFile("v34-segments/member/snap/db", temporary.resolve("db"));
     Path target = temporary.resolve("m1");

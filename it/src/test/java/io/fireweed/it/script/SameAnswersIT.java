@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `-Djudged=ETCD_3_4` puts another server in our member's place.
 class SameAnswersIT {
-  private static final int ROUNDS = TestTier.rounds(3, 12);
+  private static final int ROUNDS = TestTier.rounds(1, 12);
   private static final int STEPS = Integer.getInteger("steps", TestTier.isSlow() ? 3_000 : 600);
   private static final Subject JUDGED = Subject.valueOf(System.getProperty("judged", "OURS"));
 

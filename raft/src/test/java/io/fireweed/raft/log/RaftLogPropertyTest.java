@@ -3,6 +3,7 @@ package io.fireweed.raft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.RaftSnapshot;
@@ -25,7 +26,7 @@ class RaftLogPropertyTest {
   @Test
   void theLogDoesWhatAListDoes() {
     SeededRandom.check(
-        2_000,
+        TestTier.rounds(400, 2_000),
         random -> {
           Run run = new Run(random);
           for (int i = 0; i < EVENTS; i++) {

@@ -8,6 +8,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -45,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `-Drounds=N` for other than 5 kills of each release.
 class SalvageIT {
-  private static final int ROUNDS = Integer.getInteger("rounds", 5);
+  private static final int ROUNDS = Integer.getInteger("rounds", TestTier.rounds(2, 20));
   private static final int ROUNDS_OF_A_CLUSTER = 10;
   private static final int WRITERS = 4;
   private static final int WRITES_MAX = 400;

@@ -9,6 +9,7 @@ import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RequestOp;
 import io.fireweed.api.rpc.TxnRequest;
+import io.fireweed.fixtures.Slow;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Answers of more than a member can hold at once that no range call asks for.
+@Slow
 class HugeAnswersIT {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
   private static final int CLIENTS = 8;

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.fixtures.Slow;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Reads without a limit of more than a member can hold at once.
+@Slow
 class HugeRangeIT {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
   private static final int CLIENTS = 8;

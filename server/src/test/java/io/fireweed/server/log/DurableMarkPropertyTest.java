@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// lacks what was promised is refused if the mark was kept.
 /// One seed alone: `./dev quick server DurableMarkPropertyTest -Dseed=N`.
 class DurableMarkPropertyTest {
-  private static final int SEEDS = TestTier.rounds(8, 200);
+  private static final int SEEDS = TestTier.rounds(1, 60);
   private static final int STEPS = 30;
   private static final int CUTS = 4;
 

@@ -2,6 +2,8 @@ package io.fireweed.server.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.GateCases;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -51,6 +53,7 @@ class RaftLoopTest {
 
   @ParameterizedTest
   @EnumSource(CrashDisk.Crash.class)
+  @GateCases(3)
   void nothingThatAClientWasToldIsLost(CrashDisk.Crash crash) throws Exception {
     CrashDisk disk = new CrashDisk();
     bootstrap(disk, MEMBER);
@@ -88,6 +91,7 @@ class RaftLoopTest {
 
   /// Not an assertion about speed: it prints what this machine does.
   @Test
+  @Slow
   void throughputOnThisMachine() throws Exception {
     Disk disk = new LocalDisk();
     MemberDir member = MemberDir.of(temporary.resolve("m"));

@@ -3,6 +3,7 @@ package io.fireweed.server.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.raftlog.Entry;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A follower gets snapshots at random moments, while clients read, watch and hash, and compactions
 /// and a rewrite of the db are under way.
+@Slow
 class InstallConcurrencyTest {
   private static final int ENTRIES = 3_000;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.raftlog.Entry;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// what a compaction left, or rewrites its db. What the log holds is applied again, and then the db
 /// is that of a member to which nothing happened.
 class LiveStateCrashPropertyTest {
-  private static final int ROUNDS = 2;
+  private static final int ROUNDS = TestTier.rounds(1, 6);
   private static final int ENTRIES = 120;
   private static final Path DB = Path.of("/data/db");
 

@@ -3,6 +3,7 @@ package io.fireweed.server.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.wire.Bytes;
@@ -60,7 +61,7 @@ class SteppedStateTest {
   @Test
   void theSameCallsAtTheSameTimesWriteTheSame() {
     SeededRandom.check(
-        4,
+        TestTier.rounds(2, 4),
         random -> {
           long seed = random.nextLong();
           CrashDisk one = CrashDisk.around(DB);
@@ -94,7 +95,7 @@ class SteppedStateTest {
   /// them commits and however far its compactions are.
   @Test
   void membersThatApplyTheSameGiveTheSameHashes() {
-    SeededRandom.check(6, this::compareHashes);
+    SeededRandom.check(TestTier.rounds(2, 6), this::compareHashes);
     assertThat(notedHashes).isPositive();
   }
 

@@ -3,6 +3,7 @@ package io.fireweed.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A db that is many times larger than the heap of both sides.
+@Slow
 class SnapshotTransferIT {
   private static final int MEGABYTES = 400;
 

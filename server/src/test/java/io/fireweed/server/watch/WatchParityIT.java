@@ -3,6 +3,7 @@ package io.fireweed.server.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.RealEtcd;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
@@ -24,6 +25,7 @@ class WatchParityIT {
 
   @ParameterizedTest
   @MethodSource("scripts")
+  @GateCases({1, 5, 9, 13, 17, 21})
   void tellsWhatEtcdTells(String name) throws IOException {
     EtcdPrograms programs = EtcdPrograms.assume("3.5");
     Function<WatchPeer, List<String>> script = WatchScripts.all().get(name);

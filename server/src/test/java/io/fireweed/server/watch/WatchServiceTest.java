@@ -8,6 +8,7 @@ import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.Event;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.server.state.RefusedCall;
 import io.grpc.Status;
 import java.io.IOException;
@@ -205,6 +206,7 @@ class WatchServiceTest {
   }
 
   @Test
+  @Slow
   void answersThatNobodyReadsDoNotPileUp() throws IOException {
     try (WatchServer server = WatchServer.start()) {
       WatchSession session = WatchSession.openSlow(server.peer);

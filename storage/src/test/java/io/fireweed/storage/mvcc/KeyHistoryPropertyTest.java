@@ -3,6 +3,7 @@ package io.fireweed.storage.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.storage.mvcc.Compactor.TombstoneRule;
 import java.util.ArrayList;
@@ -136,13 +137,13 @@ class KeyHistoryPropertyTest {
 
   @Test
   void knowsHowKeysStoodAtEveryRevisionThatIsNotCompacted() {
-    SeededRandom.check(20, random -> run(random, TombstoneRule.KEEP, 30, 2000));
-    SeededRandom.check(20, random -> run(random, TombstoneRule.DROP, 30, 2000));
+    SeededRandom.check(TestTier.rounds(6, 20), random -> run(random, TombstoneRule.KEEP, 30, 2000));
+    SeededRandom.check(TestTier.rounds(6, 20), random -> run(random, TombstoneRule.DROP, 30, 2000));
   }
 
   @Test
   void knowsTheHistoryOfKeysThatChangeAllTheTime() {
-    SeededRandom.check(5, random -> run(random, TombstoneRule.KEEP, 2, 4000));
+    SeededRandom.check(TestTier.rounds(2, 5), random -> run(random, TombstoneRule.KEEP, 2, 4000));
   }
 
   private static void run(Random random, TombstoneRule rule, int keys, int steps) {

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
@@ -31,7 +32,7 @@ class WatchHubPropertyTest {
   @Test
   void longHistoriesAreCaughtUpInParts() {
     SeededRandom.check(
-        3,
+        TestTier.rounds(1, 3),
         random -> {
           Run run = new Run(random);
           run.compacts = false;

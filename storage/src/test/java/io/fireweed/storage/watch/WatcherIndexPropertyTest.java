@@ -3,6 +3,7 @@ package io.fireweed.storage.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class WatcherIndexPropertyTest {
   @Test
   void whoWatchesAKeyIsFound() {
-    SeededRandom.check(100, WatcherIndexPropertyTest::compare);
+    SeededRandom.check(TestTier.rounds(20, 100), WatcherIndexPropertyTest::compare);
   }
 
   private static void compare(Random random) {

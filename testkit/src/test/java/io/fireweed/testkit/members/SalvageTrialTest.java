@@ -2,6 +2,7 @@ package io.fireweed.testkit.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.testkit.members.SalvageTrial.Verdict;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,14 +12,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SalvageTrialTest {
   private static final long GATE_SEED = 20261222;
-  private static final int GATE_RUNS = 100;
+  private static final int RUNS = TestTier.rounds(40, 100);
 
   /// A seed of `-Dseed=N` runs alone.
   @Test
   void salvageNeverProvesTooMuchAfterFixedSeeds() {
     Long given = Long.getLong("seed");
     long first = given == null ? GATE_SEED : given;
-    int runs = given == null ? GATE_RUNS : 1;
+    int runs = given == null ? RUNS : 1;
     Map<String, Integer> kinds = new TreeMap<>();
     for (long seed = first; seed < first + runs; seed++) {
       Verdict verdict = SalvageTrial.run(seed, SalvageTrial.DEFAULT_MICROS);

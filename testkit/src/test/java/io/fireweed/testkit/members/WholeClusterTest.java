@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.api.rpc.PutRequest;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.raftlog.ConfChange;
 import io.fireweed.format.raftlog.ConfChangeType;
 import io.fireweed.format.schema.MemberId;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class WholeClusterTest {
   private static final long GATE_SEED = 20261222;
-  private static final int GATE_RUNS = 100;
+  private static final int RUNS = TestTier.rounds(10, 100);
   private static final int CONTROL_RUNS = 8;
   private static final long MICROS = 10_000_000;
   private static final long SECOND = 1_000_000_000;
@@ -29,7 +30,7 @@ class WholeClusterTest {
   void wholeMembersPassFixedSeeds() {
     Long given = Long.getLong("seed");
     long first = given == null ? GATE_SEED : given;
-    int runs = given == null ? GATE_RUNS : 1;
+    int runs = given == null ? RUNS : 1;
     for (long seed = first; seed < first + runs; seed++) {
       try {
         assertThat(WholeCluster.run(seed, 3, MICROS).counts())

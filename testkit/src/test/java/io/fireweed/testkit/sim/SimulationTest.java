@@ -2,20 +2,21 @@ package io.fireweed.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import java.util.EnumMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
   private static final long GATE_SEED = 20261120;
-  private static final int GATE_RUNS = 400;
+  private static final int RUNS = TestTier.rounds(100, 400);
 
   /// A seed of `-Dseed=N` runs alone.
   @Test
   void theCorePassesFixedSeeds() {
     Long given = Long.getLong("seed");
     long first = given == null ? GATE_SEED : given;
-    int runs = given == null ? GATE_RUNS : 1;
+    int runs = given == null ? RUNS : 1;
     for (long seed = first; seed < first + runs; seed++) {
       assertPasses(seed, Simulation.DEFAULT_MICROS);
     }

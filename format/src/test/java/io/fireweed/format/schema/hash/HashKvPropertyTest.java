@@ -3,6 +3,7 @@ package io.fireweed.format.schema.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.schema.check.SchemaCheck;
@@ -13,7 +14,7 @@ import java.nio.ByteOrder;
 import org.junit.jupiter.api.Test;
 
 class HashKvPropertyTest {
-  private static final int ROUNDS = 150;
+  private static final int ROUNDS = TestTier.rounds(40, 150);
 
   @Test
   void hashKvIsThatOfANaiveReading() {
