@@ -14,6 +14,7 @@ import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -42,6 +43,7 @@ class EtcdClientIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
+  @GateCases(1)
   void keysComeBackAtTheRevisionAsked(String release) {
     try (RealEtcd etcd = start(release);
         EtcdClient client = EtcdClient.open(ClientOptions.of(etcd.clientUrl()))) {

@@ -9,6 +9,7 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.archive.point.ModelMachine.Run;
 import io.fireweed.archive.point.ModelSite.Secrecy;
 import io.fireweed.archive.retention.Expiry;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,6 +35,7 @@ class BucketRulesTest extends ModelScene {
 
   @ParameterizedTest
   @CsvSource({"DELETE, PLAIN", "DELETE, ENCRYPTED", "ARCHIVE, PLAIN", "ARCHIVE, ENCRYPTED"})
+  @GateCases(1)
   void aRuleOfThreeDaysRaisesNoAlarmAndTakesNoRecord(Rule rule, Secrecy secrecy)
       throws IOException {
     begin(secrecy);

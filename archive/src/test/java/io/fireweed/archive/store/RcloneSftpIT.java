@@ -1,8 +1,10 @@
 package io.fireweed.archive.store;
 
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import java.io.IOException;
 
+@Slow
 class RcloneSftpIT extends ObjectStoreContract {
   @Override
   String start() throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.FaultyProxy;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class S3MockIT extends ObjectStoreContract {
   @Override
   String start() throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbOptions;
 import io.fireweed.format.bbolt.WriteBucket;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The quick look and the thorough one agree, on what etcd wrote and on what somebody has changed.
 class ExaminationPropertyTest {
-  private static final int ROUNDS = 400;
+  private static final int ROUNDS = TestTier.rounds(80, 400);
   private static final List<String> DBS =
       List.of(
           "v34-single/member/snap/db",
