@@ -7,6 +7,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ class ConnectionIT {
   @TempDir Path temporary;
 
   @Test
+  @Slow
   void keysOfEveryFormOpenAMutualTlsConnectionAsGoDoes() throws IOException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getLast();
     Path ca = certificates();

@@ -6,6 +6,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ class OnlineCommandsIT {
   @TempDir Path temporary;
 
   @Test
+  @Slow
   void everyCommandAnswersAs34Does() {
     compare(EtcdPrograms.assume("3.4"), List.of());
   }
@@ -70,12 +72,14 @@ class OnlineCommandsIT {
   }
 
   @Test
+  @Slow
   void transactionsAnswerAs34Does() throws IOException {
     compareTransactions(
         EtcdPrograms.assume("3.4"), List.of("simple", "fields"), TypedCalls.TRANSACTIONS);
   }
 
   @Test
+  @Slow
   void transactionsAnswerAs35Does() throws IOException {
     List<String> inputs = new ArrayList<>(TypedCalls.TRANSACTIONS);
     inputs.add(TypedCalls.WITH_QUOTES);
@@ -208,6 +212,7 @@ class OnlineCommandsIT {
   }
 
   @Test
+  @Slow
   void endpointsAndMembersAreToldAs35Does() {
     EtcdPrograms programs = EtcdPrograms.assume("3.5");
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"))) {

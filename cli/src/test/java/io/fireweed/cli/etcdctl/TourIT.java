@@ -8,6 +8,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// One tour through everything a client asks of a member, taken by Go's `etcdctl` and by ours, on
 /// our member and on a real etcd: the same answers everywhere.
+@Slow
 class TourIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

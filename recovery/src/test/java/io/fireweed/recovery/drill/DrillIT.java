@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
+import io.fireweed.fixtures.GateCases;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -72,6 +74,7 @@ class DrillIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
+  @GateCases(1)
   void theBuiltInSnapshotIsServedByEtcd(String release) throws IOException {
     DrillReport report = drill(BUILT_IN, EtcdPrograms.assume(release).etcd(), Optional.empty());
     assertThat(report.steps())
@@ -84,6 +87,7 @@ class DrillIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
+  @Slow
   void aClusterIsLostAndBroughtBack(String release) throws IOException {
     DrillReport report =
         drill(
@@ -110,6 +114,7 @@ class DrillIT {
     "v35-bump/db, 3.5",
     "v34-tombstone/db, 3.5"
   })
+  @Slow
   void aSnapshotOfTheUserIsServedByEtcd(String fixture, String release) throws IOException {
     Path etcd = EtcdPrograms.assume(release).etcd();
     Path source = Fixtures.copyFile(fixture, temporary.resolve("source.db"));
@@ -121,6 +126,7 @@ class DrillIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"v34-auth/db", "v35-auth/db", "v37-auth/db"})
+  @Slow
   void aSnapshotWithAuthenticationNeedsAPassword(String fixture) throws IOException {
     Path etcd = EtcdPrograms.assumeAny().getFirst().etcd();
     Path source = Fixtures.copyFile(fixture, temporary.resolve("source.db"));
@@ -157,6 +163,7 @@ class DrillIT {
   }
 
   @Test
+  @Slow
   void aProgramWhosePortsAreAlwaysTakenIsGivenUp() throws IOException {
     Path fake =
         program(

@@ -6,6 +6,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.format.disk.LocalDisk;
@@ -29,6 +30,7 @@ class OldMemberIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
+  @GateCases(2)
   void anOldMemberIsKeptOutOfARestoredCluster(String release) throws IOException {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     ClusterPlan plan = ClusterPlan.of(3);

@@ -8,6 +8,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
@@ -65,6 +66,7 @@ class SalvageIT {
   private int provenCount;
 
   @Test
+  @Slow
   void everyMajorityOfAKilledClusterOf34HoldsWhatWasAcknowledged() {
     killedUnderLoad(EtcdPrograms.assume("3.4"));
   }
