@@ -11,6 +11,7 @@ import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.api.rpc.WatchCreateRequest;
+import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
@@ -255,7 +256,8 @@ class EtcdClientIT {
   @Test
   void encryptedEndpointsNeedTheRightAuthority() throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume("3.4");
-    TestCertificate certificate = TestCertificate.create(directory);
+    Authority authority = Authority.create(directory, "ca");
+    Authority.Identity own = authority.issue("etcd");
     ClusterPlan plain = ClusterPlan.of(1);
     ClusterPlan plan =
         new ClusterPlan(plain.token(), List.of(plain.members().getFirst().withTlsClients()));
@@ -264,16 +266,16 @@ class EtcdClientIT {
             programs,
             plan,
             directory.resolve("tls"),
-            "--cert-file=" + certificate.certificate(),
-            "--key-file=" + certificate.key())) {
+            "--cert-file=" + own.certificateFile(),
+            "--key-file=" + own.keyFile())) {
       ClientOptions options = ClientOptions.of(etcd.clientUrl());
       try (EtcdClient client =
-          EtcdClient.open(options.withTls(TlsFiles.trusting(certificate.certificate())))) {
+          EtcdClient.open(options.withTls(TlsFiles.trusting(authority.certificateFile())))) {
         client.put(Bytes.ofUtf8("k"), Bytes.ofUtf8("v"));
         assertThat(client.find(RangeQuery.key(Bytes.ofUtf8("k")))).isPresent();
       }
       TlsFiles elsewhere =
-          TlsFiles.trusting(certificate.certificate()).withServerName("etcd.example");
+          TlsFiles.trusting(authority.certificateFile()).withServerName("etcd.example");
       for (ClientOptions wrong : List.of(options, options.withTls(elsewhere))) {
         try (EtcdClient client = EtcdClient.open(wrong)) {
           assertThatThrownBy(() -> client.put(Bytes.ofUtf8("k"), Bytes.EMPTY))

@@ -2,7 +2,7 @@ package io.fireweed.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.TestAuthority;
+import io.fireweed.fixtures.Authority;
 import io.fireweed.net.http.HttpAnswer;
 import io.fireweed.net.http.HttpBody;
 import io.fireweed.net.http.HttpRoutes;
@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 class WithoutMemberTest {
   @Test
   void metricsHealthAndAPageAreServedOverTls(@TempDir Path directory) throws Exception {
-    TestAuthority authority = TestAuthority.create(directory, "ca");
-    TestAuthority.Issued issued = authority.server("agent");
+    Authority authority = Authority.create(directory, "ca");
+    Authority.Identity issued = authority.issueToServer(Authority.KeyForm.RSA_PKCS1);
     MetricRegistry registry = new MetricRegistry();
     ProcessMetrics.register(registry);
     registry.counters("backups_total", "Backups that were made.", "store").with("s3").add(7);
@@ -45,8 +45,8 @@ class WithoutMemberTest {
     PortOptions options =
         PortOptions.of(
             new PortUrl(PortUrl.Scheme.HTTPS, "127.0.0.1", 0),
-            Optional.of(PortTlsOptions.of(issued.certificate(), issued.key())));
-    SSLContext tls = TlsFiles.trusting(authority.certificate()).readTrust().context(List.of());
+            Optional.of(PortTlsOptions.of(issued.certificateFile(), issued.keyFile())));
+    SSLContext tls = TlsFiles.trusting(authority.certificateFile()).readTrust().context(List.of());
 
     try (ListeningPorts ports = ListeningPorts.bind(options, List.of());
         HttpClient browser = HttpClient.newBuilder().sslContext(tls).build()) {

@@ -159,8 +159,7 @@ class ModulesTest {
                 "it.cluster..")),
         new Fence("io.netty..", Set.of("net..", "client..", "server..", "it.conformance..")),
         new Fence("com.auth0..", Set.of("server.auth..")),
-        new Fence(
-            "org.bouncycastle..", Set.of("server.auth..", "server.tls..", "it.conformance..")),
+        new Fence("org.bouncycastle..", Set.of("server.auth..", "server.tls..", "fixtures..")),
         new Fence(
             "org.snakeyaml..",
             Set.of("archive.settings..", "recovery.restore..", "server.config..")),

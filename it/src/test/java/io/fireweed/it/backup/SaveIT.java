@@ -3,11 +3,8 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.ObjectKind;
-import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.it.cluster.Kind;
-import io.fireweed.it.conformance.Authority;
 import io.fireweed.it.served.Ask;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,45 +52,22 @@ class SaveIT {
 
   @Test
   void flagsReachAClusterWithTlsAndUsersAndTakeNoPassword() throws IOException {
-    Authority authority = Authority.create(folder, "ca");
-    Authority.Identity own = authority.issue("root");
-    ClusterPlan plan =
-        new ClusterPlan("tls", List.of(ClusterPlan.of(1).members().getFirst().withTlsClients()));
-    try (RealEtcd etcd =
-        RealEtcd.start(
-            Kind.GO_3_5.programs(),
-            plan,
-            folder.resolve("m"),
-            "--client-cert-auth",
-            "--bcrypt-cost=4",
-            "--trusted-ca-file=" + authority.certificateFile(),
-            "--cert-file=" + own.certificateFile(),
-            "--key-file=" + own.keyFile())) {
-      Function<String, String[]> secure =
-          words ->
-              Stream.concat(
-                      Stream.of(words.split(" ")),
-                      Stream.of(
-                          "--cacert=" + authority.certificateFile(),
-                          "--cert=" + own.certificateFile(),
-                          "--key=" + own.keyFile()))
-                  .toArray(String[]::new);
-      Stream.of("user add root:sesame", "auth enable", "put a 1")
-          .forEach(words -> etcd.etcdctl(secure.apply(words)).requireSuccess());
-      Saver saver = new Saver(folder, List.of(etcd.clientUrl()));
+    try (TlsMember member = new TlsMember(folder, Kind.GO_3_5)) {
+      Stream.of("user add root:sesame", "auth enable", "put a 1").forEach(member::etcdctl);
+      Saver saver = new Saver(folder, List.of(member.etcd.clientUrl()));
       String save =
           "save "
               + saver.location
               + " --cluster prod --machine-id one --endpoints "
-              + etcd.clientAddress();
+              + member.etcd.clientAddress();
 
-      saver.fireweed(secure.apply(save)).requireSuccess();
-      etcd.etcdctl(secure.apply("put b 1")).requireSuccess();
+      saver.fireweed(member.asRoot(save)).requireSuccess();
+      member.etcdctl("put b 1");
       saver.environment = Map.of("ETCDCTL_PASSWORD", "sesame");
-      saver.fireweed(secure.apply(save + " --user root")).requireSuccess();
+      saver.fireweed(member.asRoot(save + " --user root")).requireSuccess();
 
       assertThat(saver.contents("@latest").pairs()).containsExactly("a=1", "b=1");
-      ProgramRun careless = saver.fireweed(secure.apply(save + " --user root:sesame"));
+      ProgramRun careless = saver.fireweed(member.asRoot(save + " --user root:sesame"));
       assertThat(careless.exitCode()).isEqualTo(2);
       assertThat(careless.err()).contains("ETCDCTL_PASSWORD").doesNotContain("sesame");
     }

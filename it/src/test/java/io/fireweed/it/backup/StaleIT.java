@@ -8,25 +8,19 @@ import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.client.UserLogin;
-import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
-import io.fireweed.it.conformance.Authority;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
-import io.fireweed.net.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -160,40 +154,17 @@ class StaleIT {
   @ValueSource(booleans = {true, false})
   void authenticationThatIsTurnedOnOrOffIsSeenWithTheCertificateOfRoot(boolean hasLogin)
       throws IOException {
-    Authority authority = Authority.create(folder, "ca");
-    Authority.Identity own = authority.issue("root");
-    ClusterPlan plan =
-        new ClusterPlan("tls", List.of(ClusterPlan.of(1).members().getFirst().withTlsClients()));
-    try (RealEtcd etcd =
-        RealEtcd.start(
-            Kind.GO_3_4.programs(),
-            plan,
-            folder.resolve("m"),
-            "--client-cert-auth",
-            "--bcrypt-cost=4",
-            "--trusted-ca-file=" + authority.certificateFile(),
-            "--cert-file=" + own.certificateFile(),
-            "--key-file=" + own.keyFile())) {
-      String tls =
-          " --cacert=%s --cert=%s --key=%s"
-              .formatted(authority.certificateFile(), own.certificateFile(), own.keyFile());
-      Consumer<String> etcdctl = words -> etcd.etcdctl((words + tls).split(" ")).requireSuccess();
-      Saver saver = new Saver(folder, List.of(etcd.clientUrl()));
-      saver.client =
-          saver.client.withTls(
-              new TlsFiles(
-                  Optional.of(authority.certificateFile()),
-                  Optional.of(new TlsFiles.Identity(own.certificateFile(), own.keyFile())),
-                  TlsFiles.system().proof(),
-                  TlsFiles.system().serverName()));
+    try (TlsMember member = new TlsMember(folder, Kind.GO_3_4)) {
+      Saver saver = new Saver(folder, List.of(member.etcd.clientUrl()));
+      saver.client = saver.client.withTls(member.files());
       saver.client =
           hasLogin ? saver.client.withLogin(new UserLogin("root", "sesame")) : saver.client;
       List.of("user add root:sesame", "role add root", "user grant-role root root")
-          .forEach(etcdctl);
+          .forEach(member::etcdctl);
       saver.backup();
 
       for (String change : List.of("auth enable", "auth disable")) {
-        etcdctl.accept(change);
+        member.etcdctl(change);
         assertThat(saver.backup().base()).as(change).isPresent();
         assertThat(saver.backup().base()).as(change).isEmpty();
       }

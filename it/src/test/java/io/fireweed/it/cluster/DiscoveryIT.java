@@ -2,6 +2,7 @@ package io.fireweed.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
@@ -11,7 +12,6 @@ import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewCluster;
-import io.fireweed.it.conformance.Authority;
 import io.fireweed.server.boot.RunningMember;
 import io.fireweed.server.config.MemberConfig;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.fireweed.it.cluster;
 
+import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.it.conformance.Authority;
 import io.fireweed.it.served.OurPrograms;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,11 +4,11 @@ import static io.fireweed.it.cluster.Kind.GO_3_5;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Authority;
+import io.fireweed.fixtures.Authority.Identity;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.it.conformance.Authority;
-import io.fireweed.it.conformance.Authority.Identity;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;

@@ -3,8 +3,8 @@ package io.fireweed.it.cluster;
 import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.it.conformance.Authority;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,6 +2,7 @@ package io.fireweed.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.NameServer;
@@ -9,7 +10,6 @@ import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.it.conformance.Authority;
 import io.fireweed.net.tls.PemFiles;
 import java.io.IOException;
 import java.io.OutputStream;

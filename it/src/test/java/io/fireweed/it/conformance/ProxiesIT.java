@@ -21,6 +21,7 @@ import io.fireweed.api.rpc.lock.LockGrpc;
 import io.fireweed.api.rpc.lock.LockRequest;
 import io.fireweed.api.rpc.lock.UnlockRequest;
 import io.fireweed.api.rpc.mvcc.Event;
+import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.Eventually;

@@ -1,7 +1,8 @@
 package io.fireweed.it.conformance;
 
+import io.fireweed.fixtures.Authority;
+import io.fireweed.fixtures.Authority.Identity;
 import io.fireweed.fixtures.FreePorts;
-import io.fireweed.it.conformance.Authority.Identity;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Server;
 import io.fireweed.it.served.Subject;

@@ -2,14 +2,13 @@ package io.fireweed.net.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fireweed.fixtures.Authority;
+import io.fireweed.fixtures.Authority.Identity;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
-import io.fireweed.fixtures.TestAuthority;
-import io.fireweed.fixtures.TestAuthority.Issued;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.tls.PortTlsOptions;
 import java.io.IOException;
@@ -32,41 +31,37 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsPortTest {
   @TempDir static Path directory;
 
-  private static TestAuthority ours;
-  private static TestAuthority others;
-  private static Issued server;
+  private static Authority ours;
+  private static Authority others;
+  private static Identity server;
 
   @BeforeAll
-  static void makeAuthorities() throws Exception {
-    assumeTrue(
-        ProgramRun.of(List.of("sh", "-c", "command -v openssl"), Map.of(), Duration.ofSeconds(10))
-                .exitCode()
-            == 0,
-        "openssl is not installed");
-    ours = TestAuthority.create(directory, "ours");
-    others = TestAuthority.create(directory, "others");
-    server = ours.server("server");
+  static void makeAuthorities() {
+    ours = Authority.create(directory, "ours");
+    others = Authority.create(directory, "others");
+    server = ours.issueToServer(Authority.KeyForm.RSA_PKCS1);
   }
 
   private static PortTlsOptions tls() {
-    return PortTlsOptions.of(server.certificate(), server.key());
+    return PortTlsOptions.of(server.certificateFile(), server.keyFile());
   }
 
   private static ProgramRun curl(OpenPort port, String path, String... more) {
-    List<String> arguments = new ArrayList<>(List.of("--cacert", ours.certificate().toString()));
+    List<String> arguments =
+        new ArrayList<>(List.of("--cacert", ours.certificateFile().toString()));
     arguments.addAll(List.of(more));
     arguments.add("https://" + port.address() + path);
     return OpenPort.curl(arguments.toArray(String[]::new));
   }
 
-  private static ProgramRun curlAs(OpenPort port, Issued client) {
+  private static ProgramRun curlAs(OpenPort port, Identity client) {
     return curl(
         port,
         "/health",
         "--cert",
-        client.certificate().toString(),
+        client.certificateFile().toString(),
         "--key",
-        client.key().toString());
+        client.keyFile().toString());
   }
 
   /// etcdctl tries again until its time is over, so a refusal takes all of it.
@@ -74,20 +69,20 @@ class TlsPortTest {
       EtcdPrograms programs, OpenPort port, List<String> flags, String... command) {
     List<String> arguments = new ArrayList<>();
     arguments.add("--endpoints=https://" + port.address());
-    arguments.add("--cacert=" + ours.certificate());
+    arguments.add("--cacert=" + ours.certificateFile());
     arguments.addAll(flags);
     arguments.addAll(List.of(command));
     return programs.etcdctl(arguments);
   }
 
-  private static List<String> as(Issued client) {
+  private static List<String> as(Identity client) {
     return as(client, 60);
   }
 
-  private static List<String> as(Issued client, int seconds) {
+  private static List<String> as(Identity client, int seconds) {
     List<String> flags = new ArrayList<>(patient(seconds));
-    flags.add("--cert=" + client.certificate());
-    flags.add("--key=" + client.key());
+    flags.add("--cert=" + client.certificateFile());
+    flags.add("--key=" + client.keyFile());
     return flags;
   }
 
@@ -166,21 +161,20 @@ class TlsPortTest {
   /// The eight cases, each over HTTP and over gRPC.
   @Test
   void onlyValidClientCertificatesAreLetIn() throws Exception {
-    Issued good = ours.client("good");
-    Issued revoked = ours.client("revoked");
-    ours.revoke(revoked);
-    Map<String, Issued> refused =
+    Identity good = ours.issueToClient("alice");
+    Identity revoked = ours.issueToClient("alice");
+    Map<String, Identity> refused =
         new HashMap<>(
             Map.of(
-                "of another authority", others.client("stranger"),
-                "expired", ours.expiredClient("expired"),
-                "not yet valid", ours.futureClient("future"),
-                "for servers", ours.clientFor("serverAuth", "purpose"),
+                "of another authority", others.issueToClient("alice"),
+                "expired", ours.issueExpired("alice"),
+                "not yet valid", ours.issueNotYetValid("alice"),
+                "for servers", ours.issueToServer(Authority.KeyForm.EC_SEC1),
                 "revoked", revoked));
     List<EtcdPrograms> installed = EtcdPrograms.assumeAny();
     EtcdPrograms programs = installed.getFirst();
-    for (Path crl : List.of(ours.crl(), ours.binaryCrl())) {
-      PortTlsOptions options = tls().trusting(ours.certificate()).refusing(crl);
+    for (Path crl : List.of(ours.revokeAsText(revoked), ours.revoke(revoked))) {
+      PortTlsOptions options = tls().trusting(ours.certificateFile()).refusing(crl);
       try (OpenPort port = OpenPort.tls(options)) {
         assertThat(curlAs(port, good).requireSuccess().out()).isEqualTo("well alice");
         assertThat(etcdctl(programs, port, as(good), "put", "k", "v").requireSuccess().out())
@@ -194,7 +188,7 @@ class TlsPortTest {
         assertThat(etcdctl(programs, port, as(revoked, 1), "get", "k").exitCode()).isNotZero();
       }
     }
-    try (OpenPort port = OpenPort.tls(tls().trusting(ours.certificate()))) {
+    try (OpenPort port = OpenPort.tls(tls().trusting(ours.certificateFile()))) {
       assertThat(curlAs(port, revoked).out()).as("without the list").isEqualTo("well alice");
       refused.remove("revoked");
       refused.forEach(
@@ -209,8 +203,8 @@ class TlsPortTest {
 
   @Test
   void aClientCertificateMustBeForAnAllowedName() throws Exception {
-    Issued client = ours.client("named");
-    PortTlsOptions demanding = tls().trusting(ours.certificate());
+    Identity client = ours.issueToClient("alice", "localhost", "*.pool.example");
+    PortTlsOptions demanding = tls().trusting(ours.certificateFile());
     for (String name : List.of("localhost", "LOCALHOST", "127.0.0.1", "a.pool.example")) {
       try (OpenPort port = OpenPort.tls(demanding.allowing(List.of("x.example", name)))) {
         assertThat(curlAs(port, client).out()).as(name).isEqualTo("well alice");
@@ -227,19 +221,19 @@ class TlsPortTest {
   void certificatesAreReadAnewWhenTheirFilesChange() throws Exception {
     Path certificate = directory.resolve("live.crt");
     Path key = directory.resolve("live.key");
-    Files.copy(server.certificate(), certificate);
-    Files.copy(server.key(), key);
-    Issued client = ours.client("reloader");
+    Files.copy(server.certificateFile(), certificate);
+    Files.copy(server.keyFile(), key);
+    Identity client = ours.issueToClient("alice");
     Path crl = directory.resolve("live.crl");
-    Files.copy(ours.crl(), crl);
+    Files.copy(ours.revokeAsText(), crl);
     PortTlsOptions options =
-        PortTlsOptions.of(certificate, key).trusting(ours.certificate()).refusing(crl);
+        PortTlsOptions.of(certificate, key).trusting(ours.certificateFile()).refusing(crl);
     try (OpenPort port = OpenPort.tls(options)) {
       assertThat(curlAs(port, client).out()).isEqualTo("well alice");
 
-      Issued second = others.server("second");
-      replace(second.key(), key);
-      replace(second.certificate(), certificate);
+      Identity second = others.issueToServer(Authority.KeyForm.RSA_PKCS1);
+      replace(second.keyFile(), key);
+      replace(second.certificateFile(), certificate);
       Eventually.within(
           Duration.ofSeconds(60),
           () -> "the new certificate is not served",
@@ -248,15 +242,14 @@ class TlsPortTest {
       Files.writeString(certificate, "no certificate\n");
       assertThat(curlAs(port, client).exitCode()).as("still the earlier one").isEqualTo(60);
 
-      replace(server.key(), key);
-      replace(server.certificate(), certificate);
+      replace(server.keyFile(), key);
+      replace(server.certificateFile(), certificate);
       Eventually.within(
           Duration.ofSeconds(60),
           () -> "the first certificate is not served again",
           () -> curlAs(port, client).out().equals("well alice"));
 
-      ours.revoke(client);
-      replace(ours.crl(), crl);
+      replace(ours.revokeAsText(client), crl);
       Eventually.within(
           Duration.ofSeconds(60),
           () -> "the client is still let in",
@@ -292,42 +285,34 @@ class TlsPortTest {
     Files.writeString(
         all,
         "etcd of the shop\n"
-            + Files.readString(server.key())
-            + Files.readString(ours.certificate())
-            + Files.readString(server.certificate()));
+            + Files.readString(server.keyFile())
+            + Files.readString(ours.certificateFile())
+            + Files.readString(server.certificateFile()));
     try (OpenPort port = OpenPort.tls(PortTlsOptions.of(all, all).trusting(all))) {
-      assertThat(curlAs(port, ours.client("one")).requireSuccess().out()).startsWith("well");
+      assertThat(curlAs(port, ours.issueToClient("alice")).requireSuccess().out())
+          .startsWith("well");
     }
-    Issued other = others.server("other");
-    assertThatThrownBy(() -> OpenPort.tls(PortTlsOptions.of(server.certificate(), other.key())))
+    Identity other = others.issueToServer(Authority.KeyForm.RSA_PKCS1);
+    assertThatThrownBy(
+            () -> OpenPort.tls(PortTlsOptions.of(server.certificateFile(), other.keyFile())))
         .hasMessageContaining("private key does not match public key");
   }
 
   @Test
   void aKeyOfAnyKindIsRead() throws Exception {
-    Path pkcs8 = directory.resolve("pkcs8.key");
-    ProgramRun.of(
-            List.of(
-                "openssl",
-                "pkcs8",
-                "-topk8",
-                "-nocrypt",
-                "-in",
-                server.key().toString(),
-                "-out",
-                pkcs8.toString()),
-            Map.of(),
-            Duration.ofSeconds(20))
-        .requireSuccess();
-    try (OpenPort port = OpenPort.tls(PortTlsOptions.of(server.certificate(), pkcs8))) {
+    Identity pkcs8 = ours.issueToServer(Authority.KeyForm.RSA_PKCS8);
+    try (OpenPort port =
+        OpenPort.tls(PortTlsOptions.of(pkcs8.certificateFile(), pkcs8.keyFile()))) {
       assertThat(curl(port, "/health").exitCode()).isZero();
     }
-    Issued elliptic = ours.clientFor("serverAuth", "elliptic");
-    try (OpenPort port = OpenPort.tls(PortTlsOptions.of(elliptic.certificate(), elliptic.key()))) {
+    Identity elliptic = ours.issueToServer(Authority.KeyForm.EC_SEC1);
+    try (OpenPort port =
+        OpenPort.tls(PortTlsOptions.of(elliptic.certificateFile(), elliptic.keyFile()))) {
       assertThat(curl(port, "/health").exitCode()).isZero();
     }
     assertThatThrownBy(
-            () -> OpenPort.tls(PortTlsOptions.of(server.certificate(), server.certificate())))
+            () ->
+                OpenPort.tls(PortTlsOptions.of(server.certificateFile(), server.certificateFile())))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("expected a private key, found CERTIFICATE");
   }

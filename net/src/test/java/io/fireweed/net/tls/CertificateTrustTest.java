@@ -2,7 +2,7 @@ package io.fireweed.net.tls;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.fixtures.TestAuthority;
+import io.fireweed.fixtures.Authority;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -16,10 +16,10 @@ class CertificateTrustTest {
 
   @Test
   void aServerIsBelievedByItsOwnNameAlone() throws Exception {
-    TestAuthority authority = TestAuthority.create(directory, "ca");
-    Path issued = authority.member("m1", "m1", "IP:127.0.0.1").certificate();
+    Authority authority = Authority.create(directory, "ca");
+    Path issued = authority.issue("m1").certificateFile();
     X509Certificate[] chain = PemFiles.certificates(issued).toArray(X509Certificate[]::new);
-    CertificateTrust trust = CertificateTrust.read(Optional.of(authority.certificate()));
+    CertificateTrust trust = CertificateTrust.read(Optional.of(authority.certificateFile()));
 
     trust.expecting("127.0.0.1").checkServerTrusted(chain, KIND);
 

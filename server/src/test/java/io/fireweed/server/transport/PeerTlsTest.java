@@ -3,9 +3,9 @@ package io.fireweed.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.fixtures.Authority;
+import io.fireweed.fixtures.Authority.Identity;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.TestAuthority;
-import io.fireweed.fixtures.TestAuthority.Issued;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.raft.message.LogMessage.Heartbeat;
 import io.fireweed.server.peer.PeerClient.Question;
@@ -24,13 +24,13 @@ class PeerTlsTest {
 
   @TempDir Path work;
 
-  private static PeerTls tls(TestAuthority authority, Issued own, String... more) {
+  private static PeerTls tls(Authority authority, Identity own, String... more) {
     return PeerSettings.of(
         Stream.concat(
                 Stream.of(
-                    "--peer-cert-file=" + own.certificate(),
-                    "--peer-key-file=" + own.key(),
-                    "--peer-trusted-ca-file=" + authority.certificate()),
+                    "--peer-cert-file=" + own.certificateFile(),
+                    "--peer-key-file=" + own.keyFile(),
+                    "--peer-trusted-ca-file=" + authority.certificateFile()),
                 Stream.of(more))
             .toArray(String[]::new));
   }
@@ -46,9 +46,9 @@ class PeerTlsTest {
 
   @Test
   void membersOfOneAuthoritySpeakToEachOther() throws Exception {
-    TestAuthority authority = TestAuthority.create(work, "peers");
-    PeerTls first = tls(authority, authority.member("a", "a", "IP:127.0.0.1"));
-    PeerTls second = tls(authority, authority.member("b", "b", "IP:127.0.0.1"));
+    Authority authority = Authority.create(work, "peers");
+    PeerTls first = tls(authority, authority.issue("a"));
+    PeerTls second = tls(authority, authority.issue("b"));
     try (Speaker one = Speaker.secure(1, work, first).begin();
         Speaker two = Speaker.secure(2, work, second).begin()) {
       one.meet(two);
@@ -63,32 +63,31 @@ class PeerTlsTest {
 
   @Test
   void callersWithoutTheRightCertificateAreLeftOutside() throws Exception {
-    TestAuthority authority = TestAuthority.create(work, "peers");
-    TestAuthority other = TestAuthority.create(work, "others");
-    Issued own = authority.member("a", "a", "IP:127.0.0.1");
-    Issued elsewhere = authority.member("c", "c", "IP:10.9.9.9");
-    Issued unnamed = authority.member("d", "d", "email:d@example.org");
-    Issued revoked = authority.member("e", "e", "IP:127.0.0.1");
-    authority.revoke(revoked);
-    Path crl = authority.crl();
+    Authority authority = Authority.create(work, "peers");
+    Authority other = Authority.create(work, "others");
+    Identity own = authority.issue("a");
+    Identity elsewhere = authority.issueOnlyFor(List.of("10.9.9.9"));
+    Identity unnamed = authority.issueOnlyFor(List.of("d@example.org"));
+    Identity revoked = authority.issue("e");
+    Path crl = authority.revokeAsText(revoked);
     try (Speaker member =
         Speaker.secure(1, work, tls(authority, own, "--peer-crl-file=" + crl)).begin()) {
       assertThat(answers(tls(authority, own), member)).isTrue();
       assertThat(answers(tls(authority, unnamed), member)).as("no hosts in it").isTrue();
       assertThat(answers(tls(authority, elsewhere), member)).as("of another host").isFalse();
       assertThat(answers(tls(authority, revoked), member)).as("revoked").isFalse();
-      Issued stranger = other.member("a", "a", "IP:127.0.0.1");
+      Identity stranger = other.issue("a");
       assertThat(answers(tls(authority, stranger), member)).as("of strangers").isFalse();
-      PeerTls none = PeerSettings.of("--peer-trusted-ca-file=" + authority.certificate());
+      PeerTls none = PeerSettings.of("--peer-trusted-ca-file=" + authority.certificateFile());
       assertThat(answers(none, member)).as("without one").isFalse();
     }
   }
 
   @Test
   void namesCountForCallersAndForThoseCalled() throws Exception {
-    TestAuthority authority = TestAuthority.create(work, "peers");
-    Issued a = authority.member("a", "member", "IP:127.0.0.1");
-    Issued b = authority.member("b", "somebody", "IP:127.0.0.1");
+    Authority authority = Authority.create(work, "peers");
+    Identity a = authority.issue("member");
+    Identity b = authority.issue("somebody");
     String rule = "--peer-cert-allowed-cn=member";
     try (Speaker strict = Speaker.secure(1, work, tls(authority, a, rule)).begin();
         Speaker other = Speaker.secure(2, work, tls(authority, b)).begin()) {
@@ -115,8 +114,8 @@ class PeerTlsTest {
   /// Many clients offer HTTP/2 first; etcd's members offer nothing.
   @Test
   void nobodyIsEverPromisedHttp2() throws Exception {
-    TestAuthority authority = TestAuthority.create(work, "peers");
-    PeerTls tls = tls(authority, authority.member("a", "a", "IP:127.0.0.1"));
+    Authority authority = Authority.create(work, "peers");
+    PeerTls tls = tls(authority, authority.issue("a"));
     try (Speaker member = Speaker.secure(1, work, tls).begin()) {
       for (String[] offer : new String[][] {{"h2"}, {"h2", "http/1.1"}, {}}) {
         try (java.net.Socket raw = new java.net.Socket("127.0.0.1", member.port);
@@ -139,10 +138,11 @@ class PeerTlsTest {
 
   @Test
   void aCallerWithoutFilesTrustsOnlyTheAuthoritiesOfTheJdk() throws Exception {
-    TestAuthority authority = TestAuthority.create(work, "peers");
-    Issued own = authority.member("a", "a", "IP:127.0.0.1");
+    Authority authority = Authority.create(work, "peers");
+    Identity own = authority.issue("a");
     PeerTls open =
-        PeerSettings.of("--peer-cert-file=" + own.certificate(), "--peer-key-file=" + own.key());
+        PeerSettings.of(
+            "--peer-cert-file=" + own.certificateFile(), "--peer-key-file=" + own.keyFile());
     try (Speaker member = Speaker.secure(1, work, open).begin()) {
       assertThat(answers(tls(authority, own), member)).isTrue();
       assertThat(answers(PeerSettings.plain(), member)).isFalse();
