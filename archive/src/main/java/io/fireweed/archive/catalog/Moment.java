@@ -1,5 +1,6 @@
 package io.fireweed.archive.catalog;
 
+import io.fireweed.format.text.DurationText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,31 +44,17 @@ public sealed interface Moment {
               .map(now.toInstant()::minus)
               .or(() -> date(usual(word), now.getZone()))
               .map(AtTime::new);
-    } catch (NumberFormatException | DateTimeException e) {
+    } catch (NumberFormatException | ArithmeticException | DateTimeException e) {
       return Optional.empty();
     }
   }
 
+  /// Only whole seconds: `500ms ago` may have been meant as minutes or months.
   private static Optional<Duration> ago(String word) {
-    String part = "(\\d{1,6})\\s*(s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?|w|weeks?)\\s*";
-    if (!word.matches("(" + part + "){1,5}ago")) {
-      return Optional.empty();
-    }
-    return Pattern.compile(part)
-        .matcher(word)
-        .results()
-        .map(
-            found ->
-                Duration.ofSeconds(
-                    Long.parseLong(found.group(1))
-                        * switch (found.group(2).charAt(0)) {
-                          case 's' -> 1;
-                          case 'm' -> 60;
-                          case 'h' -> 3_600;
-                          case 'd' -> 86_400;
-                          default -> 604_800;
-                        }))
-        .reduce(Duration::plus);
+    return word.endsWith("ago")
+        ? DurationText.parse(word.substring(0, word.length() - "ago".length()))
+            .filter(span -> span.toNanosPart() == 0)
+        : Optional.empty();
   }
 
   /// Respells a time as names of objects have it, as Go prints it, or with an hour of one digit.

@@ -1,12 +1,14 @@
 package io.fireweed.archive.settings;
 
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.DurationText;
 import io.fireweed.format.text.RawWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,8 +26,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 /// @param name such as `cluster.tls.key`; empty for the whole file
 record Setting(Path file, Map<String, String> environment, String name, Node node) {
   private static final Pattern VARIABLE = Pattern.compile("\\$\\$\\{|\\$\\{(?:([A-Za-z_]\\w*)})?");
-  private static final Pattern SPAN =
-      Pattern.compile("(\\d{1,6}(?:\\.\\d{1,3})?) ?(ms|s|min|m|h|d) ?");
+
   private static final Duration SPAN_MAX = Duration.ofDays(3650);
 
   String where() {
@@ -130,27 +131,13 @@ record Setting(Path file, Map<String, String> environment, String name, Node nod
   }
 
   Duration duration() {
-    String text = text();
-    Matcher part = SPAN.matcher(text);
-    double millis = 0;
-    for (int at = 0; at < text.length(); at = part.end()) {
-      if (!part.region(at, text.length()).lookingAt()) {
-        throw mistake("a duration such as 30s, 4m, 1h30m or 2d");
-      }
-      millis +=
-          Double.parseDouble(part.group(1))
-              * switch (part.group(2)) {
-                case "ms" -> 1;
-                case "s" -> 1_000;
-                case "h" -> 3_600_000;
-                case "d" -> 86_400_000;
-                default -> 60_000;
-              };
-    }
-    if (millis < 1 || millis > (double) SPAN_MAX.toMillis()) {
+    Duration span =
+        DurationText.parse(text())
+            .orElseThrow(() -> mistake("a duration such as 30s, 4m, 1h30m or 2d"));
+    if (span.compareTo(Duration.ofMillis(1)) < 0 || span.compareTo(SPAN_MAX) > 0) {
       throw mistake("a duration from 1ms to " + SPAN_MAX.toDays() + "d");
     }
-    return Duration.ofMillis(Math.round(millis));
+    return span.plusNanos(500_000).truncatedTo(ChronoUnit.MILLIS);
   }
 
   Path path() {

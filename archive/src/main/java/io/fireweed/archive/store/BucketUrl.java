@@ -3,6 +3,7 @@ package io.fireweed.archive.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.DurationText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -21,6 +22,8 @@ import java.util.regex.Pattern;
 ///
 /// @param prefix taken as it is written; empty, or ending with `/`
 record BucketUrl(String bucket, String prefix, Map<String, String> parameters) {
+  private static final Duration TIMEOUT_MAX = Duration.ofDays(7);
+
   private static final Pattern FORM =
       Pattern.compile("\\w+://([\\w.-]+)(?:/([^?\\p{Cntrl}]*))?(?:\\?(.*))?");
   private static final Pattern SECRET =
@@ -84,8 +87,9 @@ record BucketUrl(String bucket, String prefix, Map<String, String> parameters) {
   }
 
   Duration timeout() {
-    return Duration.parse(
-        "PT" + find("timeout", "[1-9]\\d{0,3}[sm]", "a time such as 30s or 2m").orElse("30s"));
+    return DurationText.parse(find("timeout").orElse("30s"))
+        .filter(limit -> limit.toSeconds() >= 1 && limit.compareTo(TIMEOUT_MAX) <= 0)
+        .orElseThrow(() -> wrong("timeout", "a time such as 30s or 2m"));
   }
 
   static URI endpoint(String text) {

@@ -33,6 +33,8 @@ class StoresTest {
       s3://b?kms-key=k | sse=aws:kms
       s3://b?lock=governance | lock-days
       s3://b?timeout=0s | such as 30s
+      s3://b?timeout=8d | such as 30s
+      s3://b?timeout=2d | a region or an endpoint
       s3://b?profile=p | the profile p
       s3://b | a region or an endpoint
       s3://b?endpoint=http://localhost | expected credentials

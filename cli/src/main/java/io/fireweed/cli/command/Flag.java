@@ -41,9 +41,14 @@ public record Flag(
     return new Flag(name, "", FlagKind.INT, Long.toString(fallback), Requirement.OPTIONAL, usage);
   }
 
-  /// {@return a flag that takes a duration such as `10s`}
+  /// {@return a flag that takes a duration as Go reads it, such as `10s`}
   public static Flag duration(String name, String fallback, String usage) {
     return new Flag(name, "", FlagKind.DURATION, fallback, Requirement.OPTIONAL, usage);
+  }
+
+  /// {@return a flag of fireweed's own that takes a duration such as `10s` or `2d`}
+  public static Flag span(String name, String fallback, String usage) {
+    return new Flag(name, "", FlagKind.SPAN, fallback, Requirement.OPTIONAL, usage);
   }
 
   /// {@return a flag that takes texts separated by commas}
@@ -77,7 +82,7 @@ public record Flag(
           case STRING, STRINGS -> fallback.isEmpty();
           case SWITCH -> !FlagKind.isTrue(fallback);
           case UINT, INT -> fallback.equals("0");
-          case DURATION -> GoDuration.value(fallback).isZero();
+          case DURATION, SPAN -> FlagKind.findDuration(fallback).orElseThrow().isZero();
         };
     if (zero) {
       return Optional.empty();

@@ -1,5 +1,6 @@
 package io.fireweed.cli.command;
 
+import io.fireweed.format.text.GoInteger;
 import io.fireweed.format.text.RawWords;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -102,11 +103,11 @@ public record Invocation(
 
   /// {@return a number; one of an unsigned flag may exceed `Long.MAX_VALUE` and is negative then}
   public long number(String flag) {
-    return GoNumber.value(flags.value(flag));
+    return GoInteger.signed(flags.value(flag)).orElseThrow().longValue();
   }
 
   public Duration duration(String flag) {
-    return GoDuration.value(flags.value(flag));
+    return FlagKind.findDuration(flags.value(flag)).orElseThrow();
   }
 
   /// {@return a duration, or nothing if the program has no such flag}

@@ -17,6 +17,7 @@ import io.fireweed.cli.print.Table;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.text.DurationText;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class EndpointHealth {
       healthy = CallWords.isAbout(e, EtcdError.PERMISSION_DENIED);
       error = healthy ? "" : CallWords.of(e);
     }
-    String took = GoTime.text(Duration.ofNanos(System.nanoTime() - start));
+    String took = DurationText.printGo(Duration.ofNanos(System.nanoTime() - start));
     if (!healthy) {
       return new Health(place.text(), false, took, error);
     }

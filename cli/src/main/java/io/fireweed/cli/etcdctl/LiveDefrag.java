@@ -13,6 +13,7 @@ import io.fireweed.cli.etcdutl.DefragCommand;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.text.DurationText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -144,6 +145,6 @@ final class LiveDefrag {
   }
 
   private static String since(long startNanos) {
-    return GoTime.text(Duration.ofNanos(System.nanoTime() - startNanos));
+    return DurationText.printGo(Duration.ofNanos(System.nanoTime() - startNanos));
   }
 }

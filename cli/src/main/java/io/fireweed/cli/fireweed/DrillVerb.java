@@ -73,11 +73,11 @@ final class DrillVerb implements Action {
         PointFlags.flags(
             Flag.string("etcd", "", "the etcd `program` to start instead of our own, or none"),
             Flag.string("wal-dir", "", "where the log of POINT is, if it is elsewhere"),
-            Flag.duration("load", "5s", "how long to write before the loss"),
+            Flag.span("load", "5s", "how long to write before the loss"),
             Flag.string("work-dir", "", "make the work directory in this one, not in TMPDIR"),
             Flag.onOff("keep", "leave the work directory in place, and say where it is"),
             Flag.string("user", "", "read back as `name:password`, if the snapshot asks for one"),
-            Flag.duration("wait", "2m", "how long the members may take to become healthy")),
+            Flag.span("wait", "2m", "how long the members may take to become healthy")),
         new Command.Body.Leaf(
             new ArgumentCount.Between(0, 1), PointFlags.unpacking(DrillVerb::new)));
   }

@@ -161,7 +161,7 @@ final class NodeVerbs {
   }
 
   private static Flag timeoutFlag() {
-    return Flag.duration(TIMEOUT, "24h", "how long to wait for other machines");
+    return Flag.span(TIMEOUT, "24h", "how long to wait for other machines");
   }
 
   static Machine machine(Invocation call, Settings settings) throws IOException {

@@ -49,8 +49,7 @@ final class PointsVerb {
         "[REPO]",
         "Shows what a repository can restore",
         DETAILS,
-        RepositoryFlags.flags(
-            Flag.duration(MAX_AGE, "0s", "end with 3 if the newest point is older")),
+        RepositoryFlags.flags(Flag.span(MAX_AGE, "0s", "end with 3 if the newest point is older")),
         new Command.Body.Leaf(new ArgumentCount.Between(0, 1), PointsVerb::run));
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.cli.print;
 
+import io.fireweed.format.text.JsonQuoting;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -30,7 +31,7 @@ public final class Json {
   /// Begins a member of an object; a value, object or array must follow.
   public Json name(String name) {
     separate();
-    string(name);
+    JsonQuoting.PRINTED.append(text, name);
     text.append(':');
     first = true;
     return this;
@@ -38,7 +39,7 @@ public final class Json {
 
   public Json value(String value) {
     separate();
-    string(value);
+    JsonQuoting.PRINTED.append(text, value);
     return this;
   }
 
@@ -104,34 +105,5 @@ public final class Json {
       text.append(',');
     }
     first = false;
-  }
-
-  private void string(String value) {
-    text.append('"');
-    value.codePoints().forEach(this::escaped);
-    text.append('"');
-  }
-
-  private void escaped(int rune) {
-    switch (rune) {
-      case '"' -> text.append("\\\"");
-      case '\\' -> text.append("\\\\");
-      case '\n' -> text.append("\\n");
-      case '\r' -> text.append("\\r");
-      case '\t' -> text.append("\\t");
-      case '\b' -> text.append("\\b");
-      case '\f' -> text.append("\\f");
-      default -> {
-        boolean hidden = rune < ' ' || rune == 0x2028 || rune == 0x2029;
-        boolean markup = rune == '<' || rune == '>' || rune == '&';
-        if (hidden || markup) {
-          text.append(String.format("\\u%04x", rune));
-        } else if (rune >= Character.MIN_SURROGATE && rune <= Character.MAX_SURROGATE) {
-          text.append('\uFFFD');
-        } else {
-          text.appendCodePoint(rune);
-        }
-      }
-    }
   }
 }

@@ -215,11 +215,14 @@ class CommandLineTest {
 
   @Test
   void durationsReadAsGoReadsThem() {
-    assertThat(GoDuration.value("1m30s").toMillis()).isEqualTo(90_000);
-    assertThat(GoDuration.value("1.5h").toMinutes()).isEqualTo(90);
-    assertThat(GoDuration.complaint("10")).isEqualTo("time: missing unit in duration \"10\"");
-    assertThat(GoDuration.complaint("x")).isEqualTo("time: invalid duration \"x\"");
-    assertThat(GoDuration.complaint("99999999999h")).startsWith("time: invalid duration");
+    assertThat(FlagKind.findDuration("1m30s").orElseThrow().toMillis()).isEqualTo(90_000);
+    assertThat(FlagKind.findDuration("1.5h").orElseThrow().toMinutes()).isEqualTo(90);
+    assertThat(FlagKind.DURATION.complaint("10"))
+        .isEqualTo("time: missing unit in duration \"10\"");
+    assertThat(FlagKind.DURATION.complaint("2d")).isEqualTo("time: invalid duration \"2d\"");
+    assertThat(FlagKind.SPAN.complaint("99999w")).startsWith("time: invalid duration");
+    assertThat(FlagKind.DURATION.complaint("x")).isEqualTo("time: invalid duration \"x\"");
+    assertThat(FlagKind.DURATION.complaint("99999999999h")).startsWith("time: invalid duration");
   }
 
   @Test

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.Compare;
 import io.fireweed.cli.command.CommandFailure;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /// What is typed, without a server.
@@ -54,16 +53,6 @@ class TypedWordsTest {
         .hasMessage("strconv.ParseInt: parsing \"\": invalid syntax");
     assertThatThrownBy(() -> TypedNumber.unsignedHex("-1", CommandLess::new))
         .hasMessage("strconv.ParseUint: parsing \"-1\": invalid syntax");
-  }
-
-  @Test
-  void durationsLookAsGoPrintsThem() {
-    assertThat(GoTime.text(Duration.ofNanos(2_231_161))).isEqualTo("2.231161ms");
-    assertThat(GoTime.text(Duration.ofNanos(999))).isEqualTo("999ns");
-    assertThat(GoTime.text(Duration.ofNanos(1_500))).isEqualTo("1.5µs");
-    assertThat(GoTime.text(Duration.ofSeconds(61))).isEqualTo("1m1s");
-    assertThat(GoTime.text(Duration.ofMillis(3_600_500))).isEqualTo("1h0m0.5s");
-    assertThat(GoTime.text(Duration.ZERO)).isEqualTo("0s");
   }
 
   @Test

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.text.JsonQuoting;
 import io.fireweed.format.wire.Origin;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -15,9 +16,7 @@ import java.util.List;
 
 /// JSON as Go's `encoding/json` writes it, for the few rows that are JSON.
 ///
-/// Writing escapes `"`, the backslash and control characters, and with four hex digits also `<`,
-/// `>`, `&`, U+2028 and U+2029. Reading takes one object, unknown names are passed over, numbers
-/// are unsigned 64-bit.
+/// Reading takes one object, unknown names are passed over, numbers are unsigned 64-bit.
 ///
 /// Source: Go 1.16 to 1.25, encoding/json.
 final class GoJson {
@@ -124,26 +123,7 @@ final class GoJson {
 
   /// Appends `text` in quotes.
   static StringBuilder quote(StringBuilder out, String text) {
-    out.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      switch (c) {
-        case '"' -> out.append("\\\"");
-        case '\\' -> out.append("\\\\");
-        case '\n' -> out.append("\\n");
-        case '\r' -> out.append("\\r");
-        case '\t' -> out.append("\\t");
-        case '<', '>', '&', '\u2028', '\u2029' -> escape(out, c);
-        default -> {
-          if (c < 0x20) {
-            escape(out, c);
-          } else {
-            out.append(c);
-          }
-        }
-      }
-    }
-    return out.append('"');
+    return JsonQuoting.STORED.append(out, text);
   }
 
   static StringBuilder quoteAll(StringBuilder out, List<String> texts) {
@@ -152,10 +132,6 @@ final class GoJson {
       quote(i == 0 ? out : out.append(','), texts.get(i));
     }
     return out.append(']');
-  }
-
-  private static void escape(StringBuilder out, char c) {
-    out.append("\\u%04x".formatted((int) c));
   }
 
   static void expect(JsonParser parser, JsonToken found, JsonToken wanted) throws IOException {

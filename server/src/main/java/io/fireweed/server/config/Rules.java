@@ -1,6 +1,7 @@
 package io.fireweed.server.config;
 
 import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.format.text.DurationText;
 import io.fireweed.net.PortUrl;
 import io.fireweed.server.config.FeatureGates.Gate;
 import io.fireweed.server.config.Invocation.Remark;
@@ -35,7 +36,7 @@ final class Rules {
     if (!config.integrity().compactHashCheckTime().isPositive()) {
       throw new BadSettingException(
           "--compact-hash-check-time must be >0 (set to "
-              + GoText.print(config.integrity().compactHashCheckTime())
+              + DurationText.printGo(config.integrity().compactHashCheckTime())
               + ")");
     }
     tls(config.security());

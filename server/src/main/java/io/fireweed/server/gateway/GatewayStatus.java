@@ -1,7 +1,7 @@
 package io.fireweed.server.gateway;
 
+import io.fireweed.format.text.JsonQuoting;
 import io.fireweed.net.http.HttpAnswer;
-import io.fireweed.server.http.JsonText;
 import io.grpc.Status;
 
 /// What the end of a call looks like to an HTTP client.
@@ -41,7 +41,7 @@ final class GatewayStatus {
     return "{\"code\":"
         + status.getCode().value()
         + ",\"message\":"
-        + JsonText.quote(message)
+        + JsonQuoting.HTTP.quote(message)
         + "}";
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.server.http;
 
+import io.fireweed.format.text.JsonQuoting;
 import io.fireweed.net.http.HttpAnswer;
 import io.fireweed.net.http.HttpBody;
 import io.fireweed.net.http.HttpHead;
@@ -77,7 +78,7 @@ public final class HealthRoutes {
   }
 
   private HttpAnswer healthAnswer(String reason) {
-    String quoted = JsonText.quote(reason);
+    String quoted = JsonQuoting.HTTP.quote(reason);
     if (reason.isEmpty()) {
       metrics.successes().increment();
       return HttpAnswer.of(

@@ -1,5 +1,6 @@
 package io.fireweed.server.http;
 
+import io.fireweed.format.text.JsonQuoting;
 import io.fireweed.net.http.HttpAnswer;
 import io.fireweed.net.http.HttpBody;
 import io.fireweed.net.http.HttpRoutes;
@@ -44,18 +45,20 @@ public final class InfoRoutes {
         200,
         HttpAnswer.JSON,
         "{\"etcdserver\":"
-            + JsonText.quote(versions.server())
+            + JsonQuoting.HTTP.quote(versions.server())
             + ",\"etcdcluster\":"
-            + JsonText.quote(versions.cluster())
+            + JsonQuoting.HTTP.quote(versions.cluster())
             + ",\"storage\":"
-            + JsonText.quote(versions.storage())
+            + JsonQuoting.HTTP.quote(versions.storage())
             + "}");
   }
 
   private static HttpAnswer variables(List<String> commandLine) {
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     String words =
-        commandLine.stream().map(JsonText::quote).collect(Collectors.joining(",", "[", "]"));
+        commandLine.stream()
+            .map(JsonQuoting.HTTP::quote)
+            .collect(Collectors.joining(",", "[", "]"));
     String json =
         "{\n\"cmdline\": "
             + words

@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.format.text.JsonQuoting;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.http.HttpAnswer;
 import io.fireweed.net.http.HttpBody;
 import io.fireweed.net.http.HttpRoutes;
 import io.fireweed.net.http.RouteTable;
-import io.fireweed.server.http.JsonText;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -139,6 +139,6 @@ final class ProxyRoutes {
 
   private static HttpAnswer unhealthy(String reason) {
     return HttpAnswer.error(
-        503, "{\"health\":\"false\",\"reason\":" + JsonText.quote(reason) + "}");
+        503, "{\"health\":\"false\",\"reason\":" + JsonQuoting.HTTP.quote(reason) + "}");
   }
 }

@@ -14,7 +14,7 @@ import io.fireweed.api.rpc.MemberListResponse;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.ResponseHeader;
-import io.fireweed.server.http.JsonText;
+import io.fireweed.format.text.JsonQuoting;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -86,8 +86,8 @@ final class Roster {
     String entry =
         "{\"Op\":0,\"Addr\":%s,\"Metadata\":%s}"
             .formatted(
-                JsonText.quote(own.address()),
-                JsonText.quote("{\"name\":" + JsonText.quote(name) + "}"));
+                JsonQuoting.HTTP.quote(own.address()),
+                JsonQuoting.HTTP.quote("{\"name\":" + JsonQuoting.HTTP.quote(name) + "}"));
     var _ =
         ask(
             KVGrpc.getPutMethod(),

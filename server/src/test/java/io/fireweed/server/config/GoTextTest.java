@@ -3,6 +3,7 @@ package io.fireweed.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.format.text.DurationText;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +24,7 @@ class GoTextTest {
   })
   void aSpanIsReadAndPrintedAsInGo(String text, long nanos, String printed) {
     assertThat(GoText.duration(text)).isEqualTo(Duration.ofNanos(nanos));
-    assertThat(GoText.print(Duration.ofNanos(nanos))).isEqualTo(printed);
+    assertThat(DurationText.printGo(Duration.ofNanos(nanos))).isEqualTo(printed);
   }
 
   @ParameterizedTest

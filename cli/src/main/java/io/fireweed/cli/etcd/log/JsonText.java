@@ -1,13 +1,13 @@
 package io.fireweed.cli.etcd.log;
 
-import io.fireweed.server.config.GoText;
+import io.fireweed.format.text.DurationText;
+import io.fireweed.format.text.JsonQuoting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
 /// Values as JSON, the way etcd's log has them: nothing escaped that need not be.
 final class JsonText {
-  private static final char[] HEX = "0123456789abcdef".toCharArray();
 
   private JsonText() {}
 
@@ -20,7 +20,7 @@ final class JsonText {
       case Double number when !Double.isFinite(number) -> string(line, number.toString());
       case Double number -> line.append(number.doubleValue());
       case Boolean truth -> line.append(truth.booleanValue());
-      case Duration span -> string(line, GoText.print(span));
+      case Duration span -> string(line, DurationText.printGo(span));
       case Throwable failure -> string(line, words(failure));
       // A path is a list of names, each of which is a path.
       case Path path -> string(line, path.toString());
@@ -67,42 +67,6 @@ final class JsonText {
 
   /// Appends a text with its quotation marks.
   static void string(StringBuilder line, String text) {
-    line.append('"');
-    int plainFrom = 0;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c >= ' ' && c != '"' && c != '\\' && !Character.isSurrogate(c)) {
-        continue;
-      }
-      boolean pair =
-          Character.isHighSurrogate(c)
-              && i + 1 < text.length()
-              && Character.isLowSurrogate(text.charAt(i + 1));
-      if (pair) {
-        i++;
-        continue;
-      }
-      line.append(text, plainFrom, i);
-      escape(line, c);
-      plainFrom = i + 1;
-    }
-    line.append(text, plainFrom, text.length()).append('"');
-  }
-
-  private static void escape(StringBuilder line, char c) {
-    switch (c) {
-      case '"' -> line.append("\\\"");
-      case '\\' -> line.append("\\\\");
-      case '\n' -> line.append("\\n");
-      case '\r' -> line.append("\\r");
-      case '\t' -> line.append("\\t");
-      default -> {
-        if (Character.isSurrogate(c)) {
-          line.append("\\ufffd");
-        } else {
-          line.append("\\u00").append(HEX[c >> 4]).append(HEX[c & 15]);
-        }
-      }
-    }
+    JsonQuoting.LOG.append(line, text);
   }
 }
