@@ -39,8 +39,8 @@
     <build.folder>target</build.folder>
     <lint.arg>-Xlint:all,-processing,-path,-classfile,-try</lint.arg>
     <werror.arg>-Werror</werror.arg>
-    <!-- The tests of a module are over before the second compiler has earned what it takes. -->
-    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m</test.jvm.args>
+    <!-- Tests run much code a few times: the second compiler is for the hottest loops alone. -->
+    <test.jvm.args>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=10000 -XX:Tier4CompileThreshold=200000 -XX:Tier4BackEdgeThreshold=400000</test.jvm.args>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- Most tests wait for processes and disks, so two classes of a module run at a time. -->
     <test.forks>2</test.forks>
@@ -410,7 +410,7 @@
             <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
             <forkedProcessTimeoutInSeconds>${test.fork.seconds}</forkedProcessTimeoutInSeconds>
-            <argLine>-Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC ${test.jvm.args}</argLine>
+            <argLine>-Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -XX:InlineSmallCode=500 -XX:FreqInlineSize=100 ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <includes>
               <include>**/*Test.java</include>
@@ -613,7 +613,6 @@
         </property>
       </activation>
       <properties>
-        <test.jvm.args>-XX:InlineSmallCode=500 -XX:FreqInlineSize=100</test.jvm.args>
         <test.limit>3 h</test.limit>
         <test.fork.seconds>43200</test.fork.seconds>
       </properties>

@@ -7,6 +7,7 @@ import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ class StreamCommandsIT {
   @TempDir Path temporary;
 
   @Test
+  @Slow
   void aWatchTellsThePastAs34Does() {
     compareWatches(EtcdPrograms.assume("3.4"));
   }
@@ -72,6 +74,7 @@ class StreamCommandsIT {
   }
 
   @Test
+  @Slow
   void aDialogueWatchesWhatIsTyped() throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume("3.5");
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"))) {
@@ -95,6 +98,7 @@ class StreamCommandsIT {
   }
 
   @Test
+  @Slow
   void aWatchOutlivesTheMemberItAsked() {
     EtcdPrograms programs = EtcdPrograms.assume("3.5");
     try (EtcdCluster cluster = EtcdCluster.start(programs, ClusterPlan.of(3), temporary)) {
@@ -127,6 +131,7 @@ class StreamCommandsIT {
   }
 
   @Test
+  @Slow
   void locksOfBothToolsExcludeEachOther() throws InterruptedException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getLast();
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"))) {
@@ -164,6 +169,7 @@ class StreamCommandsIT {
   }
 
   @Test
+  @Slow
   void leadersOfBothToolsSeeEachOther() throws InterruptedException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getLast();
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"));
@@ -193,6 +199,7 @@ class StreamCommandsIT {
   }
 
   @Test
+  @Slow
   void aLeaseIsKeptAliveUntilItIsRevoked() throws InterruptedException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"))) {
@@ -209,6 +216,7 @@ class StreamCommandsIT {
   }
 
   @Test
+  @Slow
   void aMirrorFollowsItsSource() throws IOException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getLast();
     try (RealEtcd source = RealEtcd.start(programs, temporary.resolve("source"));

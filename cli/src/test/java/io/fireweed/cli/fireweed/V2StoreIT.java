@@ -6,9 +6,11 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.CrashedCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
@@ -32,6 +34,7 @@ class V2StoreIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
+  @GateCases(2)
   void aDrawnHistoryEndsAsOnTheServer(String release) {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     SeededRandom.check(
@@ -124,6 +127,7 @@ class V2StoreIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
+  @Slow
   void ourBackupKeepsWhatGosLoses(String release) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     Path data = folder.resolve("data");
@@ -176,6 +180,7 @@ class V2StoreIT {
 
   @ParameterizedTest
   @ValueSource(ints = {5, 10_000})
+  @Slow
   void aDirectoryWithV2KeysAloneBecomesAV3ClusterByTwoCommands(int snapshotCount) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume("3.4");
     StringBuilder expected = new StringBuilder();
