@@ -1,15 +1,20 @@
 package io.fireweed.archive.catalog;
 
 import io.fireweed.format.text.DurationText;
+import io.fireweed.format.text.PastedText;
+import io.fireweed.host.time.LocalZone;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
+import java.time.zone.ZoneRules;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,9 +33,16 @@ public sealed interface Moment {
 
   /// {@return the moment that a text names, if it names one}
   ///
-  /// @param now with the zone of a time that has none
-  static Optional<Moment> parse(String text, ZonedDateTime now) {
-    String word = text.strip().toLowerCase(Locale.ROOT);
+  static Optional<Moment> parse(String text) {
+    return parse(text, Instant.now(), LocalZone::rules);
+  }
+
+  /// @param local the zone of a time that has none
+  static Optional<Moment> parse(String text, Instant now, Supplier<ZoneRules> local) {
+    String word = PastedText.plain(text).strip().toLowerCase(Locale.ROOT);
+    if (findMistake(text).isPresent()) {
+      return Optional.empty();
+    }
     try {
       if (word.matches("latest|rev:0+")) {
         return Optional.of(new Latest());
@@ -41,16 +53,39 @@ public sealed interface Moment {
       return word.equals("proven")
           ? Optional.of(new Proven())
           : ago(word)
-              .map(now.toInstant()::minus)
-              .or(() -> date(usual(word), now.getZone()))
+              .map(now::minus)
+              .or(() -> date(usual(dated(word, now, local)), local))
               .map(AtTime::new);
     } catch (NumberFormatException | ArithmeticException | DateTimeException e) {
       return Optional.empty();
     }
   }
 
+  /// {@return why a text is refused that looks like a moment}
+  static Optional<String> findMistake(String text) {
+    return Optional.of("M may mean minutes or months: write 1m for a minute, 30d for a month")
+        .filter(_ -> text.matches("\\s*\\d+\\s*M(?![A-Za-z]).*(?i:ago)\\s*|\\s*\\d+MAGO\\s*"));
+  }
+
+  /// Puts the local date in place of `today` or `yesterday`, and the time too if none is given.
+  private static String dated(String word, Instant now, Supplier<ZoneRules> local) {
+    Matcher day =
+        Pattern.compile("(today|yesterday)(?:[ ,]+(?:at +)?(\\d.*))?")
+            .matcher(word.replaceFirst("^([\\d:]+) +(today|yesterday)$", "$2 $1"));
+    if (!day.matches() || word.equals("today")) {
+      return word;
+    }
+    LocalDateTime present = LocalDateTime.ofInstant(now, local.get().getOffset(now));
+    return present.toLocalDate().minusDays(day.group(1).equals("today") ? 0 : 1)
+        + " "
+        + Objects.requireNonNullElse(day.group(2), present.toLocalTime().toString());
+  }
+
   /// Only whole seconds: `500ms ago` may have been meant as minutes or months.
   private static Optional<Duration> ago(String word) {
+    if (word.equals("now")) {
+      return Optional.of(Duration.ZERO);
+    }
     return word.endsWith("ago")
         ? DurationText.parse(word.substring(0, word.length() - "ago".length()))
             .filter(span -> span.toNanosPart() == 0)
@@ -65,7 +100,7 @@ public sealed interface Moment {
         .replaceFirst("(?<=[t _])(\\d:)", "0$1");
   }
 
-  private static Optional<Instant> date(String word, ZoneId local) {
+  private static Optional<Instant> date(String word, Supplier<ZoneRules> local) {
     Matcher parts =
         Pattern.compile(
                 "(\\d{4}-\\d\\d-\\d\\d)(?:[t _]+(\\d\\d:\\d\\d(?::\\d\\d(?:[.,]\\d{1,9})?)?))?\\s*(z|utc|gmt|[+-]\\d\\d(?::?\\d\\d)?)?")
@@ -77,8 +112,12 @@ public sealed interface Moment {
         parts.group(2) == null
             ? LocalTime.MIDNIGHT
             : LocalTime.parse(parts.group(2).replace(',', '.'));
-    ZoneId zone =
-        parts.group(3) == null ? local : ZoneId.of(parts.group(3).toUpperCase(Locale.ROOT));
-    return Optional.of(LocalDate.parse(parts.group(1)).atTime(time).atZone(zone).toInstant());
+    LocalDateTime named = LocalDate.parse(parts.group(1)).atTime(time);
+    ZoneRules zone =
+        parts.group(3) == null
+            ? local.get()
+            : ZoneId.of(parts.group(3).toUpperCase(Locale.ROOT)).getRules();
+    // Where clocks are changed, that is the offset before the change.
+    return Optional.of(named.toInstant(zone.getOffset(named)));
   }
 }

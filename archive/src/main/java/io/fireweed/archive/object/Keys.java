@@ -6,6 +6,7 @@ import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.PastedText;
 import io.fireweed.format.wire.Bytes;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -28,6 +29,7 @@ public final class Keys {
   public static final Keys NONE = new Keys(Map.of(), List.of(), Bytes.EMPTY, false);
 
   private static final int LINK_KEY_BYTES = 32;
+  private static final int RECIPIENT_LENGTH = 62;
   private static final String LINK_KEY_PREFIX = "FIREWEED-LINK-KEY-";
   private static final Pattern LINK_KEY = Pattern.compile("(?i)" + LINK_KEY_PREFIX + "(\\w*)");
   private static final Pattern IDENTITY = Pattern.compile("(?i)AGE-SECRET-KEY-1\\w*");
@@ -77,7 +79,8 @@ public final class Keys {
   /// @param where names it in a message, which never shows it: it may be a secret by mistake
   public Keys withRecipient(String recipient, String where) {
     Map<String, RecipientStanzaWriter> more = new TreeMap<>(recipients);
-    String usual = recipient.toLowerCase(Locale.ROOT);
+    String usual = PastedText.plain(recipient).toLowerCase(Locale.ROOT);
+    requireKnownKind(usual, where);
     try {
       more.put(usual, X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(usual));
     } catch (GeneralSecurityException | RuntimeException e) {
@@ -89,8 +92,24 @@ public final class Keys {
     return new Keys(more, identities, linkKey, isConfirmed);
   }
 
+  /// In Bech32 the last `1` ends the name of the kind.
+  private static void requireKnownKind(String recipient, String where) {
+    Matcher other =
+        Pattern.compile("(ssh-|ecdsa-|sk-).*|age1([a-z][a-z0-9-]{1,19})1[a-z02-9]{20,}")
+            .matcher(recipient);
+    if (other.matches() && (other.group(1) != null || recipient.length() != RECIPIENT_LENGTH)) {
+      throw new RefusedException(
+          where
+              + ": expected an X25519 key of age, found "
+              + (other.group(1) != null ? "an SSH key" : "one of the kind " + other.group(2))
+              + ", which Fireweed cannot encrypt to",
+          "make a key with age-keygen, or leave that to init --encrypt; you can then encrypt the recovery kit to yours with age");
+    }
+  }
+
   /// {@return these keys, with the age identities and the link key that stand anywhere in a text}
-  public Keys withSecrets(String text, String where) {
+  public Keys withSecrets(String typed, String where) {
+    String text = PastedText.plain(typed);
     List<RecipientStanzaReader> more = new ArrayList<>(identities);
     String hint = "copy it again from the recovery kit that fireweed init printed";
     for (Matcher found = IDENTITY.matcher(text); found.find(); ) {
@@ -107,7 +126,11 @@ public final class Keys {
     if (!link.find()) {
       if (more.size() == identities.size()) {
         throw new RefusedException(
-            where + ": expected AGE-SECRET-KEY-1... or " + LINK_KEY_PREFIX + "..., found neither",
+            where
+                + ": expected AGE-SECRET-KEY-1... or "
+                + LINK_KEY_PREFIX
+                + "..., found "
+                + otherIdentity(text),
             hint);
       }
       return new Keys(recipients, more, linkKey, isConfirmed);
@@ -186,5 +209,17 @@ public final class Keys {
 
   List<RecipientStanzaReader> identities() {
     return identities;
+  }
+
+  private static String otherIdentity(String text) {
+    if (text.contains("BEGIN AGE ENCRYPTED FILE")) {
+      return "a file that is itself encrypted: open it with age -d first";
+    }
+    if (text.contains("PRIVATE KEY-----")) {
+      return "an SSH key, which Fireweed cannot use";
+    }
+    return text.contains("AGE-PLUGIN-") || text.contains("AGE-SECRET-KEY-PQ-")
+        ? "an identity of another kind than X25519, which Fireweed cannot use"
+        : "neither";
   }
 }

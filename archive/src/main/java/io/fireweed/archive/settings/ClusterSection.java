@@ -3,6 +3,7 @@ package io.fireweed.archive.settings;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.UserLogin;
+import io.fireweed.format.text.PastedText;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.net.tls.TlsFiles;
 import java.io.IOException;
@@ -80,7 +81,7 @@ final class ClusterSection {
     Optional<Setting> file = cluster.find("password-file");
     Optional<String> password =
         file.isPresent()
-            ? Optional.of(file.get().fileText())
+            ? Optional.of(password(file.get()))
             : cluster.find("password").map(Setting::text);
     if (password.isEmpty() && cluster.find("user").isEmpty()) {
       return Optional.empty();
@@ -93,5 +94,11 @@ final class ClusterSection {
           password.isPresent() ? "two" : "none");
     }
     return Optional.of(new UserLogin(parts[0], password.orElseGet(() -> parts[1])));
+  }
+
+  private static String password(Setting file) throws IOException {
+    String text = file.fileText();
+    PastedText.requireNoneAround(text, file.path().toString());
+    return text;
   }
 }

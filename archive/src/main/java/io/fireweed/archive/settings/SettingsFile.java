@@ -4,7 +4,9 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.text.RawWords;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -13,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Reads `fireweed.yaml`. A setting that cannot be honoured is refused with its line.
 public final class SettingsFile {
@@ -29,8 +33,12 @@ public final class SettingsFile {
   }
 
   static Section top(Path file, Map<String, String> environment) throws IOException {
+    return top(new Setting(file, environment, "", SettingsText.parse(file)));
+  }
+
+  static Section top(Setting whole) {
     return Section.of(
-        new Setting(file, environment, "", SettingsText.parse(file)),
+        whole,
         "repository",
         "cluster",
         "clusters",
@@ -82,7 +90,7 @@ public final class SettingsFile {
       return FILE_SCHEME + setting.resolve(text.substring(FILE_SCHEME.length()));
     }
     if (Stores.isLocation(text)) {
-      return text;
+      return withWholeAuthority(text, setting);
     }
     if (text.isEmpty() || text.matches("(?s)[^/]*:.*")) {
       throw setting.mistake(
@@ -90,6 +98,22 @@ public final class SettingsFile {
           "another kind of place");
     }
     return FILE_SCHEME + setting.resolve(text);
+  }
+
+  /// A relative `ca=` starts at the folder of the file, unless only the working directory has it.
+  private static String withWholeAuthority(String location, Setting setting) {
+    Matcher relative =
+        Pattern.compile("(?i)(?:s3|azblob):[^?]*\\?(?:.*&)?ca=(?!/|%2f)([^&%]+)(&.*)?")
+            .matcher(location);
+    if (!relative.matches()) {
+      return location;
+    }
+    Path beside = setting.resolve(relative.group(1));
+    return !Files.exists(beside) && Files.exists(RawWords.path(relative.group(1)))
+        ? location
+        : location.substring(0, relative.start(1))
+            + beside.toString().replace("%", "%25").replace("&", "%26")
+            + location.substring(relative.end(1));
   }
 
   private static Map<String, String> environment(Section top) {

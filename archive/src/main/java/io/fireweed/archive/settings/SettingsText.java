@@ -2,10 +2,13 @@ package io.fireweed.archive.settings;
 
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.HumanText;
+import io.fireweed.format.text.PastedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -31,9 +34,14 @@ final class SettingsText {
     }
   }
 
-  /// The parser's own messages quote the text, so neither they nor their exceptions go further.
   static Node parse(Path file) throws IOException {
-    String text = read(file);
+    return parse(read(file), file);
+  }
+
+  /// The parser's own messages quote the text, so neither they nor their exceptions go further.
+  static Node parse(String text, Path file) {
+    PastedText.requireNoneInYaml(text, file.toString());
+    requireKeysApart(text, file);
     try {
       return new Compose(LoadSettings.builder().setBufferSize(text.length() + 1).build())
           .composeString(text)
@@ -55,6 +63,17 @@ final class SettingsText {
           file + ": expected YAML, found control characters, a wrong escape or too many aliases");
     } catch (StackOverflowError e) {
       throw new RefusedException(file + ": expected a few levels of YAML, found thousands");
+    }
+  }
+
+  /// `>>` puts the keys of a recovery kit right behind a last line that has no end.
+  private static void requireKeysApart(String text, Path file) {
+    Matcher glued = Pattern.compile("(?m)\\Sencryption:\\n  recipients: ").matcher(text);
+    if (glued.find()) {
+      throw new RefusedException(
+          "%s: line %d: expected encryption: on a line of its own, found it at the end of another"
+              .formatted(file, text.substring(0, glued.start() + 1).lines().count()),
+          "the file had no last line end when the keys were added: put one before that word");
     }
   }
 }

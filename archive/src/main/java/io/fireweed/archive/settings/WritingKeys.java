@@ -53,4 +53,10 @@ public record WritingKeys(List<String> recipients, String linkKey) {
   public String toString() {
     return "a link key and " + recipients;
   }
+
+  /// {@return them as lines of the configuration}
+  public String yaml() {
+    return "encryption:\n  recipients: [%s]\n  link-key: %s\n"
+        .formatted(String.join(", ", recipients), linkKey);
+  }
 }

@@ -91,7 +91,8 @@ final class FileStore implements ObjectStore {
       }
       for (Path child : children) {
         String name = String.valueOf(child.getFileName());
-        if (name.startsWith(Names.PART) || name.equals("lost+found")) {
+        if (name.startsWith(Names.PART)
+            || (Names.isOfTheSystem(name) && !Files.isRegularFile(child))) {
           continue;
         }
         Optional<BasicFileAttributes> found = find(child);
@@ -236,8 +237,15 @@ final class FileStore implements ObjectStore {
     if (folder.startsWith(root)
         && !owner.equals(0)
         && Files.getAttribute(made, "unix:uid", NOFOLLOW_LINKS).equals(0)) {
-      Files.setAttribute(made, "unix:uid", owner, NOFOLLOW_LINKS);
-      Files.setAttribute(made, "unix:gid", Files.getAttribute(folder, "unix:gid"), NOFOLLOW_LINKS);
+      try {
+        Files.setAttribute(made, "unix:uid", owner, NOFOLLOW_LINKS);
+        Files.setAttribute(
+            made, "unix:gid", Files.getAttribute(folder, "unix:gid"), NOFOLLOW_LINKS);
+      } catch (NoSuchFileException raced) {
+        throw raced;
+      } catch (FileSystemException forbidden) {
+        // Root in a container may lack CAP_CHOWN, and a share may have one owner. It stays root's.
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 
 /// What objects and folders may be called: nothing that leads out of the place.
 final class Names {
@@ -19,6 +20,23 @@ final class Names {
       }
     }
     return name.indexOf(0) < 0;
+  }
+
+  /// {@return whether a folder is one that a NAS or a desktop keeps for itself}
+  ///
+  /// Such as `.snapshot`, `#recycle`, `@eaDir`, `~snapshot` and `$RECYCLE.BIN`. They hold old
+  /// copies of what is beside them, and no name of a cluster, machine or history begins so.
+  static boolean isOfTheSystem(String folder) {
+    return folder.equals("lost+found")
+        || (!folder.isEmpty() && ".#@~$".indexOf(folder.charAt(0)) >= 0);
+  }
+
+  /// {@return whether a list of a folder is to have that name}
+  static boolean isListed(String name, String folder) {
+    List<String> steps =
+        List.of(name.substring(Math.min(folder.length(), name.length())).split("/", -1));
+    return isObject(name)
+        && steps.subList(0, steps.size() - 1).stream().noneMatch(Names::isOfTheSystem);
   }
 
   static String requireObject(String name) {

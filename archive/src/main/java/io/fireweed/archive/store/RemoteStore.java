@@ -18,7 +18,7 @@ record RemoteStore(Remote remote, Attempts attempts) implements ObjectStore {
   @Override
   public List<Entry> list(String folder) throws IOException {
     return remote.list(Names.requireFolder(folder)).stream()
-        .filter(entry -> Names.isObject(entry.name()))
+        .filter(entry -> Names.isListed(entry.name(), folder))
         .sorted(Comparator.comparing(Entry::name))
         .toList();
   }

@@ -214,4 +214,19 @@ class SettingsFileTest {
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("survivors");
   }
+
+  @Test
+  void aRelativeAuthorityOfTheStoreStartsAtTheFile() throws IOException {
+    assertThat(read(LEAST.replace("repo\n", "s3://b/p?ca=tls/ca.pem&region=r\n")).repository())
+        .isEqualTo("s3://b/p?ca=" + folder.resolve("tls/ca.pem") + "&region=r");
+  }
+
+  @Test
+  void aPastedCharacterIsNamed() throws IOException {
+    assertThatThrownBy(() -> read(LEAST.replace("  name", "\u00a0 name")))
+        .hasMessageContainingAll("line 3, column 1", "NO-BREAK SPACE");
+    write("secret", "hunter2\u200b\r\n");
+    assertThatThrownBy(() -> read(LEAST + "  user: u\n  password-file: secret\n"))
+        .hasMessageContaining("ZERO WIDTH SPACE");
+  }
 }

@@ -193,4 +193,20 @@ abstract class ObjectStoreContract {
       assertThatThrownBy(() -> store.delete(name)).isInstanceOf(RefusedException.class);
     }
   }
+
+  @Test
+  void whatANasKeepsForItselfIsListedOnlyWhenItIsNamed() throws IOException {
+    for (String name :
+        List.of(
+            "nas/prod/a",
+            "nas/.snapshot/hourly/prod/a",
+            "nas/#recycle/prod/a",
+            "nas/prod/@eaDir/a/b")) {
+      store.put(name, ONE);
+    }
+    assertThat(store.list("nas/")).map(ObjectStore.Entry::name).containsExactly("nas/prod/a");
+    assertThat(store.list("nas/.snapshot/"))
+        .map(ObjectStore.Entry::name)
+        .containsExactly("nas/.snapshot/hourly/prod/a");
+  }
 }

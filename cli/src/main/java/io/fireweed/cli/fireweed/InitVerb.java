@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.settings.KeysAddition;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.settings.WritingKeys;
 import io.fireweed.archive.store.ObjectStore;
@@ -49,6 +50,7 @@ final class InitVerb {
       """;
   private static final String OUTPUT = "output";
   private static final String RECIPIENT = "recipient";
+  private static final String WRITE_CONFIG = "write-config";
 
   private InitVerb() {}
 
@@ -63,6 +65,8 @@ final class InitVerb {
             Flag.onOff(
                 "encrypt", "encrypt the backups, to a new key unless --recipient names yours"),
             Flag.strings(RECIPIENT, "", "encrypt to this public `key` of age; may be repeated"),
+            Flag.onOff(
+                WRITE_CONFIG, "add the new keys for writing to the configuration, with --encrypt"),
             Flag.string(
                     OUTPUT,
                     "",
@@ -74,7 +78,7 @@ final class InitVerb {
   private static ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     Optional<Settings> settings =
-        call.arguments().isEmpty() || call.isGiven(Configuration.FLAG)
+        call.arguments().isEmpty() || call.isGiven(Configuration.FLAG) || call.isOn(WRITE_CONFIG)
             ? Optional.of(Configuration.read(call))
             : RepositoryFlags.usualSettings(call, call.arguments().getFirst());
     String location =
@@ -93,9 +97,19 @@ final class InitVerb {
       if (configured.isEmpty() && kit.keys().isPresent()) {
         requireUnused(store);
       }
+      Optional<KeysAddition> addition =
+          call.isOn(WRITE_CONFIG) && configured.isEmpty()
+              ? Optional.of(addition(call, kit, settings.orElseThrow(), location))
+              : Optional.empty();
       boolean isNew = !repository.isInitialized();
       RepositoryFlags.probe(call, store);
       handOver(call, format, kit, isNew);
+      if (addition.isPresent()) {
+        addition.get().write();
+        call.terminal()
+            .err()
+            .println("added the keys for writing to " + call.text(Configuration.FLAG));
+      }
       repository.initialize(Instant.now());
       call.terminal()
           .err()
@@ -132,6 +146,20 @@ final class InitVerb {
         location,
         Optional.of(new WritingKeys(List.of(pair.recipient()), Keys.newLinkKey())),
         Optional.of(pair.identity()));
+  }
+
+  private static KeysAddition addition(
+      Invocation call, RecoveryKit kit, Settings settings, String location) throws IOException {
+    if (kit.keys().isEmpty() || !settings.repository().equals(location)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--write-config expected "
+              + (kit.keys().isEmpty()
+                  ? "--encrypt or --recipient, found neither"
+                  : "the configured repository, found another\nhint: leave out REPO"));
+    }
+    return Configuration.read(
+        call, (file, environment) -> KeysAddition.of(file, environment, kit.keys().orElseThrow()));
   }
 
   private static Keys keys(RecoveryKit kit) {

@@ -27,8 +27,6 @@ import io.fireweed.recovery.restore.MembersFile;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -251,14 +249,19 @@ final class RecoverVerb {
   private static Drafting.Draft draft(Invocation call, Catalog catalog, Plans plans)
       throws IOException {
     String at = call.text("at");
+    String word = at.substring(at.lastIndexOf('@') + 1);
     Moment moment =
-        Moment.parse(
-                at.substring(at.lastIndexOf('@') + 1), ZonedDateTime.now(ZoneId.systemDefault()))
+        Moment.parse(word)
             .orElseThrow(
                 () ->
                     new CommandFailure(
                         ExitCode.USAGE,
-                        "--at expected latest, proven, rev:N or a time, found " + at));
+                        "--at expected latest, proven, rev:N or a time, found "
+                            + at
+                            + Moment.findMistake(word).map("; "::concat).orElse("")));
+    if (moment instanceof Moment.AtTime(Instant time)) {
+      call.terminal().err().println("note: --at is read as " + time);
+    }
     Optional<List<Peer>> members =
         call.isGiven("members") ? Optional.of(members(call)) : Optional.empty();
     try (Scratch scratch = PointFlags.folders(call).newScratch();

@@ -12,8 +12,6 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.repository.OpenRepository;
 import io.fireweed.recovery.repository.StoreProbe;
 import java.io.IOException;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,7 +53,7 @@ final class RepositoryFlags {
         location
             .filter(word -> word.contains("@"))
             .map(word -> word.substring(word.lastIndexOf('@') + 1))
-            .filter(text -> Moment.parse(text, ZonedDateTime.now(ZoneOffset.UTC)).isPresent());
+            .filter(text -> Moment.parse(text).isPresent());
     if (moment.isPresent()) {
       throw new CommandFailure(
           ExitCode.USAGE,

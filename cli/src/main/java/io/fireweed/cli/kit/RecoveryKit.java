@@ -61,13 +61,12 @@ public record RecoveryKit(String location, Optional<WritingKeys> keys, Optional<
                 + "  sed -n 's/^#> //p' "
                 + file
                 + " >>/etc/fireweed/fireweed.yaml")
-        + """
-        #> encryption:
-        #>   recipients: [%s]
-        #>   link-key: %s
-        #
-        """
-            .formatted(String.join(", ", writing.recipients()), writing.linkKey())
+        // The first line is empty, for a file whose last one has no end.
+        + ("\n" + writing.yaml())
+            .lines()
+            .map(line -> "#> " + line + "\n")
+            .collect(Collectors.joining())
+        + "#\n"
         + identity
             .map(
                 secret ->

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.settings.WritingKeys;
 import io.fireweed.cli.command.CommandLine;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.Terminal;
@@ -11,6 +12,7 @@ import io.fireweed.fixtures.ProgramRun;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -20,6 +22,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class InitVerbTest {
   @TempDir Path folder;
@@ -120,5 +124,82 @@ class InitVerbTest {
         folder.resolve("fireweed.yaml"),
         "repository: a repo\ncluster: {name: c, endpoints: h}\n"
             + kitText.replaceAll("(?m)^#> |^AGE.*", ""));
+  }
+
+  private String least() {
+    return "repository: '"
+        + repository
+        + "'\ncluster: {name: prod, endpoints: h}\nbackup:\n  every: 30s";
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8, false", "UTF-16, true", "UTF-16LE, true"})
+  void initAddsTheKeysToAFileAsAnEditorLeftIt(String charset, boolean isOfWindows)
+      throws IOException {
+    String text = isOfWindows ? least().replace("\n", "\r\n") : least();
+    Path real = Files.writeString(folder.resolve("real.yaml"), text, Charset.forName(charset));
+    Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-r-----"));
+    Path file = Files.createSymbolicLink(folder.resolve("f.yaml"), real);
+
+    FireweedRun.of("init", "-c", file, "--write-config").requireExit(2);
+    FireweedRun.of("init", "-c", file, "--encrypt", "--write-config", "-o", kit).requireExit(0);
+    FireweedRun.of("init", "-c", file, "--encrypt", "--write-config").requireExit(0);
+
+    WritingKeys keys = WritingKeys.find(file, Map.of()).orElseThrow();
+    assertThat(kit).content().contains(keys.linkKey());
+    assertThat(Files.readString(real, Charset.forName(charset)))
+        .isEqualTo(text + ("\n" + keys.yaml()).replace("\n", isOfWindows ? "\r\n" : "\n"));
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(real)))
+        .isEqualTo("rw-r-----");
+  }
+
+  @Test
+  void aFileThatCannotTakeTheKeysLeavesNothingBehind() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("f.yaml"),
+            "{repository: '" + repository + "', cluster: {name: p, endpoints: h}}");
+    FireweedRun.of("init", "-c", file, "--encrypt", "--write-config", "-o", kit).requireExit(2);
+    assertThat(folder.toFile().list()).containsExactly("f.yaml");
+  }
+
+  @Test
+  void theKitsOwnCommandWorksOnAFileWithoutALastLineEnd() throws IOException {
+    Path file = Files.writeString(folder.resolve("f.yaml"), least());
+    FireweedRun.of("init", "-c", file, "--encrypt", "-o", kit).requireExit(0);
+    ProgramRun.of(
+            List.of("sh", "-c", "sed -n 's/^#> //p' $0 >>$1", kit.toString(), file.toString()),
+            Map.of(),
+            Duration.ofMinutes(5))
+        .requireSuccess();
+    FireweedRun.of("init", "-c", file).requireExit(0);
+
+    Files.writeString(file, Files.readString(file).replace("30s\n", "30s"));
+    assertThat(FireweedRun.of("init", "-c", file).requireExit(2).err())
+        .contains("line 4: expected encryption: on a line of its own");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5, an SSH key",
+    "age1yubikey1qwt50d05nh5vutpdzmlg5wn80xq5negm4uj9ghv0snvdd3yysf5yw3rhl3t, kind yubikey",
+    "age1pq1qwt50d05nh5vutpdzmlg5wn80xq5negm4uj9ghv0snvdd3yysf5yw3rhl3tqq, kind pq",
+    "age1qwt50d05nh, typing error"
+  })
+  void aRecipientOfAnotherKindIsNoTypingError(String recipient, String told) {
+    assertThat(FireweedRun.of("init", repository, "--recipient", recipient).requireExit(2).err())
+        .contains(told);
+  }
+
+  @Test
+  void aKitThatWentThroughAMailStillHasItsKeys() throws IOException {
+    String text = FireweedRun.of("init", repository, "--encrypt").requireExit(0).out();
+    String mailed =
+        text.replace(" ", "\u00a0")
+            .replace("-KEY-", "\u2011KEY\u2011\u200b")
+            .replace("\n", "\r\n> ");
+    assertThat(Keys.NONE.withSecrets(mailed, "kit"))
+        .matches(Keys::hasIdentity)
+        .matches(Keys::hasLinkKey);
   }
 }

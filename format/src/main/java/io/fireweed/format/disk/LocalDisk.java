@@ -124,7 +124,29 @@ public final class LocalDisk implements Disk {
   @Override
   public void forceDirectory(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      LocalFile.force(directory, channel, true);
+      try {
+        LocalFile.force(directory, channel, true);
+      } catch (IOException failure) {
+        if (!knowsNoForce(failure)) {
+          throw failure;
+        }
+      }
+    }
+  }
+
+  /// {@return whether it is EINVAL or EOPNOTSUPP: CIFS, among others, has no force of a directory}
+  ///
+  /// Java gives only the system's words, in the user's language. `/proc` answers with EINVAL too.
+  private static boolean knowsNoForce(IOException failure) {
+    String words = String.valueOf(failure.getMessage());
+    if (words.endsWith("Invalid argument") || words.endsWith("Operation not supported")) {
+      return true;
+    }
+    try (FileChannel channel = FileChannel.open(Path.of("/proc"), StandardOpenOption.READ)) {
+      channel.force(true);
+      return false;
+    } catch (IOException invalid) {
+      return words.endsWith(": " + invalid.getMessage());
     }
   }
 

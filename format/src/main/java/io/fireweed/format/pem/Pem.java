@@ -1,5 +1,6 @@
 package io.fireweed.format.pem;
 
+import io.fireweed.format.text.PastedText;
 import io.fireweed.format.wire.Bytes;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.Charset;
@@ -67,7 +68,7 @@ public final class Pem {
       return new Pem(
           List.of(new Block(BARE, false, Bytes.of(file))), List.of("something else in DER"));
     }
-    String text = new String(file, charset(file));
+    String text = PastedText.plain(new String(file, charset(file)));
     List<Block> blocks = new ArrayList<>();
     List<String> found = new ArrayList<>();
     int at = text.indexOf(BEGIN);
@@ -91,16 +92,16 @@ public final class Pem {
     return new Pem(blocks, found);
   }
 
-  /// Text between the blocks may be of any code page, and does not matter.
+  /// What is no UTF-8 stands between the blocks, and does not matter.
   private static Charset charset(byte[] file) {
     if (file.length < 2) {
-      return StandardCharsets.ISO_8859_1;
+      return StandardCharsets.UTF_8;
     }
     boolean isHighFirst = file[0] == 0 || (file[0] == (byte) 0xFE && file[1] == (byte) 0xFF);
     boolean isLowFirst = file[1] == 0 || (file[0] == (byte) 0xFF && file[1] == (byte) 0xFE);
     return isHighFirst
         ? StandardCharsets.UTF_16BE
-        : isLowFirst ? StandardCharsets.UTF_16LE : StandardCharsets.ISO_8859_1;
+        : isLowFirst ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
   }
 
   /// Headers are `name: value`, before the content. One says that it is encrypted.

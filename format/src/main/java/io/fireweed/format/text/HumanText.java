@@ -45,7 +45,8 @@ public final class HumanText {
     return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
   }
 
-  private static Charset charset(byte[] bytes) {
+  /// {@return the encoding that a text begins with}
+  public static Charset charset(byte[] bytes) {
     if (bytes.length < 2) {
       return StandardCharsets.UTF_8;
     }

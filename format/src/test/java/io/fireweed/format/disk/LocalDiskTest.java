@@ -1,6 +1,7 @@
 package io.fireweed.format.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.format.fault.RefusedException;
@@ -130,5 +131,11 @@ class LocalDiskTest {
         assertThatThrownBy(() -> late.lock(LockMode.SHARED)).isInstanceOf(RefusedException.class);
       }
     }
+  }
+
+  @Test
+  void aDirectoryThatKnowsNoForceIsNoFailure() {
+    assertThatCode(() -> new LocalDisk().forceDirectory(Path.of("/proc/self")))
+        .doesNotThrowAnyException();
   }
 }

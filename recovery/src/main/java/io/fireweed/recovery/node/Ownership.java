@@ -1,8 +1,10 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -43,11 +45,30 @@ final class Ownership {
       }
       // Who is not root cannot give files away, and need not where nothing was there.
       if (model.equals(old) || Files.getAttribute(fresh, "unix:uid").equals(0)) {
-        for (String id : List.of("unix:gid", "unix:uid")) {
-          Files.setAttribute(fresh, id, Files.getAttribute(model, id), LinkOption.NOFOLLOW_LINKS);
-        }
+        giveAway(fresh, model);
       }
       opened.force(true);
+    }
+  }
+
+  /// A member cannot start on files that are not its own, so this must not fail in silence.
+  private static void giveAway(Path fresh, Path model) throws IOException {
+    for (String id : List.of("unix:gid", "unix:uid")) {
+      Object wanted = Files.getAttribute(model, id);
+      try {
+        if (!Files.getAttribute(fresh, id, LinkOption.NOFOLLOW_LINKS).equals(wanted)) {
+          Files.setAttribute(fresh, id, wanted, LinkOption.NOFOLLOW_LINKS);
+        }
+      } catch (FileSystemException forbidden) {
+        throw new RefusedException(
+            "chown "
+                + fresh
+                + ": expected to give it the owner and group of "
+                + model
+                + ", found: "
+                + forbidden.getReason(),
+            "run the command again as that owner, or as root with CAP_CHOWN");
+      }
     }
   }
 

@@ -181,6 +181,7 @@ public final class Plans {
       String text =
           HumanText.decode(in.readNBytes(2 * MAX_FILE_BYTES), file.toString())
               .lines()
+              .map(line -> line.replace('\u00a0', ' '))
               .filter(line -> !line.isBlank())
               .collect(Collectors.joining("\n", "", "\n"));
       label = Label.decode(Bytes.ofUtf8(text), Plan.KIND, repository.keys(), file.toString());

@@ -14,8 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -130,10 +128,7 @@ public sealed interface PointName {
       throws IOException {
     int mark = word.lastIndexOf('@');
     String place = mark < 0 ? word : word.substring(0, mark);
-    Optional<Moment> moment =
-        mark < 0
-            ? Optional.empty()
-            : Moment.parse(word.substring(mark + 1), ZonedDateTime.now(ZoneId.systemDefault()));
+    Optional<Moment> moment = mark < 0 ? Optional.empty() : Moment.parse(word.substring(mark + 1));
     if (word.indexOf('\0') >= 0 || (mark >= 0 && Files.exists(RawWords.path(word)))) {
       return Optional.empty();
     }
@@ -154,7 +149,8 @@ public sealed interface PointName {
     if (moment.isEmpty()) {
       throw new BadRequestException(
           "POINT expected REPO@latest, REPO@proven, REPO@rev:N or REPO@TIME (2026-12-24T03:00:00Z, \"5 minutes ago\"), found "
-              + (mark < 0 ? "no @" : Printable.text(Bytes.ofUtf8(word.substring(mark)))));
+              + (mark < 0 ? "no @" : Printable.text(Bytes.ofUtf8(word.substring(mark))))
+              + Moment.findMistake(word.substring(mark + 1)).map("; "::concat).orElse(""));
     }
     return Optional.of(
         new InRepository(Optional.of(place).filter(text -> !text.isEmpty()), moment.get()));

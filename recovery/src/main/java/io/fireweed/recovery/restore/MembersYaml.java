@@ -2,6 +2,7 @@ package io.fireweed.recovery.restore;
 
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.format.text.PastedText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class MembersYaml {
       throw new RefusedException(
           file + ": length expected at most " + TEXT_LENGTH_MAX + ", found " + yaml.length());
     }
+    PastedText.requireNoneInYaml(yaml, file);
     LoadSettings settings =
         LoadSettings.builder()
             .setLabel(file)

@@ -2,6 +2,7 @@ package io.fireweed.server.config;
 
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.HumanText;
+import io.fireweed.format.text.PastedText;
 import io.fireweed.server.config.Invocation.Remark;
 import io.fireweed.server.config.LogSettings.Level;
 import java.io.IOException;
@@ -58,7 +59,9 @@ final class FileSettings {
         throw new BadSettingException(
             "read " + file + ": larger than " + MAX_FILE_BYTES + " bytes");
       }
-      return HumanText.decode(Files.readAllBytes(file), "read " + file);
+      String text = HumanText.decode(Files.readAllBytes(file), "read " + file);
+      PastedText.requireNoneInYaml(text, "read " + file);
+      return text;
     } catch (NoSuchFileException e) {
       throw new BadSettingException("open " + file + ": no such file or directory");
     } catch (AccessDeniedException e) {

@@ -1,0 +1,85 @@
+package io.fireweed.archive.settings;
+
+import io.fireweed.format.disk.AtomicFile;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.HumanText;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/// A configuration with the keys for writing added, which has not replaced the file yet.
+///
+/// The file keeps its encoding, line ends, comments, owner and mode.
+public final class KeysAddition {
+  private final Path file;
+  private final byte[] content;
+
+  private KeysAddition(Path file, byte[] content) {
+    this.file = file;
+    this.content = content;
+  }
+
+  /// {@return the addition, which is known to be read back as those keys}
+  ///
+  /// @throws RefusedException if the file cannot take them
+  public static KeysAddition of(Path named, Map<String, String> environment, WritingKeys keys)
+      throws IOException {
+    Path file = named.toRealPath();
+    String text = SettingsText.read(file);
+    byte[] old = Files.readAllBytes(file);
+    String addition = (text.endsWith("\n") ? "" : "\n") + keys.yaml();
+    if (!Files.isWritable(file)
+        || !Files.isWritable(file.resolveSibling("."))
+        || !readsBack(file, text + addition, environment, keys)) {
+      throw new RefusedException(
+          named
+              + ": expected a writable file in a writable folder, with each setting at the start of a line and no encryption: yet, found another",
+          "leave out --write-config, and copy the lines that begin with #> from the recovery kit");
+    }
+    String lineEnd = HumanText.decode(old, named.toString()).contains("\r\n") ? "\r\n" : "\n";
+    return new KeysAddition(
+        file,
+        Bytes.of(old)
+            .plus(Bytes.of(addition.replace("\n", lineEnd).getBytes(HumanText.charset(old))))
+            .toArray());
+  }
+
+  private static boolean readsBack(
+      Path file, String text, Map<String, String> environment, WritingKeys keys)
+      throws IOException {
+    try {
+      Section top =
+          SettingsFile.top(new Setting(file, environment, "", SettingsText.parse(text, file)));
+      return WritingKeys.of(SettingsFile.encryptionOf(top.require("encryption"))).equals(keys);
+    } catch (RefusedException unfit) {
+      return false;
+    }
+  }
+
+  /// Replaces the file, whole or not at all.
+  public void write() throws IOException {
+    Disk disk = new LocalDisk();
+    Path part = file.resolveSibling(file.getFileName() + AtomicFile.PART);
+    disk.delete(part);
+    try (DiskFile fresh = disk.create(part)) {
+      fresh.write(ByteBuffer.wrap(content), 0);
+      for (String attribute : List.of("unix:uid", "unix:gid", "unix:mode")) {
+        if (!Files.getAttribute(part, attribute).equals(Files.getAttribute(file, attribute))) {
+          Files.setAttribute(part, attribute, Files.getAttribute(file, attribute));
+        }
+      }
+      fresh.force();
+      disk.replace(part, file);
+      disk.forceDirectory(file.resolveSibling("."));
+    } finally {
+      disk.delete(part);
+    }
+  }
+}

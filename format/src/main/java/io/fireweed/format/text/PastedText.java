@@ -1,0 +1,85 @@
+package io.fireweed.format.text;
+
+import io.fireweed.format.fault.RefusedException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The characters that web pages, mails and word processors put in place of plain ones.
+///
+/// Where only the plain one can be meant, [#plain] puts it back. In settings either can be, so
+/// [#requireNoneInYaml] refuses them by name.
+public final class PastedText {
+  private static final String BLANKS = "\u00a0\u2000-\u200a\u202f\u205f\u3000";
+  private static final String INVISIBLE =
+      "\u00ad\u200b-\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff";
+  private static final String BREAKS = "\u0085\u2028\u2029";
+  private static final String DASHES = "\u2010-\u2015\u2212";
+  private static final String QUOTES = "\u2018-\u201f\u00ab\u00bb";
+  private static final String UNSEEN = "[" + BLANKS + INVISIBLE + BREAKS + "]";
+
+  /// Within a word, dashes and quotes are those of a name or a password.
+  private static final Pattern IN_YAML =
+      Pattern.compile(
+          UNSEEN
+              + "|(?<![^\\s\\[{,:=-])["
+              + DASHES
+              + QUOTES
+              + "]|["
+              + DASHES
+              + "](?=[\\w-]*:(\\s|$))|\uff1a(?=\\s)");
+
+  /// A secret between plain quotes is meant as it stands.
+  private static final Pattern QUOTED_SECRET =
+      Pattern.compile("(?i)((?:password|user|secret|token)\\w*: +)('[^']*'|\"[^\"]*\")");
+
+  private PastedText() {}
+
+  /// {@return the text with plain blanks, dashes and line ends, and without what is invisible}
+  public static String plain(String text) {
+    return text.chars().allMatch(c -> c < 0x80)
+        ? text
+        : text.replaceAll("[" + BLANKS + "]", " ")
+            .replaceAll("[" + INVISIBLE + "]", "")
+            .replaceAll("[" + BREAKS + "]", "\n")
+            .replaceAll("[" + DASHES + "]", "-");
+  }
+
+  /// Looks at all but comments.
+  ///
+  /// @param name of the file, for the message
+  /// @throws RefusedException naming the first, with line and column
+  public static void requireNoneInYaml(String yaml, String name) {
+    if (yaml.chars().allMatch(c -> c < 0x80)) {
+      return;
+    }
+    int number = 0;
+    for (String line : yaml.lines().toList()) {
+      number++;
+      String open =
+          QUOTED_SECRET
+              .matcher(line)
+              .replaceAll(secret -> "$1" + "x".repeat(secret.group(2).length()));
+      Matcher found = IN_YAML.matcher(open.replaceFirst("(?s)(^|[ \\t])#.*", ""));
+      if (found.find()) {
+        throw refusal(
+            name + ": line " + number + ", column " + (found.start() + 1), found.group().charAt(0));
+      }
+    }
+  }
+
+  /// Refuses a secret that begins or ends with what nobody can see.
+  public static void requireNoneAround(String secret, String name) {
+    Matcher found = Pattern.compile("\\A" + UNSEEN + "|" + UNSEEN + "\\z").matcher(secret);
+    if (found.find()) {
+      throw refusal(
+          name + (found.start() == 0 ? ": at its start" : ": at its end"), found.group().charAt(0));
+    }
+  }
+
+  private static RefusedException refusal(String where, char found) {
+    return new RefusedException(
+        "%s: expected plain text, found U+%04X %s"
+            .formatted(where, (int) found, Character.getName(found)),
+        "it was probably pasted from a web page or a mail: delete it, or type the plain blank, dash or quote in its place");
+  }
+}
