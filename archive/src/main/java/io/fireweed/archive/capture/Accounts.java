@@ -33,7 +33,7 @@ final class Accounts {
 
   private Accounts() {}
 
-  static String of(LiveCluster cluster, LiveMember member, Surroundings around, Keys keys) {
+  static String of(LiveCluster cluster, AnsweringMember member, Surroundings around, Keys keys) {
     if (around.members().stream()
         .allMatch(one -> hasAuthStatus(around.versions().getOrDefault(one.id().value(), "")))) {
       AuthStatusResponse status =
@@ -47,14 +47,15 @@ final class Accounts {
   /// {@return a digest of the lists, where `accounts` is only a revision}
   ///
   /// A cluster that was put back from a copy reaches the same revision with other changes.
-  static Optional<String> findRoster(String accounts, LiveMember member, Keys keys) {
+  static Optional<String> findRoster(String accounts, AnsweringMember member, Keys keys) {
     return isOfLists(accounts)
         ? Optional.empty()
         : Optional.of(digest(new ProtoWriter(), member, keys, MAX_DETAILED));
   }
 
   /// @param maxDetailed of more users and roles than this, only the names are asked for
-  private static String digest(ProtoWriter all, LiveMember member, Keys keys, int maxDetailed) {
+  private static String digest(
+      ProtoWriter all, AnsweringMember member, Keys keys, int maxDetailed) {
     List<String> users =
         member.ask(Rpc.USER_LIST, AuthUserListRequest.getDefaultInstance()).getUsersList();
     List<String> roles =
@@ -103,7 +104,7 @@ final class Accounts {
   }
 
   /// Only a login tells whether authentication is on: a certificate gets in either way.
-  private static boolean isOn(ClientOptions options, LiveMember member) {
+  private static boolean isOn(ClientOptions options, AnsweringMember member) {
     if (member.client().holdsToken()) {
       return true;
     }
@@ -118,7 +119,7 @@ final class Accounts {
                   member.endpoint(),
                   Rpc.AUTHENTICATE,
                   AuthenticateRequest.getDefaultInstance(),
-                  LiveMember.CALL_LIMIT);
+                  AnsweringMember.CALL_LIMIT);
       return true;
     } catch (Fault refusal) {
       if (CallWords.isAbout(refusal, EtcdError.AUTH_FAILED)) {

@@ -59,7 +59,7 @@ record Continuity(Keys keys, Reading now) {
 
   /// Only where that is cheap, and stays the same.
   private Optional<Witness> findHash(long revision) {
-    LiveMember member = now.member();
+    AnsweringMember member = now.member();
     return member.isSmall() && member.findKeyCount(revision).orElse(0L) > 0
         ? member.findHash(revision)
         : Optional.empty();

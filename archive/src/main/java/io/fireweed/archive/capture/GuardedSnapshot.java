@@ -49,8 +49,8 @@ public final class GuardedSnapshot {
     Path part = target.resolveSibling(target.getFileName() + AtomicFile.PART);
     try (Dialer dialer = new Dialer()) {
       LiveCluster cluster = LiveCluster.reach(dialer, options, Optional.empty());
-      for (Iterator<LiveMember> members = cluster.voters().iterator(); ; ) {
-        LiveMember member = members.next();
+      for (Iterator<AnsweringMember> members = cluster.voters().iterator(); ; ) {
+        AnsweringMember member = members.next();
         disk.delete(part);
         Room.require(
             part, member.first().getDbSize(), "the snapshot", "name a file on another disk");
@@ -76,7 +76,7 @@ public final class GuardedSnapshot {
   }
 
   /// {@return a snapshot whose digest, pages and rows are sound}
-  static LiveSnapshot take(LiveMember member, Disk disk, Path target, Progress progress)
+  static LiveSnapshot take(AnsweringMember member, Disk disk, Path target, Progress progress)
       throws IOException {
     AtomicLong movedNanos = new AtomicLong(System.nanoTime());
     AtomicBoolean isStalled = new AtomicBoolean();
@@ -84,7 +84,7 @@ public final class GuardedSnapshot {
     ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
     try (EtcdClient own = member.client().to(List.of(member.endpoint()))) {
       // Another connection, which a load balancer could lead to another member.
-      StatusResponse _ = new LiveMember(own, member.endpoint(), member.first()).status();
+      StatusResponse _ = new AnsweringMember(own, member.endpoint(), member.first()).status();
       movedNanos.set(System.nanoTime());
       Future<?> _ =
           watchdog.scheduleWithFixedDelay(
@@ -117,7 +117,7 @@ public final class GuardedSnapshot {
     } catch (Fault fault) {
       throw isStalled.get() && fault instanceof UnavailableException
           ? stalled(member)
-          : LiveMember.translated(fault);
+          : AnsweringMember.translated(fault);
     } catch (RejectedExecutionException closed) {
       // The disk was at fault, and its reader has come back to a connection that is gone.
       throw stalled(member);
@@ -126,7 +126,7 @@ public final class GuardedSnapshot {
     }
   }
 
-  private static MemberFailure stalled(LiveMember member) {
+  private static MemberFailure stalled(AnsweringMember member) {
     return new MemberFailure(
         "snapshot of "
             + member

@@ -22,7 +22,8 @@ public final class HeadCheck {
       EtcdClient client, Endpoint endpoint, StatusResponse status, Head head, Keys keys)
       throws IOException {
     try {
-      Reading now = Reading.take(new LiveMember(client, endpoint, status), InstantSource.system());
+      Reading now =
+          Reading.take(new AnsweringMember(client, endpoint, status), InstantSource.system());
       Continuity continuity = new Continuity(keys, now);
       Optional<String> plain = continuity.findContradiction(head);
       return plain.isPresent()

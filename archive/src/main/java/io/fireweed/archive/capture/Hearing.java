@@ -12,7 +12,7 @@ import java.util.function.Function;
 ///
 /// @param witness the one to store
 /// @param dissenters members whose HashKV is another
-record Hearing(Witness witness, Witness.Verdict verdict, List<LiveMember> dissenters) {
+record Hearing(Witness witness, Witness.Verdict verdict, List<AnsweringMember> dissenters) {
   /// Asks one member after another, until one agrees that gave none of the rows, or two do.
   ///
   /// @param sources the members that gave segments: alone, one would only confirm its own damage
@@ -24,13 +24,13 @@ record Hearing(Witness witness, Witness.Verdict verdict, List<LiveMember> dissen
       Set<Long> sources,
       long revision,
       Function<Witness, Optional<Boolean>> comparison) {
-    List<LiveMember> dissenters = new ArrayList<>();
+    List<AnsweringMember> dissenters = new ArrayList<>();
     Optional<Witness> dissent = Optional.empty();
     Optional<Witness> assent = Optional.empty();
-    for (LiveMember member :
+    for (AnsweringMember member :
         cluster.voters().stream()
             .sorted(
-                Comparator.comparing((LiveMember one) -> one.id() == baseMember)
+                Comparator.comparing((AnsweringMember one) -> one.id() == baseMember)
                     .thenComparing(one -> sources.contains(one.id())))
             .toList()) {
       Optional<Witness> witness = ask(member, revision);
@@ -68,7 +68,7 @@ record Hearing(Witness witness, Witness.Verdict verdict, List<LiveMember> dissen
   }
 
   /// {@return a member's HashKV, if it answers and has that revision}
-  static Optional<Witness> ask(LiveMember member, long revision) {
+  static Optional<Witness> ask(AnsweringMember member, long revision) {
     try {
       return member.revision() < revision ? Optional.empty() : member.findHash(revision);
     } catch (MemberFailure silent) {
@@ -76,7 +76,7 @@ record Hearing(Witness witness, Witness.Verdict verdict, List<LiveMember> dissen
     }
   }
 
-  private static Witness renewed(LiveMember member, Witness told) {
+  private static Witness renewed(AnsweringMember member, Witness told) {
     try {
       return member.findHashSince(told).orElse(told);
     } catch (MemberFailure silent) {

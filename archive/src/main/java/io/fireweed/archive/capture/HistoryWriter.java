@@ -253,7 +253,7 @@ final class HistoryWriter {
   }
 
   private Label segmentLabel(Position before, Position after, Goal goal) {
-    LiveMember member = goal.now().member();
+    AnsweringMember member = goal.now().member();
     StatusResponse first = goal.now().status();
     StatusResponse last = member.status();
     Optional<Long> keys =

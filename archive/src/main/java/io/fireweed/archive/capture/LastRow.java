@@ -55,7 +55,7 @@ final class LastRow {
   }
 
   /// {@return whether one is kept for the head's revision, and the member has it there}
-  boolean isAt(LiveMember member, Head head) throws IOException {
+  boolean isAt(AnsweringMember member, Head head) throws IOException {
     Bytes link = head.position().link();
     Optional<Bytes> kept = workspace.find(NAME).filter(bytes -> bytes.startsWith(link));
     if (kept.isEmpty()) {

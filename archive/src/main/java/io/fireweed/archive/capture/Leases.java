@@ -35,10 +35,10 @@ final class Leases {
   private static final int SHARE = 256;
   private static final String LAST_ASKED = "lease-turn";
 
-  private final LiveMember member;
+  private final AnsweringMember member;
 
   /// Only the leader knows the times: a follower passes each call on to it.
-  private final LiveMember leader;
+  private final AnsweringMember leader;
 
   private final NavigableSet<Long> listed = new TreeSet<>();
   private final NavigableMap<Long, Long> granted = new ConcurrentSkipListMap<>();
@@ -106,7 +106,7 @@ final class Leases {
     }
   }
 
-  private void askAt(LiveMember whom, Collection<Long> ids) throws IOException {
+  private void askAt(AnsweringMember whom, Collection<Long> ids) throws IOException {
     Queue<Long> open = new ConcurrentLinkedQueue<>();
     ids.stream().filter(id -> listed.contains(id) && !asked.contains(id)).forEach(open::add);
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
@@ -120,7 +120,7 @@ final class Leases {
     }
   }
 
-  private void drain(LiveMember whom, Queue<Long> ids) {
+  private void drain(AnsweringMember whom, Queue<Long> ids) {
     for (Long id = ids.poll(); id != null; id = ids.poll()) {
       long seconds =
           whom.ask(Rpc.LEASE_TIME_TO_LIVE, LeaseTimeToLiveRequest.newBuilder().setID(id).build())

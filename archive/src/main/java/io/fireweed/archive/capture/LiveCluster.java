@@ -44,10 +44,10 @@ final class LiveCluster {
   private final ClientOptions options;
   private final Dialer dialer;
   private final EtcdClient given;
-  private final SequencedMap<Long, LiveMember> members = new LinkedHashMap<>();
+  private final SequencedMap<Long, AnsweringMember> members = new LinkedHashMap<>();
   private final List<Fault> failures = new ArrayList<>();
-  private final List<LiveMember> greeted = new ArrayList<>();
-  private final List<LiveMember> proxies = new ArrayList<>();
+  private final List<AnsweringMember> greeted = new ArrayList<>();
+  private final List<AnsweringMember> proxies = new ArrayList<>();
   private final Set<Endpoint> asked = new HashSet<>();
   private final Set<Endpoint> wantingUser = ConcurrentHashMap.newKeySet();
 
@@ -72,7 +72,7 @@ final class LiveCluster {
   }
 
   private void find(Optional<Head> saved) throws IOException {
-    List<LiveMember> first = greet(given);
+    List<AnsweringMember> first = greet(given);
     clusterId = choose(first, saved);
     first.forEach(this::admit);
     List<Endpoint> others =
@@ -98,13 +98,13 @@ final class LiveCluster {
     }
   }
 
-  private long choose(List<LiveMember> answered, Optional<Head> saved) {
-    LiveMember first =
+  private long choose(List<AnsweringMember> answered, Optional<Head> saved) {
+    AnsweringMember first =
         answered.stream()
             .filter(member -> !member.first().getIsLearner())
             .findFirst()
             .orElseThrow(this::noVoter);
-    Optional<LiveMember> other =
+    Optional<AnsweringMember> other =
         answered.stream().filter(member -> member.clusterId() != first.clusterId()).findFirst();
     if (other.isEmpty()) {
       return first.clusterId();
@@ -125,7 +125,7 @@ final class LiveCluster {
   }
 
   private RuntimeException noVoter() {
-    return LiveMember.translated(
+    return AnsweringMember.translated(
         failures.stream()
             .filter(fault -> !CallWords.isOutOfReach(fault))
             .findFirst()
@@ -139,7 +139,7 @@ final class LiveCluster {
                         "check endpoints and certificates with: etcdctl endpoint status")));
   }
 
-  private void admit(LiveMember answering) {
+  private void admit(AnsweringMember answering) {
     boolean isOurs = answering.clusterId() == clusterId;
     if (!isOurs || answering.first().getIsLearner() || isMember(answering)) {
       greeted.add(answering);
@@ -149,7 +149,7 @@ final class LiveCluster {
     }
   }
 
-  private boolean isMember(LiveMember answering) {
+  private boolean isMember(AnsweringMember answering) {
     try {
       List<Member> listed =
           answering
@@ -158,7 +158,7 @@ final class LiveCluster {
                   answering.endpoint(),
                   Rpc.MEMBER_LIST,
                   MemberListRequest.getDefaultInstance(),
-                  LiveMember.CALL_LIMIT)
+                  AnsweringMember.CALL_LIMIT)
               .getMembersList();
       lists.put(answering.endpoint(), listed);
       if (!Proxies.isOne(answering, listed)) {
@@ -185,15 +185,15 @@ final class LiveCluster {
     if (former.isEmpty()) {
       return;
     }
-    List<LiveMember> all =
+    List<AnsweringMember> all =
         new ArrayList<>(greet(dialer.open(ClientOptions.of(former).withTls(options.tls()))));
     List<Endpoint> guarded = former.stream().filter(wantingUser::contains).toList();
     if (!guarded.isEmpty()) {
       all.addAll(greet(dialer.to(given, guarded)));
     }
-    for (LiveMember answered : all) {
+    for (AnsweringMember answered : all) {
       if (answered.clusterId() == clusterId && answered.follows()) {
-        LiveMember member = answered.through(dialer.to(given, List.of(answered.endpoint())));
+        AnsweringMember member = answered.through(dialer.to(given, List.of(answered.endpoint())));
         if (isMember(member)) {
           greeted.add(member);
         }
@@ -213,7 +213,7 @@ final class LiveCluster {
     return urls.stream().flatMap(LiveCluster::endpoint);
   }
 
-  static List<Member> listedBy(LiveMember member) {
+  static List<Member> listedBy(AnsweringMember member) {
     return member.ask(Rpc.MEMBER_LIST, MemberListRequest.getDefaultInstance()).getMembersList();
   }
 
@@ -226,10 +226,10 @@ final class LiveCluster {
   }
 
   /// Asks all at once. A call that is not waited for ends when the dialer closes its client.
-  private List<LiveMember> greet(EtcdClient client) throws IOException {
+  private List<AnsweringMember> greet(EtcdClient client) throws IOException {
 
     asked.addAll(client.endpoints());
-    CompletionService<LiveMember> calls =
+    CompletionService<AnsweringMember> calls =
         new ExecutorCompletionService<>(task -> Thread.ofPlatform().daemon().start(task));
     for (Endpoint endpoint : client.endpoints()) {
       // One side of a split does not know the token of the other, and may wait for it for ever.
@@ -237,12 +237,12 @@ final class LiveCluster {
           options.login().isPresent() && client.endpoints().size() > 1
               ? dialer.to(client, List.of(endpoint))
               : client;
-      Future<LiveMember> _ = calls.submit(() -> greet(own, endpoint));
+      Future<AnsweringMember> _ = calls.submit(() -> greet(own, endpoint));
     }
-    List<LiveMember> answered = new ArrayList<>();
+    List<AnsweringMember> answered = new ArrayList<>();
     for (int i = 0; i < client.endpoints().size(); i++) {
       try {
-        Future<LiveMember> call =
+        Future<AnsweringMember> call =
             answered.isEmpty() && members.isEmpty()
                 ? calls.take()
                 : calls.poll(STRAGGLER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
@@ -264,13 +264,16 @@ final class LiveCluster {
     return answered;
   }
 
-  private LiveMember greet(EtcdClient client, Endpoint endpoint) {
+  private AnsweringMember greet(EtcdClient client, Endpoint endpoint) {
     try {
-      return new LiveMember(
+      return new AnsweringMember(
           client,
           endpoint,
           client.askOnce(
-              endpoint, Rpc.STATUS, StatusRequest.getDefaultInstance(), LiveMember.CALL_LIMIT));
+              endpoint,
+              Rpc.STATUS,
+              StatusRequest.getDefaultInstance(),
+              AnsweringMember.CALL_LIMIT));
     } catch (Fault failure) {
       if (CallWords.isAbout(failure, EtcdError.USER_EMPTY)) {
         wantingUser.add(endpoint);
@@ -280,12 +283,12 @@ final class LiveCluster {
   }
 
   /// {@return who of this cluster has answered, at each address}
-  List<LiveMember> answering() {
+  List<AnsweringMember> answering() {
     return greeted.stream().filter(member -> member.clusterId() == clusterId).toList();
   }
 
   /// {@return who has answered for another cluster where clients expect this one}
-  List<LiveMember> strangers() {
+  List<AnsweringMember> strangers() {
     return greeted.stream()
         .filter(member -> member.clusterId() != clusterId)
         .filter(
@@ -305,7 +308,7 @@ final class LiveCluster {
   }
 
   /// {@return the members, as one of the [#voters] first listed them}
-  List<Member> listOf(LiveMember voter) {
+  List<Member> listOf(AnsweringMember voter) {
     return lists.getOrDefault(voter.endpoint(), List.of());
   }
 
@@ -320,7 +323,7 @@ final class LiveCluster {
   }
 
   /// {@return who has answered, and the members as one of them lists them}
-  Sighting sighting(LiveMember member) {
+  Sighting sighting(AnsweringMember member) {
     return new Sighting(
         member.clusterId(),
         listedBy(member),
@@ -333,12 +336,12 @@ final class LiveCluster {
     return options;
   }
 
-  Collection<LiveMember> members() {
+  Collection<AnsweringMember> members() {
     return List.copyOf(members.values());
   }
 
   /// {@return whom to ask: followers in the order given, the leader, those that know of none}
-  List<LiveMember> voters() {
+  List<AnsweringMember> voters() {
     return members.values().stream()
         .filter(member -> !member.first().getIsLearner())
         .sorted(

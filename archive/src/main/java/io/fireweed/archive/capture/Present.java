@@ -33,7 +33,7 @@ final class Present {
   /// Whether that is only to record other histories, while the cluster goes on from the head.
   private boolean isParentTrue;
 
-  Present(Run run, LiveCluster cluster, LiveMember member) throws IOException {
+  Present(Run run, LiveCluster cluster, AnsweringMember member) throws IOException {
     this.run = run;
     this.writer = run.writer();
     this.cluster = cluster;

@@ -9,6 +9,6 @@ public record Problem(String text, String hint) {
     return new Problem(
         text,
         "a member may be corrupt; compare them with: etcdctl endpoint hashkv --endpoints "
-            + LiveMember.endpoints(cluster.voters()));
+            + AnsweringMember.endpoints(cluster.voters()));
   }
 }

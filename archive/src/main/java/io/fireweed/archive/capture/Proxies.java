@@ -21,14 +21,14 @@ final class Proxies {
   private Proxies() {}
 
   /// @param listed the members as it lists them
-  static boolean isOne(LiveMember answering, List<Member> listed) {
+  static boolean isOne(AnsweringMember answering, List<Member> listed) {
     return listed.isEmpty()
         || listed.stream().anyMatch(member -> member.getID() == 0)
         || rewordsErrors(answering);
   }
 
   /// A member refuses an empty key as an invalid argument. Go's proxy loses that code.
-  private static boolean rewordsErrors(LiveMember answering) {
+  private static boolean rewordsErrors(AnsweringMember answering) {
     try {
       RangeResponse _ =
           answering
@@ -37,7 +37,7 @@ final class Proxies {
                   answering.endpoint(),
                   Rpc.RANGE,
                   RangeRequest.newBuilder().setSerializable(true).setCountOnly(true).build(),
-                  LiveMember.CALL_LIMIT);
+                  AnsweringMember.CALL_LIMIT);
       return false;
     } catch (Fault refusal) {
       return CallWords.isAbout(refusal, EtcdError.EMPTY_KEY)
@@ -45,7 +45,7 @@ final class Proxies {
     }
   }
 
-  static RefusedException refusal(LiveMember proxy) {
+  static RefusedException refusal(AnsweringMember proxy) {
     return new RefusedException(
         proxy.endpoint()
             + ": expected a member, found a gRPC proxy, which may hide members and the prefix of keys",

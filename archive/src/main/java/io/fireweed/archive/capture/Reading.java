@@ -10,13 +10,13 @@ import java.time.temporal.ChronoUnit;
 /// @param asked every write that was acknowledged before this is at or below `revision`
 /// @param answered `revision` existed by then
 record Reading(
-    LiveMember member,
+    AnsweringMember member,
     Instant asked,
     long revision,
     Instant answered,
     StatusResponse status,
     long compactRevision) {
-  static Reading take(LiveMember member, InstantSource clock) {
+  static Reading take(AnsweringMember member, InstantSource clock) {
     Instant asked = clock.instant();
     long revision = member.revision();
     // Names have milliseconds, which must not lie before the answer.

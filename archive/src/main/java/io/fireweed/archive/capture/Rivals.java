@@ -62,7 +62,7 @@ final class Rivals {
   /// one.
   ///
   /// @param earlier the head with which the step began
-  static Optional<String> findUnrecorded(Run run, LiveMember member, Optional<Head> earlier)
+  static Optional<String> findUnrecorded(Run run, AnsweringMember member, Optional<Head> earlier)
       throws IOException {
     Head head = run.writer().head();
     if (head.isSplit() || earlier.filter(Head::isSplit).isPresent()) {
@@ -84,7 +84,7 @@ final class Rivals {
     }
   }
 
-  private static Optional<String> findBeyond(Run run, LiveMember member, String cause)
+  private static Optional<String> findBeyond(Run run, AnsweringMember member, String cause)
       throws IOException {
     Head head = run.writer().head();
     Catalog catalog = run.readCatalog();

@@ -81,8 +81,8 @@ final class Run {
     return Catalog.read(job.repository(), job.cluster().name() + "/");
   }
 
-  Turn turn(long dbBytes) throws IOException {
-    return new Turn(
+  SnapshotTurn turn(long dbBytes) throws IOException {
+    return new SnapshotTurn(
         job.repository().store(), job.cluster().name(), workspace.owner(), dbBytes, clock);
   }
 
@@ -101,7 +101,7 @@ final class Run {
   }
 
   /// Ends the attempt at a member whose data differs, unless most members have been found so.
-  void doubt(LiveCluster cluster, LiveMember member, String why) {
+  void doubt(LiveCluster cluster, AnsweringMember member, String why) {
     doubts.put(member.id(), Problem.ofMember(why, cluster));
     if (doubts.size() <= cluster.voters().size() / 2) {
       throw new MemberFailure(new CorruptException(why));

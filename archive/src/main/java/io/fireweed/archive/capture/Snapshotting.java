@@ -75,7 +75,7 @@ final class Snapshotting {
     Path file = run.workspace().scratch().resolve("snapshot.db");
     run.workspace().disk().delete(file);
     LiveSnapshot live;
-    try (Turn turn = run.turn(now.status().getDbSize())) {
+    try (SnapshotTurn turn = run.turn(now.status().getDbSize())) {
       turn.await();
       live = GuardedSnapshot.take(now.member(), run.workspace().disk(), file, run.progress());
     } catch (MemberFailure failure) {

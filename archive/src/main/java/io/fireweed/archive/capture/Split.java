@@ -40,16 +40,16 @@ final class Split {
   private static final int MAX_ADDRESSES = 64;
 
   private final LiveCluster cluster;
-  private final LiveMember own;
+  private final AnsweringMember own;
   private final List<String> findings = new ArrayList<>();
-  private final List<LiveMember> involved = new ArrayList<>();
+  private final List<AnsweringMember> involved = new ArrayList<>();
   private final Set<Long> agreeing = new HashSet<>();
   private final Set<Long> apart = new TreeSet<>();
 
   private record View(long revision, long leader, long term, Set<Long> members) {}
 
   /// @param own the member that was saved
-  private Split(LiveCluster cluster, LiveMember own) {
+  private Split(LiveCluster cluster, AnsweringMember own) {
     this.cluster = cluster;
     this.own = own;
     agreeing.add(own.id());
@@ -57,7 +57,7 @@ final class Split {
   }
 
   /// {@return the disagreements among those that answer}
-  static List<Problem> find(LiveCluster cluster, LiveMember own) {
+  static List<Problem> find(LiveCluster cluster, AnsweringMember own) {
     Split split = new Split(cluster, own);
     split.hear(cluster.answering());
     return split.problems();
@@ -66,13 +66,13 @@ final class Split {
   /// {@return whether a member is not known to be of the side that a head holds}
   ///
   /// During the alarm that goes for new members too, since either side can add them.
-  static boolean mayBeApart(Head saved, LiveMember member) {
+  static boolean mayBeApart(Head saved, AnsweringMember member) {
     return saved.apart().contains(member.id())
         || (saved.isSplit() && !saved.side().isEmpty() && !saved.side().contains(member.id()));
   }
 
   /// {@return why a member must not extend a history: it is of the other side of a split}
-  static Optional<String> findOtherSide(LiveCluster cluster, LiveMember member, Head saved) {
+  static Optional<String> findOtherSide(LiveCluster cluster, AnsweringMember member, Head saved) {
     if (!mayBeApart(saved, member)) {
       return Optional.empty();
     }
@@ -88,7 +88,7 @@ final class Split {
   /// Asks also where earlier runs saw members, and notes all in the head.
   ///
   /// @param earlier the head with which the run began
-  static void check(Run run, LiveCluster cluster, LiveMember own, Optional<Head> earlier)
+  static void check(Run run, LiveCluster cluster, AnsweringMember own, Optional<Head> earlier)
       throws IOException {
     Optional<Head> same = earlier.filter(head -> head.clusterId() == own.clusterId());
     Split split = new Split(cluster, own);
@@ -122,8 +122,8 @@ final class Split {
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  private void hear(List<LiveMember> answering) {
-    for (LiveMember stranger : cluster.strangers()) {
+  private void hear(List<AnsweringMember> answering) {
+    for (AnsweringMember stranger : cluster.strangers()) {
       involved.add(stranger);
       findings.add(
           "%s: expected cluster %s as at %s, found %s"
@@ -133,14 +133,14 @@ final class Split {
                   own.endpoint(),
                   new ClusterId(stranger.clusterId())));
     }
-    for (LiveMember other : answering) {
+    for (AnsweringMember other : answering) {
       if (!other.endpoint().equals(own.endpoint()) && other.follows()) {
         compare(other);
       }
     }
   }
 
-  private void compare(LiveMember other) {
+  private void compare(AnsweringMember other) {
     for (int round = 1; round <= ROUNDS; round++) {
       Optional<View> before = findView(own);
       Optional<View> theirs = before.flatMap(_ -> findView(other));
@@ -166,7 +166,7 @@ final class Split {
     }
   }
 
-  private static Optional<View> findView(LiveMember member) {
+  private static Optional<View> findView(AnsweringMember member) {
     try {
       long revision = member.revision(READ_LIMIT);
       StatusResponse status = member.status();
@@ -250,7 +250,7 @@ final class Split {
             : "only the side of "
                 + own.endpoint()
                 + " was saved. Stop the side that you do not want, and keep its data directories; compare them with: etcdctl endpoint status -w table --endpoints "
-                + LiveMember.endpoints(involved);
+                + AnsweringMember.endpoints(involved);
     return findings.stream().map(text -> new Problem(text, hint)).toList();
   }
 }

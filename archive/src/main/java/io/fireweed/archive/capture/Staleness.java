@@ -20,7 +20,7 @@ record Staleness(
   /// In place of a digest: no one set of recipients reads the base and all after it.
   private static final String MIXED = "mixed";
 
-  static Staleness of(String accounts, LiveMember member, Keys keys, Surroundings around) {
+  static Staleness of(String accounts, AnsweringMember member, Keys keys, Surroundings around) {
     return new Staleness(
         accounts,
         Accounts.findRoster(accounts, member, keys),

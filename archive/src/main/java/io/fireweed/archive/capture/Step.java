@@ -109,7 +109,7 @@ final class Step implements SlowWork {
       boolean hasUntried = false;
       try {
         LiveCluster cluster = reach();
-        LiveMember member =
+        AnsweringMember member =
             Collections.min(
                 cluster.voters(), Comparator.comparing(one -> tries.getOrDefault(one.id(), 0)));
         tries.merge(member.id(), 1, Integer::sum);
@@ -146,7 +146,8 @@ final class Step implements SlowWork {
 
   /// An alarm ends with the split, and times are forgotten with the head that has them. What other
   /// machines saved of another cluster stays, so a record must tell of it.
-  private void recordOtherCluster(LiveMember saved, Optional<Head> earlier) throws IOException {
+  private void recordOtherCluster(AnsweringMember saved, Optional<Head> earlier)
+      throws IOException {
     Optional<String> cause = Rivals.findUnrecorded(run, saved, earlier);
     if (cause.isPresent()) {
       Optional<Head> before = run.writer().findHead();
@@ -186,7 +187,7 @@ final class Step implements SlowWork {
   }
 
   /// Whatever becomes of it, the head is written: a member's disk may hang.
-  private void inspect(LiveCluster cluster, LiveMember member) throws IOException {
+  private void inspect(LiveCluster cluster, AnsweringMember member) throws IOException {
     Head before = run.writer().head();
     FutureTask<Head> look =
         new FutureTask<>(() -> run.job().inspection().inspect(before, cluster.sighting(member)));

@@ -19,7 +19,7 @@ final class Survey {
 
   /// @param before those of the last run: a member that does not answer keeps its version
   static Surroundings take(LiveCluster cluster, Reading now, Optional<Surroundings> before) {
-    LiveMember member = now.member();
+    AnsweringMember member = now.member();
     List<Member> listed = LiveCluster.listedBy(member);
     SortedMap<Long, String> versions = new TreeMap<>();
     before.ifPresent(known -> versions.putAll(known.versions()));

@@ -63,11 +63,11 @@ final class WatchRows implements RowSource, AutoCloseable {
     this.beforeFragments = beforeFragments;
   }
 
-  private static MemberWatch open(LiveMember member, long start, boolean inFragments) {
+  private static MemberWatch open(AnsweringMember member, long start, boolean inFragments) {
     WatchCreateRequest request =
         WatchCreateRequest.newBuilder()
-            .setKey(LiveMember.LOWEST_KEY)
-            .setRangeEnd(LiveMember.LOWEST_KEY)
+            .setKey(AnsweringMember.LOWEST_KEY)
+            .setRangeEnd(AnsweringMember.LOWEST_KEY)
             .setStartRevision(start)
             .setFragment(inFragments)
             .build();
@@ -138,7 +138,7 @@ final class WatchRows implements RowSource, AutoCloseable {
       return watch.orElseThrow().next(LOOK_AGAIN);
     } catch (Fault failure) {
       if (!MemberWatch.needsFragments(failure)) {
-        throw LiveMember.translated(failure);
+        throw AnsweringMember.translated(failure);
       }
       close();
       beforeFragments.at(awaited);
@@ -152,7 +152,7 @@ final class WatchRows implements RowSource, AutoCloseable {
       throw Overtaken.by(response.getCompactRevision(), from);
     }
     if (response.getCanceled()) {
-      throw LiveMember.translated(
+      throw AnsweringMember.translated(
           new UnavailableException("watch of " + now.member() + ": " + response.getCancelReason()));
     }
     if (response.getEventsCount() > 0) {

@@ -2,14 +2,14 @@
 ///
 /// A [CaptureSession] keeps the [Workspace] of this machine, whose loss loses no backup, and the
 /// connections of a [Dialer]. Each [Step] gives a [BackupReport]; a [Backup] is a session of one.
-/// A step tries an [Attempt] at one [LiveMember] of the [LiveCluster] after another:
+/// A step tries an [Attempt] at one [AnsweringMember] of the [LiveCluster] after another:
 ///
 /// | part | job | with |
 /// |---|---|---|
 /// | [Present] | what the cluster is, and if it is the saved one | [Reading], [Continuity] |
 /// | [Following] | new revisions from a watch, also during [SlowWork] | [WatchRows] |
 /// | [Witnessing] | other members confirm what is saved | [Hearing] |
-/// | [Snapshotting] | a base, or revisions from a snapshot | [Turn], [LiveSnapshot], [Lineage] |
+/// | [Snapshotting] | a base, or revisions from a snapshot | [SnapshotTurn], [Lineage] |
 ///
 /// All of them store through the [HistoryWriter]. An [Inspection] holds this machine's settings
 /// against a [Sighting] of the cluster.

@@ -13,8 +13,8 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.client.LeaseSession;
+import io.fireweed.client.QueuePlace;
 import io.fireweed.client.Rpc;
-import io.fireweed.client.Turn;
 import io.fireweed.client.WatchNews;
 import io.fireweed.client.Watching;
 import io.fireweed.format.fault.Fault;
@@ -77,7 +77,7 @@ final class ElectCommand {
       Online online, ByteString name, ByteString proposal, UntilSignal signal) throws IOException {
     try (LeaseSession session =
         LeaseSession.begin(online.client(), Duration.ofSeconds(LockCommand.TTL_DEFAULT_SECONDS))) {
-      Turn turn = Turn.join(online.client(), session, name, proposal);
+      QueuePlace turn = QueuePlace.join(online.client(), session, name, proposal);
       try {
         turn.await();
         GetCommand.print(
@@ -98,10 +98,10 @@ final class ElectCommand {
   }
 
   private static ExitCode observe(Online online, ByteString name) throws IOException {
-    ByteString prefix = Turn.prefix(name);
+    ByteString prefix = QueuePlace.prefix(name);
     try {
       while (true) {
-        RangeResponse first = online.client().ask(Rpc.RANGE, Turn.firstOf(prefix));
+        RangeResponse first = online.client().ask(Rpc.RANGE, QueuePlace.firstOf(prefix));
         long revision = first.getHeader().getRevision();
         KeyValue leader =
             first.getKvsCount() > 0 ? first.getKvs(0) : nextUnder(online, prefix, revision + 1);
@@ -120,7 +120,7 @@ final class ElectCommand {
       watching.add(
           WatchCreateRequest.newBuilder()
               .setKey(prefix)
-              .setRangeEnd(Turn.endOf(prefix))
+              .setRangeEnd(QueuePlace.endOf(prefix))
               .setStartRevision(revision)
               .addFilters(WatchCreateRequest.FilterType.NODELETE)
               .build());

@@ -12,8 +12,8 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.LeaseSession;
+import io.fireweed.client.QueuePlace;
 import io.fireweed.client.Rpc;
-import io.fireweed.client.Turn;
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
 import java.time.Duration;
@@ -59,7 +59,7 @@ final class LockCommand {
     try (Online online = Online.open(call);
         UntilSignal signal = UntilSignal.open();
         LeaseSession session = LeaseSession.begin(online.client(), Duration.ofSeconds(seconds))) {
-      Turn turn = Turn.join(online.client(), session, name, ByteString.EMPTY);
+      QueuePlace turn = QueuePlace.join(online.client(), session, name, ByteString.EMPTY);
       try {
         turn.await();
         return command.isEmpty()
@@ -79,7 +79,8 @@ final class LockCommand {
     }
   }
 
-  private static ExitCode hold(Online online, Turn turn, LeaseSession session) throws IOException {
+  private static ExitCode hold(Online online, QueuePlace turn, LeaseSession session)
+      throws IOException {
     RangeResponse row =
         online.client().ask(Rpc.RANGE, RangeRequest.newBuilder().setKey(turn.key()).build());
     if (row.getKvsCount() == 0) {
@@ -103,7 +104,7 @@ final class LockCommand {
   }
 
   private static ExitCode runHolding(
-      Online online, Turn turn, LeaseSession session, OtherProgram program) {
+      Online online, QueuePlace turn, LeaseSession session, OtherProgram program) {
     var _ =
         session
             .expiry()
@@ -130,7 +131,7 @@ final class LockCommand {
         + " ";
   }
 
-  static void leave(Turn turn, LeaseSession session) {
+  static void leave(QueuePlace turn, LeaseSession session) {
     if (!session.expiry().isDone()) {
       turn.leave();
     }

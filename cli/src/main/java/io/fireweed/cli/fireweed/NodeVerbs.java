@@ -17,8 +17,8 @@ import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.recovery.backup.ThisMachine;
 import io.fireweed.recovery.node.Agreement;
 import io.fireweed.recovery.node.Backups;
-import io.fireweed.recovery.node.Door;
 import io.fireweed.recovery.node.Machine;
+import io.fireweed.recovery.node.MemberWait;
 import io.fireweed.recovery.node.NodeRecovery;
 import io.fireweed.recovery.node.Orders;
 import io.fireweed.recovery.node.Outcome;
@@ -281,10 +281,10 @@ final class NodeVerbs {
             "going by the members and this directory alone: " + Failures.message(unreachable));
       }
       Agreement agreement =
-          new Door(
+          new MemberWait(
                   machine,
-                  new Door.Wish(
-                      call.isOn("all") ? Door.Scope.ALL : Door.Scope.THIS_MEMBER,
+                  new MemberWait.Wish(
+                      call.isOn("all") ? MemberWait.Scope.ALL : MemberWait.Scope.THIS_MEMBER,
                       kin(call),
                       RecoverVerb.given(call, "history")),
                   patience(call))

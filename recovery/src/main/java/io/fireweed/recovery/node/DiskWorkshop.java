@@ -59,7 +59,7 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   public Report report(Plan plan, Optional<MemberDir> place, Optional<String> stopped)
       throws IOException {
     BuiltPoint point = backups.build(plan.opening());
-    return new Remains(node, backups, plan, point)
+    return new DiskSalvage(node, backups, plan, point)
         .report(place, directories.logEnd(), stopped, release(point), node.now());
   }
 
@@ -90,7 +90,7 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
           return Optional.of(ending(tx));
         }
       }
-      Salvage salvage = Remains.salvage(backups);
+      Salvage salvage = DiskSalvage.salvage(backups);
       Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
       SalvageReport _ =
           salvage.carryOut(inquest, SalvagePlan.decide(inquest.evidence(), tail), file);

@@ -34,7 +34,7 @@ final class DownSteps {
   }
 
   /// Says whether this machine's member is down.
-  void tell(Seat seat) throws IOException {
+  void tell(PlanRole seat) throws IOException {
     Duration now = node.patience().elapsed();
     if (seat.voter().isEmpty()
         || node.directories().isInUse()

@@ -35,7 +35,7 @@ final class Gathering {
   private final Vigil vigil;
 
   /// The last that was taken, and for which voters.
-  private Optional<Map.Entry<Opening, Seat>> taken = Optional.empty();
+  private Optional<Map.Entry<Opening, PlanRole>> taken = Optional.empty();
 
   Gathering(Node node, Plan plan) {
     this.node = node;
@@ -46,14 +46,14 @@ final class Gathering {
   }
 
   /// {@return who this machine is, when the point is fixed with its report or without}
-  Seat carryOut() throws IOException {
+  PlanRole carryOut() throws IOException {
     boolean isUnnamed = true;
     while (isUnnamed && !isFixed()) {
       isUnnamed = vigil.awaitsOwnName();
     }
     requirePlace(node, Census.Subject.of(plan));
     node.orders().decisions().requireFit(plan);
-    Seat seat = seat();
+    PlanRole seat = seat();
     if (isFixed()) {
       requireNoOldCluster();
     } else if (plan.has(Step.REPORT, seat.name())) {
@@ -127,9 +127,9 @@ final class Gathering {
   }
 
   /// A name may pass to another machine while the plan learns of its voters.
-  private Seat seat() throws IOException {
+  private PlanRole seat() throws IOException {
     if (taken.filter(last -> last.getKey().equals(plan.opening())).isEmpty()) {
-      taken = Optional.of(Map.entry(plan.opening(), Seat.take(node, plan)));
+      taken = Optional.of(Map.entry(plan.opening(), PlanRole.take(node, plan)));
     }
     return taken.orElseThrow().getValue();
   }
@@ -183,7 +183,7 @@ final class Gathering {
     if (node.directories().isInUse() && !awaitNoQuorum()) {
       return;
     }
-    Seat seat = seat();
+    PlanRole seat = seat();
     node.patience().say("no quorum can live; stopping " + seat.name());
     node.directories().keepStopped(plan.id());
     node.process().stop();

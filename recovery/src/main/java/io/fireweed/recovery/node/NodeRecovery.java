@@ -220,7 +220,7 @@ public final class NodeRecovery {
                 + " for "
                 + Peer.names(plan.opening().members())
                 + plan.opening().founder().map(name -> ", founded by " + name).orElse(""));
-    Seat seat = new Gathering(node, plan).carryOut();
+    PlanRole seat = new Gathering(node, plan).carryOut();
     return new Rebuilding(
             node,
             what -> {

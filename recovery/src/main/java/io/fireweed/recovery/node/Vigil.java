@@ -22,7 +22,7 @@ final class Vigil {
   private final Plan plan;
   private final Census census;
   private final DownSteps down;
-  private final Pulse pulse;
+  private final BackupReads pulse;
   private final Duration began;
 
   Vigil(Node node, Plan plan, Census census, DownSteps down) {
@@ -30,7 +30,7 @@ final class Vigil {
     this.plan = plan;
     this.census = census;
     this.down = down;
-    this.pulse = new Pulse(node.backups(), node.patience());
+    this.pulse = new BackupReads(node.backups(), node.patience());
     this.began = node.patience().elapsed();
   }
 

@@ -2,14 +2,14 @@
 ///
 /// [NodeRecovery] goes through a plan on a [Machine], as its [Orders] say. [Drafting] makes the
 /// plan. [Gathering] is the half before the point is fixed, [Rebuilding] the half after. [Entering]
-/// and [Joining] enter a cluster that runs, [Door] waits until all are in and in [Agreement], and
-/// [Guard] keeps an old member from starting.
+/// and [Joining] enter a cluster that runs, [MemberWait] waits until all are in and in [Agreement],
+/// and [Guard] keeps an old member from starting.
 ///
 /// | question | answered by |
 /// |---|---|
-/// | who is this machine, and are these its directories? | [Seat], [Selfcheck], [Whereabouts] |
+/// | who is this machine, and are these its directories? | [PlanRole], [Selfcheck], [Whereabouts] |
 /// | who else may be a member? | [Census] |
-/// | may a quorum live? | [Vigil], by [OldQuorum], [DownSteps] and [Pulse] |
+/// | may a quorum live? | [Vigil], by [OldQuorum], [DownSteps] and [BackupReads] |
 /// | is this cluster the one of the backups? | [Descent] |
 /// | is a write on this disk passed over? | [OldDirectory], [JoinCheck] |
 /// | would all that work tonight? | [Checkup] in each backup, [Readiness] when asked |
@@ -23,7 +23,7 @@
 /// | [Directories], [WorkFiles] | [DiskDirectories] |
 /// | [MemberProcess] | [ShellProcess] |
 /// | [BackupView] | [Backups] |
-/// | [Workshop] | [DiskWorkshop], with [Remains] |
+/// | [Workshop] | [DiskWorkshop], with [DiskSalvage] |
 /// | the time of [Patience] | the system's |
 @NullMarked
 package io.fireweed.recovery.node;

@@ -544,12 +544,13 @@ final class Night {
     world.store.before = () -> {};
     try {
       Agreement agreement =
-          new Door(
+          new MemberWait(
                   machine.machine(),
                   machine.directories(),
                   new ModelNetwork(machine),
                   new Recollection(Optional.empty(), Set.of()),
-                  new Door.Wish(Door.Scope.ALL, Orders.Kin.OF_THE_BACKUPS, Optional.empty()),
+                  new MemberWait.Wish(
+                      MemberWait.Scope.ALL, Orders.Kin.OF_THE_BACKUPS, Optional.empty()),
                   patience(machine, Duration.ZERO))
               .await(Optional.of(new Plans(world.repository, ModelWorld.CLUSTER)), world::now);
       assertThat(

@@ -125,7 +125,7 @@ final class CommitQueue {
   }
 
   /// Waits until there is something to do. Changes made from now on count for the turn after.
-  Turn next() {
+  CommitWork next() {
     lock.lock();
     try {
       awaitWork();
@@ -136,7 +136,7 @@ final class CommitQueue {
   }
 
   /// {@return what there is to do now, if anything}
-  Optional<Turn> poll() {
+  Optional<CommitWork> poll() {
     lock.lock();
     try {
       return waitNanos() > 0 ? Optional.empty() : Optional.of(take());
@@ -155,13 +155,13 @@ final class CommitQueue {
     }
   }
 
-  private Turn take() {
+  private CommitWork take() {
     List<CompletableFuture<Long>> taken = flushes;
     flushes = new ArrayList<>();
     hasChanges = false;
     isFull = false;
     alarmNanos = NEVER;
-    return new Turn(taken, stopping);
+    return new CommitWork(taken, stopping);
   }
 
   private void awaitWork() {

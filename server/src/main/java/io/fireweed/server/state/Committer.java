@@ -69,7 +69,7 @@ final class Committer {
   }
 
   /// Takes a turn. {@return whether another may follow}
-  boolean take(Turn turn) {
+  boolean take(CommitWork turn) {
     writing.lock();
     try {
       carryOut(turn);
@@ -109,7 +109,7 @@ final class Committer {
     }
   }
 
-  private void carryOut(Turn turn) throws IOException {
+  private void carryOut(CommitWork turn) throws IOException {
     try {
       queue.requireSound(); // Other work may have failed since.
       commit(List.of());

@@ -22,7 +22,7 @@ final class SteppedTurns implements Turns {
   }
 
   private boolean takeDue() {
-    Optional<Turn> due = ended ? Optional.empty() : queue.poll();
+    Optional<CommitWork> due = ended ? Optional.empty() : queue.poll();
     due.ifPresent(turn -> ended = !committer.take(turn));
     return due.isPresent();
   }

@@ -15,7 +15,7 @@ import java.util.Optional;
 ///
 /// Their times are those of other machines' clocks. So a read that appears while this machine
 /// watches is fresh, whatever its time.
-final class Pulse {
+final class BackupReads {
   private static final Duration SLACK = Duration.ofSeconds(2);
   private static final Duration LONGEST_WATCH = Duration.ofMinutes(1);
 
@@ -26,7 +26,7 @@ final class Pulse {
   private final Map<String, Instant> appeared = new HashMap<>();
   private Duration watched = Duration.ZERO;
 
-  Pulse(BackupView backups, Patience patience) {
+  BackupReads(BackupView backups, Patience patience) {
     this.backups = backups;
     this.patience = patience;
     this.began = patience.elapsed();

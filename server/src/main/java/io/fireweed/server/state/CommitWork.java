@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// @param flushes to be completed when everything applied so far is committed
 /// @param last whether it is the end
-record Turn(List<CompletableFuture<Long>> flushes, boolean last) {
-  Turn {
+record CommitWork(List<CompletableFuture<Long>> flushes, boolean last) {
+  CommitWork {
     flushes = List.copyOf(flushes);
   }
 }

@@ -29,7 +29,7 @@ import java.util.Optional;
 /// | leaving | deleting the key, or losing the lease |
 ///
 /// Source: etcd `clientv3/concurrency`, 3.4 to 3.7.
-public final class Turn {
+public final class QueuePlace {
   private static final String SEPARATOR = "/";
 
   private final EtcdClient client;
@@ -39,7 +39,7 @@ public final class Turn {
   private final boolean ownedAtOnce;
   private ResponseHeader header;
 
-  private Turn(
+  private QueuePlace(
       EtcdClient client,
       ByteString prefix,
       ByteString key,
@@ -62,7 +62,7 @@ public final class Turn {
   /// Joins the queue at its end.
   ///
   /// @param value what those who look at the queue see of us
-  public static Turn join(
+  public static QueuePlace join(
       EtcdClient client, LeaseSession session, ByteString name, ByteString value) {
     ByteString prefix = prefix(name);
     ByteString key =
@@ -96,7 +96,7 @@ public final class Turn {
             : answer.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
     RangeResponse owner = answer.getResponses(1).getResponseRange();
     boolean ours = owner.getKvsCount() == 0 || owner.getKvs(0).getCreateRevision() == created;
-    return new Turn(client, prefix, key, created, ours, answer.getHeader());
+    return new QueuePlace(client, prefix, key, created, ours, answer.getHeader());
   }
 
   /// {@return the request for who has the turn in a queue}

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 ///
 /// It is an empty object `turn-<end in milliseconds>-<owner>`. Only the cluster's load depends on
 /// it, never what is saved: so no store needs to lock, and nobody waits long.
-final class Turn implements AutoCloseable {
+final class SnapshotTurn implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile(".*/turn-(\\d{1,18})-([0-9a-f]+)");
   private static final Duration PAUSE = Duration.ofMillis(250);
 
@@ -33,7 +33,7 @@ final class Turn implements AutoCloseable {
   private Optional<String> claim = Optional.empty();
 
   /// @param owner hexadecimal, the same in every run of a machine
-  Turn(ObjectStore store, String cluster, String owner, long dbBytes, InstantSource clock) {
+  SnapshotTurn(ObjectStore store, String cluster, String owner, long dbBytes, InstantSource clock) {
     this.store = store;
     this.folder = cluster + "/turns/";
     this.owner = owner;

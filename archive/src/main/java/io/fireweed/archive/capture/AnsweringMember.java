@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 /// rights.
 ///
 /// @param first what it answered when the run began
-record LiveMember(EtcdClient client, Endpoint endpoint, StatusResponse first) {
+record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse first) {
   /// A watch from this key to this end is one of all keys.
   static final ByteString LOWEST_KEY = ByteString.copyFrom(new byte[1]);
 
@@ -56,12 +56,12 @@ record LiveMember(EtcdClient client, Endpoint endpoint, StatusResponse first) {
   }
 
   /// {@return the same, asked through another client}
-  LiveMember through(EtcdClient other) {
-    return new LiveMember(other, endpoint, first);
+  AnsweringMember through(EtcdClient other) {
+    return new AnsweringMember(other, endpoint, first);
   }
 
   /// {@return their endpoints, as etcdctl takes them}
-  static String endpoints(List<LiveMember> members) {
+  static String endpoints(List<AnsweringMember> members) {
     return members.stream().map(one -> one.endpoint.toString()).collect(Collectors.joining(","));
   }
 

@@ -14,11 +14,11 @@ import java.util.Optional;
 ///
 /// @param name under which it writes its steps
 /// @param voter of the old cluster, for which it may say that it is stopped
-record Seat(String name, Optional<Peer> voter) {
+record PlanRole(String name, Optional<Peer> voter) {
   private static final String FILE = ".seat";
 
   /// Refuses a machine that is known to be another than its configuration says.
-  static Seat take(Node node, Plan plan) throws IOException {
+  static PlanRole take(Node node, Plan plan) throws IOException {
     String name = node.machine().name();
     Opening opening = plan.opening();
     Optional<Peer> named = opening.findVoter(name);
@@ -37,27 +37,27 @@ record Seat(String name, Optional<Peer> voter) {
               + held.get().name(),
           "correct member.name; if that is right, run the command again with --directory use or --directory ignore");
     }
-    Seat seat =
+    PlanRole seat =
         opening.moved().contains(name)
             ? ofMoved(node, named.orElseThrow(), opening.findMember(name).orElseThrow(), held)
-            : new Seat(name, named);
+            : new PlanRole(name, named);
     seat.requireOwn(new Selfcheck(node), opening, held);
     seat.requireOnlyOne(node, plan);
     return seat;
   }
 
   /// A name with a new address may be on two machines. The new one cannot speak for the old.
-  private static Seat ofMoved(Node node, Peer old, Peer fresh, Optional<Peer> held) {
+  private static PlanRole ofMoved(Node node, Peer old, Peer fresh, Optional<Peer> held) {
     Selfcheck check = new Selfcheck(node);
     boolean wasHere =
         held.equals(Optional.of(old))
             || node.backups().catalog().folders().stream()
                 .anyMatch(folder -> folder.machine().equals(node.machine().id()));
     if (check.isHere(fresh) || (!wasHere && !check.isHere(old))) {
-      return new Seat(fresh.name(), Optional.of(old).filter(_ -> wasHere));
+      return new PlanRole(fresh.name(), Optional.of(old).filter(_ -> wasHere));
     }
     if (check.isHere(old)) {
-      return new Seat(Opening.formerSeat(old.name()), Optional.of(old));
+      return new PlanRole(Opening.formerSeat(old.name()), Optional.of(old));
     }
     throw new RefusedException(
         old.name()

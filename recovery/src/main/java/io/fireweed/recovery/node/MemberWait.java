@@ -8,6 +8,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,10 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /// `fireweed node wait`: returns when clients may come in.
-public final class Door {
+public final class MemberWait {
+  /// A list of all objects is too dear for every look.
+  private static final Duration LIST_LIFE = Duration.ofSeconds(10);
+
   private final Machine machine;
   private final Directories directories;
   private final Network network;
@@ -24,6 +28,9 @@ public final class Door {
   private final Wish wish;
   private final Patience patience;
   private boolean hasWarned;
+
+  /// The last list of the backups, and when it was read.
+  private Optional<Map.Entry<Duration, Catalog>> listed = Optional.empty();
 
   /// Who must be in.
   public enum Scope {
@@ -36,7 +43,7 @@ public final class Door {
   /// @param history of the backups, where they have several
   public record Wish(Scope scope, Orders.Kin kin, Optional<String> history) {}
 
-  public Door(Machine machine, Wish wish, Patience patience) {
+  public MemberWait(Machine machine, Wish wish, Patience patience) {
     this(
         machine,
         new DiskDirectories(new LocalDisk(), machine.place()),
@@ -46,7 +53,7 @@ public final class Door {
         patience);
   }
 
-  Door(
+  MemberWait(
       Machine machine,
       Directories directories,
       Network network,
@@ -112,11 +119,7 @@ public final class Door {
           open.isEmpty() && wish.kin() == Orders.Kin.OF_THE_BACKUPS && !call.voices().isEmpty();
       boolean hasBackups = false;
       if (isChecked && plans.isPresent()) {
-        Descent descent =
-            new Descent(
-                Catalog.read(plans.get().repository(), machine.cluster().name() + "/"),
-                plans.get().all(),
-                wish.history());
+        Descent descent = new Descent(catalog(plans.get()), plans.get().all(), wish.history());
         hasBackups = !descent.catalog().folders().isEmpty();
         if (!hasBackups && !hasWarned) {
           hasWarned = true;
@@ -159,6 +162,19 @@ public final class Door {
           ? Agreement.look(call, wanted, demand)
           : new Agreement.Look.Pending("for the new cluster alone" + other);
     }
+  }
+
+  private Catalog catalog(Plans plans) throws IOException {
+    if (listed
+        .filter(last -> patience.elapsed().minus(last.getKey()).compareTo(LIST_LIFE) < 0)
+        .isEmpty()) {
+      listed =
+          Optional.of(
+              Map.entry(
+                  patience.elapsed(),
+                  Catalog.read(plans.repository(), machine.cluster().name() + "/")));
+    }
+    return listed.orElseThrow().getValue();
   }
 
   private Agreement.Demand demand(Optional<Plans> plans, Optional<Plan> open) throws IOException {

@@ -43,7 +43,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Salvages a stopped member's directory, and stores what it has beyond the repository.
-final class Remains {
+final class DiskSalvage {
   private static final int MAX_LISTED = 1000;
 
   /// Revisions at each end of what a disk adds, by which other disks are compared with it.
@@ -74,7 +74,7 @@ final class Remains {
   private final Map<Long, String> digests = new HashMap<>();
 
   /// @param point what the repository alone has
-  Remains(Node node, Backups backups, Plan plan, BuiltPoint point) throws IOException {
+  DiskSalvage(Node node, Backups backups, Plan plan, BuiltPoint point) throws IOException {
     this.backups = backups;
     this.directories = node.directories();
     this.workshop = node.workshop();
