@@ -32,11 +32,6 @@ public record RangeQuery(Bytes key, Bytes rangeEnd, long revision, Authority aut
     return new RangeQuery(key, Bytes.EMPTY, 0, Authority.QUORUM);
   }
 
-  /// {@return every key that starts with `prefix`, which must not be empty}
-  public static RangeQuery prefix(Bytes prefix) {
-    return new RangeQuery(prefix, endOfPrefix(prefix), 0, Authority.QUORUM);
-  }
-
   /// {@return every key there is}
   public static RangeQuery everything() {
     return new RangeQuery(ZERO_BYTE, ZERO_BYTE, 0, Authority.QUORUM);
@@ -50,18 +45,5 @@ public record RangeQuery(Bytes key, Bytes rangeEnd, long revision, Authority aut
   /// {@return the same, answered by the asked member alone}
   public RangeQuery fromMember() {
     return new RangeQuery(key, rangeEnd, revision, Authority.MEMBER);
-  }
-
-  /// The smallest key above all with that prefix: the last byte below ff counted up, what follows
-  /// cut off; nothing is above a prefix of ff bytes only.
-  private static Bytes endOfPrefix(Bytes prefix) {
-    byte[] end = prefix.toArray();
-    for (int i = end.length - 1; i >= 0; i--) {
-      if (end[i] != (byte) 0xff) {
-        end[i]++;
-        return Bytes.of(end).slice(0, i + 1);
-      }
-    }
-    return ZERO_BYTE;
   }
 }

@@ -60,7 +60,10 @@ class EtcdClientIT {
       assertThat(client.delete(all)).isEqualTo(300);
 
       List<String> keys = new ArrayList<>();
-      RangeQuery query = RangeQuery.prefix(Bytes.ofUtf8("k")).atRevision(before).fromMember();
+      RangeQuery query =
+          new RangeQuery(Bytes.ofUtf8("k"), Bytes.ofUtf8("l"), 0, RangeQuery.Authority.QUORUM)
+              .atRevision(before)
+              .fromMember();
       ReadSummary summary = client.read(query, kv -> keys.add(kv.getKey().toStringUtf8()));
       assertThat(keys).hasSize(300).isSorted();
       assertThat(summary).isEqualTo(new ReadSummary(before, 300, 3));

@@ -46,13 +46,6 @@ class PagedReadTest {
   }
 
   @Test
-  void aPrefixEndsWhereItsLastByteCountsUp() {
-    assertThat(RangeQuery.prefix(Bytes.ofUtf8("ab")).rangeEnd()).isEqualTo(Bytes.ofUtf8("ac"));
-    assertThat(RangeQuery.prefix(Bytes.fromHex("61ff")).rangeEnd()).isEqualTo(Bytes.fromHex("62"));
-    assertThat(RangeQuery.prefix(Bytes.fromHex("ffff")).rangeEnd()).isEqualTo(Bytes.fromHex("00"));
-  }
-
-  @Test
   void anEmptyKeyIsRefusedBeforeItIsSent() {
     assertThatThrownBy(() -> RangeQuery.key(Bytes.EMPTY)).hasMessageContaining("empty key");
   }

@@ -57,6 +57,22 @@ public final class Waiting {
     }
   }
 
+  /// Waits for the end of a thread that was told to end, whatever happens.
+  ///
+  /// @return whether this thread was interrupted meanwhile, which the caller passes on when it has
+  ///     closed its files
+  public static boolean wasInterruptedUntilEndOf(Thread thread) {
+    boolean interrupted = false;
+    while (thread.isAlive()) {
+      try {
+        thread.join();
+      } catch (InterruptedException again) {
+        interrupted = true;
+      }
+    }
+    return interrupted;
+  }
+
   /// Waits while another thread ends the program.
   public static void forever() throws InterruptedException {
     Thread.sleep(Long.MAX_VALUE);

@@ -38,6 +38,24 @@ class WaitingTest {
   }
 
   @Test
+  void aThreadIsAwaitedToItsEndInSpiteOfAnInterruption() {
+    Thread waiting = Thread.currentThread();
+    Thread slow =
+        Thread.ofPlatform()
+            .start(
+                () -> {
+                  waiting.interrupt();
+                  while (waiting.isInterrupted()) {
+                    Thread.yield();
+                  }
+                });
+
+    assertThat(Waiting.wasInterruptedUntilEndOf(slow)).isTrue();
+    assertThat(slow.isAlive()).isFalse();
+    assertThat(Waiting.wasInterruptedUntilEndOf(slow)).isFalse();
+  }
+
+  @Test
   void anotherThreadsAnswerOrTroubleBecomesOurs() throws IOException {
     IOException trouble = new IOException("no space left on device");
 

@@ -3,16 +3,16 @@ package io.fireweed.archive.store;
 import io.fireweed.archive.store.Remote.Download;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.BulkInput;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.Objects;
 import java.util.Optional;
 
 /// The content of an object, asked for again from where a connection ended.
-final class ResumingInput extends InputStream {
+final class ResumingInput extends BulkInput {
   /// A request counts only if it brings so much: each makes progress, and a small object is never
   /// pieced together.
   private static final int FIRST_BYTES = 1 << 16;
@@ -34,12 +34,6 @@ final class ResumingInput extends InputStream {
                 () ->
                     new NotFoundException(
                         attempts.where(name) + ": expected an object, found none"));
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override

@@ -32,9 +32,4 @@ public record BulkOptions(int pageSize, Txid txid, int fillPercent, FreelistStor
   public BulkOptions withTxid(Txid other) {
     return new BulkOptions(pageSize, other, fillPercent, freelist);
   }
-
-  /// {@return these options with another way to treat the freelist}
-  public BulkOptions withFreelist(FreelistStorage other) {
-    return new BulkOptions(pageSize, txid, fillPercent, other);
-  }
 }

@@ -1,11 +1,8 @@
 package io.fireweed.format.bbolt;
 
-import io.fireweed.format.checksum.Sha256Trailer;
-import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 
 /// The byte stream of an etcd snapshot: a db that holds one state and nothing newer.
 ///
@@ -14,7 +11,7 @@ import java.security.MessageDigest;
 /// | 0 | one page | meta of the state, transaction `n` |
 /// | page size | one page | the same meta as transaction `n - 1`, in case the first is damaged |
 /// | 2 pages | up to `hwm` pages | the pages as they stand, free ones too |
-/// | end | 32 | SHA-256 of everything before; only [#copyWithDigest] sends it |
+/// | end | 32 | SHA-256 of everything before; the caller adds it |
 ///
 /// The copy is consistent while a writer commits, since a writer never touches the pages of a state
 /// that a transaction holds.
@@ -50,19 +47,5 @@ public final class SnapshotCopy {
     Meta earlier = tx.meta().withTxid(tx.meta().txid().previous());
     earlier.writePage(bytes, pageSize, new Pgid(1));
     return pages;
-  }
-
-  /// Sends the state of `tx`, then the SHA-256 of what was sent. {@return the digest}
-  public static Bytes copyWithDigest(ReadTx tx, SnapshotSink sink) throws IOException {
-    MessageDigest digest = Sha256Trailer.digest();
-    copy(
-        tx,
-        bytes -> {
-          digest.update(bytes.asByteBuffer());
-          sink.write(bytes);
-        });
-    Bytes value = Bytes.of(digest.digest());
-    sink.write(value.segment());
-    return value;
   }
 }

@@ -4,7 +4,6 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import io.fireweed.format.wire.ProtoReader;
 import io.fireweed.format.wire.ProtoWriter;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -82,13 +81,6 @@ public record ConfState(
       }
       case CONF_CHANGE_V2 -> after(ConfChangeV2.decode(entry.data().segment(), where));
     };
-  }
-
-  /// {@return the configuration in `bytes`}
-  ///
-  /// @throws io.fireweed.format.fault.CorruptException if the bytes are not exactly that
-  public static ConfState decode(MemorySegment bytes, Origin origin) {
-    return decode(new ProtoReader(bytes, origin));
   }
 
   /// {@return the configuration that `reader` stands before}

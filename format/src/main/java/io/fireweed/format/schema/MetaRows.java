@@ -2,6 +2,8 @@ package io.fireweed.format.schema;
 
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.lang.foreign.MemorySegment;
@@ -79,6 +81,16 @@ public final class MetaRows {
     long scheduled = scheduledCompact().map(Revision::main).orElse(-1L);
     long finished = finishedCompact().map(Revision::main).orElse(-1L);
     return Math.max(scheduled, finished);
+  }
+
+  /// {@return [#compactMain()], or -1 if `meta` cannot be read} For those who walk a whole db: the
+  /// damage is told by the check of its rows.
+  public static long compactMainIfReadable(ReadTx tx) {
+    try {
+      return of(tx).compactMain();
+    } catch (CorruptException | NotFoundException unreadable) {
+      return -1;
+    }
   }
 
   /// {@return the schema this db follows: its storage version if it has a readable one, else 3.5 if

@@ -39,14 +39,6 @@ public final class WalRepair {
   public record Repaired(WalFinding.TornTail tail, Path brokenCopy, long keptBytes)
       implements Outcome {}
 
-  /// Repairs a log in place. The member must not be running.
-  ///
-  /// @throws RefusedException if the log has other damage, which no truncation repairs
-  public static Outcome repair(Disk disk, Path walDir) throws IOException {
-    Optional<WalFinding.TornTail> tail = torn(LenientWal.scan(disk, walDir));
-    return tail.isPresent() ? cut(disk, tail.get()) : new Unneeded();
-  }
-
   /// {@return the torn tail of a log, if it has one}
   ///
   /// @throws RefusedException if the log has other damage

@@ -158,12 +158,6 @@ public final class WalWriter implements AutoCloseable {
     settle();
   }
 
-  /// Appends entries alone.
-  public void saveEntries(List<Entry> entries) throws IOException {
-    var _ = add(entries, Optional.empty());
-    settle();
-  }
-
   /// Appends without waiting for the disk; several of these may share the [#settle()] that follows.
   ///
   /// {@return where entries can be found from then on, for [EntryPlaces]; most calls have nothing

@@ -31,7 +31,12 @@ class BulkWriterIT {
   @ParameterizedTest
   @EnumSource(FreelistStorage.class)
   void etcdAcceptsBothWaysToTreatTheFreelist(FreelistStorage freelist) throws IOException {
-    statusAccepts(BulkOptions.ETCD.withFreelist(freelist));
+    statusAccepts(
+        new BulkOptions(
+            BulkOptions.ETCD.pageSize(),
+            BulkOptions.ETCD.txid(),
+            BulkOptions.ETCD.fillPercent(),
+            freelist));
   }
 
   @Test

@@ -277,7 +277,8 @@ class CheckerTest {
   }
 
   private static BulkOptions options(FreelistStorage freelist) {
-    return BulkOptions.ETCD.withPageSize(PAGE_SIZE).withFreelist(freelist);
+    return new BulkOptions(
+        PAGE_SIZE, BulkOptions.ETCD.txid(), BulkOptions.ETCD.fillPercent(), freelist);
   }
 
   private static SortedMap<Bytes, SortedMap<Bytes, Bytes>> rows(int count) {

@@ -126,7 +126,7 @@ class DbGoldenTest {
         ReadTx tx = db.read()) {
       Bytes digest;
       try (var out = Files.newByteChannel(target, snapshotOptions())) {
-        digest = SnapshotCopy.copyWithDigest(tx, bytes -> out.write(bytes.asByteBuffer()));
+        digest = copyWithDigest(tx, bytes -> out.write(bytes.asByteBuffer()));
       }
       assertThat(Files.size(target)).isEqualTo(tx.sizeBytes() + Sha256Trailer.LENGTH);
       try (DbFile copy = DbFile.open(new LocalDisk(), target)) {
@@ -149,13 +149,25 @@ class DbGoldenTest {
     Bytes digest;
     try (DbFile db = DbFile.open(disk, copy(name));
         ReadTx tx = db.read()) {
-      digest = SnapshotCopy.copyWithDigest(tx, bytes -> copied.write(Bytes.of(bytes).toArray()));
+      digest = copyWithDigest(tx, bytes -> copied.write(Bytes.of(bytes).toArray()));
       Files.write(sealed, Bytes.of(db.image()).toArray());
     }
     SnapshotSeal.trim(disk, sealed);
     SnapshotSeal.close(disk, sealed, digest);
     assertThat(sealed).hasBinaryContent(copied.toByteArray());
     assertThatThrownBy(() -> SnapshotSeal.trim(disk, sealed)).isInstanceOf(RefusedException.class);
+  }
+
+  private static Bytes copyWithDigest(ReadTx tx, SnapshotSink sink) throws IOException {
+    MessageDigest digest = Sha256Trailer.digest();
+    tx.copyTo(
+        bytes -> {
+          digest.update(bytes.asByteBuffer());
+          sink.write(bytes);
+        });
+    Bytes value = Bytes.of(digest.digest());
+    sink.write(value.segment());
+    return value;
   }
 
   private Path copy(String name) {

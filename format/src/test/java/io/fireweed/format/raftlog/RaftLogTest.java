@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
+import io.fireweed.format.wire.ProtoReader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +45,8 @@ class RaftLogTest {
     for (Dialect dialect : Dialect.values()) {
       Entry entry = new Entry(-1, -2, EntryType.CONF_CHANGE, some);
       assertThat(entry(entry.encode(dialect))).isEqualTo(entry);
-      assertThat(ConfState.decode(joint.encode(dialect).segment(), HERE)).isEqualTo(joint);
+      assertThat(ConfState.decode(new ProtoReader(joint.encode(dialect).segment(), HERE)))
+          .isEqualTo(joint);
       ConfChange change = new ConfChange(0, ConfChangeType.ADD_LEARNER_NODE, -9, some);
       assertThat(ConfChange.decode(change.encode(dialect).segment(), HERE)).isEqualTo(change);
       RaftSnapshot snapshot = new RaftSnapshot(some, joint, 7, 8);

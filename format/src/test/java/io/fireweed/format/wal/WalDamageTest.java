@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -114,7 +115,7 @@ class WalDamageTest {
   void aRepairCutsATornTailAndKeepsACopy() throws IOException {
     truncate(7876);
     byte[] before = Files.readAllBytes(segment);
-    WalRepair.Outcome outcome = WalRepair.repair(disk, walDir);
+    WalRepair.Outcome outcome = repair(disk);
 
     Path copy = walDir.resolve(segment.getFileName() + ".broken");
     assertThat(outcome)
@@ -123,7 +124,7 @@ class WalDamageTest {
     assertThat(Files.size(segment)).isEqualTo(7864);
     assertThat(StrictWal.read(disk, walDir, SnapshotPoint.START))
         .isInstanceOf(StrictRead.Whole.class);
-    assertThat(WalRepair.repair(disk, walDir)).isEqualTo(new WalRepair.Unneeded());
+    assertThat(repair(disk)).isEqualTo(new WalRepair.Unneeded());
   }
 
   @Test
@@ -155,7 +156,7 @@ class WalDamageTest {
           }
         };
 
-    assertThatThrownBy(() -> WalRepair.repair(full, walDir))
+    assertThatThrownBy(() -> repair(full))
         .isInstanceOfSatisfying(
             UnavailableException.class,
             refused ->
@@ -169,7 +170,7 @@ class WalDamageTest {
   void aRepairRefusesAHole() throws IOException {
     overwrite(4096, new byte[512]);
     byte[] before = Files.readAllBytes(segment);
-    assertThatThrownBy(() -> WalRepair.repair(disk, walDir))
+    assertThatThrownBy(() -> repair(disk))
         .isInstanceOf(io.fireweed.format.fault.RefusedException.class);
     assertThat(Files.readAllBytes(segment)).isEqualTo(before);
     assertThat(disk.list(walDir)).containsExactly(segment);
@@ -302,5 +303,10 @@ class WalDamageTest {
     try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
       file.setLength(length);
     }
+  }
+
+  private WalRepair.Outcome repair(Disk on) throws IOException {
+    Optional<TornTail> tail = WalRepair.torn(LenientWal.scan(on, walDir));
+    return tail.isPresent() ? WalRepair.cut(on, tail.get()) : new WalRepair.Unneeded();
   }
 }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -156,8 +157,10 @@ class WalDirectoryTest {
     Path other = temporary.resolve("other");
     try (WalWriter writer =
         WalWriter.create(disk, other, new WalMetadata(3, 2), Dialect.EXPLICIT_ZEROS, 4096)) {
-      writer.saveEntries(List.of(new Entry(1, 1, EntryType.NORMAL, Bytes.EMPTY)));
-      writer.saveEntries(List.of(new Entry(1, 3, EntryType.NORMAL, Bytes.EMPTY)));
+      writer.add(List.of(new Entry(1, 1, EntryType.NORMAL, Bytes.EMPTY)), Optional.empty());
+      writer.settle();
+      writer.add(List.of(new Entry(1, 3, EntryType.NORMAL, Bytes.EMPTY)), Optional.empty());
+      writer.settle();
     }
     WalSurvey survey = LenientWal.scan(disk, other);
     assertThat(survey.findings()).hasSize(1);
@@ -173,7 +176,8 @@ class WalDirectoryTest {
     try (WalWriter writer =
         WalWriter.create(disk, follower, new WalMetadata(3, 2), Dialect.EXPLICIT_ZEROS, 4096)) {
       for (int i = 1; i <= 9; i++) {
-        writer.saveEntries(List.of(new Entry(2, i, EntryType.NORMAL, Bytes.EMPTY)));
+        writer.add(List.of(new Entry(2, i, EntryType.NORMAL, Bytes.EMPTY)), Optional.empty());
+        writer.settle();
       }
       writer.saveSnapshot(received);
       for (int i = 50; i <= 60; i++) {

@@ -131,7 +131,8 @@ class WalGoldenTest {
         }
         case SnapshotRecord(RecordPlace _, int _, SnapshotPoint point) -> {
           if (point.index() != 0) {
-            writer.saveEntries(pending);
+            writer.add(pending, Optional.empty());
+            writer.settle();
             pending.clear();
             writer.saveSnapshot(point);
           }
@@ -140,7 +141,8 @@ class WalGoldenTest {
         case WalRecord.CrcRecord _ -> head = true;
       }
     }
-    writer.saveEntries(pending);
+    writer.add(pending, Optional.empty());
+    writer.settle();
   }
 
   private static void assertRecord(

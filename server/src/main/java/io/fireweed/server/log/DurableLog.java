@@ -139,25 +139,6 @@ public final class DurableLog implements Storage, AutoCloseable {
     }
   }
 
-  /// [#beginAt(LogPosition, ConfState)] at an entry that the log has.
-  public void beginAt(long applied, ConfState members) {
-    beginAt(new LogPosition(0, applied), members);
-  }
-
-  /// Replaces everything behind what is committed, which nobody was promised, by `entries`, and
-  /// takes these for committed.
-  ///
-  /// @param entries in the present term; the first follows the committed ones
-  public void overwrite(List<Entry> entries) throws IOException {
-    HardState known = view.hardState();
-    HardState next = new HardState(known.term(), known.vote(), entries.getLast().index());
-    StorageAppend work =
-        new StorageAppend(
-            metadata.nodeId(), Optional.of(next), entries, Optional.empty(), List.of());
-    files.write(List.of(work));
-    remember(work);
-  }
-
   /// Writes what the core hands out, in its order: received snapshots, entries, hard states. On the
   /// thread that writes.
   ///

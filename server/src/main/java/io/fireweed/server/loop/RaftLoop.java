@@ -4,6 +4,7 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Waiting;
 import io.fireweed.raft.Node;
 import io.fireweed.raft.message.LogMessage;
 import io.fireweed.raft.message.Message;
@@ -210,14 +211,7 @@ public final class RaftLoop implements Loop, AutoCloseable {
   public void close() {
     stopping = true;
     LockSupport.unpark(thread);
-    boolean interrupted = false;
-    while (thread.isAlive()) {
-      try {
-        thread.join();
-      } catch (InterruptedException again) {
-        interrupted = true;
-      }
-    }
+    boolean interrupted = Waiting.wasInterruptedUntilEndOf(thread);
     logWorker.close();
     stateWorker.close();
     readWorker.close();

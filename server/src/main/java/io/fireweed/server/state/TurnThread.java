@@ -1,5 +1,6 @@
 package io.fireweed.server.state;
 
+import io.fireweed.host.Waiting;
 import java.util.concurrent.CompletableFuture;
 
 /// The committer's turns on a thread of their own, beside those who apply and read.
@@ -39,15 +40,7 @@ final class TurnThread implements Turns {
   @Override
   public void end() {
     queue.stop();
-    boolean interrupted = false;
-    while (thread.isAlive()) {
-      try {
-        thread.join();
-      } catch (InterruptedException again) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
+    if (Waiting.wasInterruptedUntilEndOf(thread)) {
       Thread.currentThread().interrupt();
     }
   }

@@ -1,5 +1,6 @@
 package io.fireweed.server.transport;
 
+import io.fireweed.host.BulkInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -77,12 +78,7 @@ final class ChannelSocket extends Socket {
 
   @Override
   public InputStream getInputStream() {
-    return new InputStream() {
-      @Override
-      public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-      }
+    return new BulkInput() {
 
       @Override
       public int read(byte[] target, int offset, int length) throws IOException {

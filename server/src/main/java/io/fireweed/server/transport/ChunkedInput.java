@@ -1,5 +1,6 @@
 package io.fireweed.server.transport;
 
+import io.fireweed.host.BulkInput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,7 @@ import java.io.InputStream;
 /// A connection that breaks off before that end is told, never taken for it.
 ///
 /// Source: RFC 9112.
-final class ChunkedInput extends InputStream {
+final class ChunkedInput extends BulkInput {
   private static final int MAX_DIGITS = 15;
   private static final int MAX_LINE_BYTES = 4096;
 
@@ -26,12 +27,6 @@ final class ChunkedInput extends InputStream {
 
   ChunkedInput(InputStream in) {
     this.in = in;
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override

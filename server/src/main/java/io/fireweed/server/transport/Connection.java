@@ -1,5 +1,6 @@
 package io.fireweed.server.transport;
 
+import io.fireweed.host.BulkInput;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -184,17 +185,11 @@ final class Connection implements AutoCloseable {
     return timeout;
   }
 
-  private final class TimedInput extends InputStream {
+  private final class TimedInput extends BulkInput {
     private final InputStream source;
 
     TimedInput(InputStream source) {
       this.source = source;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

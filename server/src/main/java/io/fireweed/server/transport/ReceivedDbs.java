@@ -10,14 +10,13 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.MetaRows;
+import io.fireweed.host.Waiting;
 import io.fireweed.server.metrics.DiskMetrics;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,19 +74,7 @@ public final class ReceivedDbs {
   long save(long index, InputStream body) throws IOException {
     FutureTask<Long> saving = new FutureTask<>(() -> saveHere(index, body));
     Thread.ofPlatform().daemon().name("received-db").start(saving);
-    try {
-      return saving.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while a db was received");
-    } catch (ExecutionException failed) {
-      switch (failed.getCause()) {
-        case IOException trouble -> throw trouble;
-        case RuntimeException trouble -> throw trouble;
-        case Error trouble -> throw trouble;
-        case null, default -> throw new IOException(failed);
-      }
-    }
+    return Waiting.on(saving);
   }
 
   private long saveHere(long index, InputStream body) throws IOException {

@@ -1,23 +1,18 @@
 package io.fireweed.server.transport;
 
+import io.fireweed.host.BulkInput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
 /// A body whose length is known. What comes behind it stays where it is.
-final class SizedInput extends InputStream {
+final class SizedInput extends BulkInput {
   private final InputStream in;
   private long left;
 
   SizedInput(InputStream in, long length) {
     this.in = in;
     this.left = length;
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override

@@ -23,6 +23,7 @@ import io.fireweed.raft.Limits;
 import io.fireweed.raft.Node;
 import io.fireweed.raft.ReadMode;
 import io.fireweed.raft.Switch;
+import io.fireweed.raft.log.LogPosition;
 import io.fireweed.raft.trace.Trace;
 import io.fireweed.server.log.DurableLog;
 import io.fireweed.server.log.LogOptions;
@@ -92,7 +93,7 @@ class ThreeMembersTest {
             ApplyRules.of(new EtcdVersion(3, 7, 1)),
             new BcryptHasher(new SecureRandom(), 4),
             StateOptions.DEFAULT);
-    log.beginAt(state.appliedIndex(), state.confState());
+    log.beginAt(new LogPosition(0, state.appliedIndex()), state.confState());
     Config core =
         new Config(
             id,

@@ -240,19 +240,6 @@ public final class KeyIndex implements AutoCloseable {
     records.setTombstone(ref, main, sub);
   }
 
-  /// {@return whether a compaction at `target` keeps that row of a key}
-  public boolean keeps(MemorySegment key, long main, int sub, long target, TombstoneRule rule) {
-    if (main > target) {
-      return true;
-    }
-    long ref = find(key);
-    long place = ref == NONE ? NONE : newestUpTo(ref, target);
-    return place != NONE
-        && main(place) == main
-        && sub(place) == sub
-        && rule.keeps(main, runs.packedSub(place), target);
-  }
-
   /// Drops what a compaction at `target` makes superfluous of one key, which is forgotten if
   /// nothing is left.
   void trim(long ref, long target, TombstoneRule rule, RevisionRuns.Dropped dropped) {

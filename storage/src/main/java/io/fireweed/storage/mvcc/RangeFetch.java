@@ -95,11 +95,6 @@ public final class RangeFetch {
     return heldBytes;
   }
 
-  /// {@return the number of rows that may still have to be read}
-  public int remaining() {
-    return (decided ? chosen.length : pick.size()) - fetched;
-  }
-
   /// {@return what is left of the budget}
   private int judge(int budget) {
     int left = budget;

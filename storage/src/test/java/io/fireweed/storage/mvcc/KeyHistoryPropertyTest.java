@@ -65,7 +65,6 @@ class KeyHistoryPropertyTest {
       }
       compacted += 1 + random.nextLong(revision - compacted);
       List<Row> expected = new ArrayList<>();
-      checkKeeps();
       for (Bytes key : List.copyOf(model.keySet())) {
         List<Row> rows = model.get(key);
         List<Row> kept = rows.stream().filter(row -> survives(row, rows)).toList();
@@ -85,7 +84,6 @@ class KeyHistoryPropertyTest {
         write();
       }
       assertThat(dropped).containsExactlyInAnyOrderElementsOf(expected);
-      checkKeeps();
     }
 
     private boolean survives(Row row, List<Row> rows) {
@@ -95,19 +93,6 @@ class KeyHistoryPropertyTest {
       Row newest = rows.stream().filter(one -> one.main() <= compacted).toList().getLast();
       boolean keptTombstone = rule == TombstoneRule.KEEP && row.main() == compacted;
       return row == newest && (!row.tombstone() || keptTombstone);
-    }
-
-    private void checkKeeps() {
-      model.forEach(
-          (key, rows) -> {
-            for (Row row : rows) {
-              assertThat(index.keeps(key.segment(), row.main(), row.sub(), compacted, rule))
-                  .as("%s %s at %d", key, row, compacted)
-                  .isEqualTo(survives(row, rows));
-            }
-          });
-      assertThat(index.keeps(Bytes.ofUtf8("none").segment(), compacted, 0, compacted, rule))
-          .isFalse();
     }
 
     void checkAt(long at) {

@@ -10,6 +10,7 @@ import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.raftlog.Dialect;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.EntryType;
+import io.fireweed.format.raftlog.HardState;
 import io.fireweed.format.raftlog.RaftSnapshot;
 import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.schema.MemberId;
@@ -23,6 +24,7 @@ import io.fireweed.raft.Node;
 import io.fireweed.raft.ReadMode;
 import io.fireweed.raft.Switch;
 import io.fireweed.raft.log.LogPosition;
+import io.fireweed.raft.message.StorageMessage.StorageAppend;
 import io.fireweed.raft.trace.Trace;
 import io.fireweed.server.boot.ForcedCluster;
 import io.fireweed.server.lease.LeaseRules;
@@ -216,7 +218,12 @@ final class WholeMember {
               change.encode(options.dialect())));
     }
     if (!entries.isEmpty()) {
-      log.overwrite(entries);
+      HardState known = log.hardState();
+      HardState next = new HardState(known.term(), known.vote(), entries.getLast().index());
+      StorageAppend work =
+          new StorageAppend(id, Optional.of(next), entries, Optional.empty(), List.of());
+      log.write(List.of(work));
+      log.remember(work);
     }
     cluster.committed().endAt(committed);
   }

@@ -6,7 +6,6 @@ import io.fireweed.format.bbolt.DbVisitor;
 import io.fireweed.format.bbolt.LeafPage;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.wire.Bytes;
@@ -53,7 +52,7 @@ public final class SchemaCheck implements DbVisitor, AutoCloseable {
   private SchemaCheck(ReadTx tx, Keys keys) {
     this.file = tx.file().toString();
     this.keys = keys;
-    this.history = new KeyHistoryCheck(file, compactMain(tx), findings);
+    this.history = new KeyHistoryCheck(file, MetaRows.compactMainIfReadable(tx), findings);
     this.small = new SmallBuckets(findings);
   }
 
@@ -138,15 +137,6 @@ public final class SchemaCheck implements DbVisitor, AutoCloseable {
             "a bucket",
             "a plain value");
       }
-    }
-  }
-
-  /// Damage that keeps `meta` from being read shows in the walk; here it only means "not known".
-  private static long compactMain(ReadTx tx) {
-    try {
-      return MetaRows.of(tx).compactMain();
-    } catch (CorruptException | NotFoundException unreadable) {
-      return -1;
     }
   }
 

@@ -6,7 +6,6 @@ import io.fireweed.format.bbolt.LeafPage;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Crc32c;
 import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.MetaKey;
 import io.fireweed.format.schema.MetaRows;
@@ -51,18 +50,9 @@ public final class StatusVisitor implements DbVisitor, AutoCloseable {
   /// @param tx the state that will be walked
   public StatusVisitor(ReadTx tx) {
     this.file = tx.file().toString();
-    this.compactMain = compactMain(tx);
+    this.compactMain = MetaRows.compactMainIfReadable(tx);
     this.watch = new HistoryWatch(compactMain);
     this.keyRows = new KeyRows(file, watch);
-  }
-
-  /// Damage that keeps `meta` from being read is told by who checks its rows.
-  private static long compactMain(ReadTx tx) {
-    try {
-      return MetaRows.of(tx).compactMain();
-    } catch (CorruptException | NotFoundException unreadable) {
-      return -1;
-    }
   }
 
   @Override
