@@ -10,6 +10,8 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
@@ -102,8 +104,17 @@ final class CallFaults {
 
   /// The member's own words, or the network's.
   private static String reason(Status status) {
-    String description = status.getDescription();
+    String description =
+        status.getDescription() == null
+            ? null
+            : status.getDescription().replaceFirst("(?s)\\s*Channel Pipeline: .*", "");
     Throwable cause = status.getCause();
+    if (cause instanceof SslHandshakeTimeoutException) {
+      return CallWords.SLOW_HANDSHAKE;
+    }
+    if (cause instanceof NotSslRecordException) {
+      return "expected TLS, found a port that speaks plain text";
+    }
     if (cause != null && cause.getMessage() != null) {
       return (description == null ? "" : description + ": ") + cause.getMessage();
     }

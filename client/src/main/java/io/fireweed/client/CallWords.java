@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /// A failed call in the words of etcd's own client, for programs that stand in for it.
 public final class CallWords {
+  static final String SLOW_HANDSHAKE = "the TLS handshake did not end in time";
   private static final String OUT_OF_TIME = "context deadline exceeded";
 
   private CallWords() {}
@@ -28,6 +29,11 @@ public final class CallWords {
     return findStatus(fault).filter(s -> EtcdError.find(s).isEmpty()).stream()
         .map(Status::getCode)
         .anyMatch(code -> code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED);
+  }
+
+  /// {@return whether a connection was taken, and its TLS handshake took too long}
+  public static boolean isSlowHandshake(Fault fault) {
+    return text(fault).endsWith(SLOW_HANDSHAKE);
   }
 
   /// {@return a failed call as Go prints the error of its transport}

@@ -136,7 +136,9 @@ final class LiveCluster {
                             + failures.stream()
                                 .map(fault -> "; " + fault.getMessage())
                                 .collect(Collectors.joining()),
-                        "check endpoints and certificates with: etcdctl endpoint status")));
+                        failures.stream().anyMatch(CallWords::isSlowHandshake)
+                            ? "the member or this machine is overloaded, or the network loses packets; the next run tries again"
+                            : "check endpoints and certificates with: etcdctl endpoint status")));
   }
 
   private void admit(AnsweringMember answering) {

@@ -54,7 +54,9 @@ public record Repository(ObjectStore store, Keys keys) {
     } catch (CorruptException damaged) {
       throw new CorruptException(
           String.valueOf(damaged.getMessage()),
-          "delete that file; the next backup writes it again");
+          beginsAsOurs(MARK)
+              ? "delete that file; the next backup writes it again"
+              : "that is no file of Fireweed, or the answer of another server: check the location before you remove anything");
     }
   }
 
@@ -137,6 +139,12 @@ public record Repository(ObjectStore store, Keys keys) {
       throws IOException {
     try (PackedObject packed = PackedObject.of(label, body, keys, scratch)) {
       return packed.putInto(store, folder);
+    }
+  }
+
+  private boolean beginsAsOurs(String name) throws IOException {
+    try (InputStream in = store.open(name)) {
+      return Bytes.ofUtf8("fireweed ").startsWith(Bytes.of(in.readNBytes("fireweed ".length())));
     }
   }
 }

@@ -4,23 +4,73 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.text.DurationText;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 
-/// Tries a request a few times, each within a time limit. No library retries below it.
-///
-/// @param timeout for a request that moves few bytes
-/// @param translation of a library's failure; only an [UnavailableException] is tried again
-record Attempts(String location, Duration timeout, Function<Exception, Fault> translation) {
+/// Tries a request again, each time within a time limit. No library retries below it.
+final class Attempts {
+  /// Names how long [Persistence] lasts.
+  static final String VARIABLE = "FIREWEED_RETRY_FOR";
+
   private static final int TRIES = 4;
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofMillis(400);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(8);
+  private static final Duration USUAL_PERSISTENCE = Duration.ofMinutes(5);
+
+  /// Without persistence, a store that asks for a longer pause is not tried again.
+  private static final Duration LONGEST_BRIEF_PAUSE = Duration.ofSeconds(10);
+
   private static final long SLOWEST_BYTES_PER_SECOND = 32 << 10;
+
+  private final String location;
+  private final Duration timeout;
+  private final Function<Exception, Setback> translation;
+  private final Persistence persistence;
+  private final Duration longestWait;
+  private volatile boolean hasAnswered;
+  private volatile boolean hasTakenLarge;
+
+  /// @param timeout for a request that moves few bytes
+  /// @param translation of a library's failure
+  Attempts(
+      String location,
+      Duration timeout,
+      Function<Exception, Setback> translation,
+      Persistence persistence,
+      Variables variables) {
+    this.location = location;
+    this.timeout = timeout;
+    this.translation = translation;
+    this.persistence = persistence;
+    this.longestWait =
+        variables
+            .find(VARIABLE)
+            .map(
+                text ->
+                    DurationText.parse(text)
+                        .filter(span -> !span.isNegative())
+                        .orElseThrow(
+                            () ->
+                                new RefusedException(
+                                    VARIABLE
+                                        + ": expected a duration such as 5m, found "
+                                        + Bytes.ofUtf8(text))))
+            .orElse(USUAL_PERSISTENCE);
+  }
+
+  String location() {
+    return location;
+  }
 
   /// {@return the time that one try has for so many bytes}
   Duration limit(long sizeBytes) {
@@ -32,18 +82,69 @@ record Attempts(String location, Duration timeout, Function<Exception, Fault> tr
   }
 
   <T> T run(String name, Duration limit, Step<T> request) throws IOException {
-    Retry retry = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE).scattered().atMost(TRIES);
+    return run(name, limit, false, request);
+  }
+
+  /// Runs a request of an upload that has more than [Parts#BYTES] in all.
+  ///
+  /// @param sizeBytes of this request
+  <T> T runOfLarge(String name, long sizeBytes, Step<T> request) throws IOException {
+    T answer =
+        run(name, limit(sizeBytes), persistence.scope() != Persistence.Scope.NOTHING, request);
+    hasTakenLarge = true;
+    return answer;
+  }
+
+  <T> T download(String name, Step<T> request) throws IOException {
+    return run(
+        name,
+        timeout,
+        switch (persistence.scope()) {
+          case NOTHING -> false;
+          case LARGE_OBJECTS -> hasTakenLarge;
+          case DOWNLOADS -> true;
+        },
+        request);
+  }
+
+  private <T> T run(String name, Duration limit, boolean isWorthWaiting, Step<T> request)
+      throws IOException {
+    Retry retry = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE).scattered();
+    Optional<Retry> waiting = Optional.empty();
     try {
-      while (true) {
+      for (int tries = 1; ; tries++) {
         try {
-          return once(limit, request);
+          T answer = once(limit, request);
+          hasAnswered = true;
+          return answer;
         } catch (IOException | RuntimeException failure) {
-          Fault fault = failure instanceof Fault told ? told : translation.apply(failure);
-          if (retry.isOver() || !(fault instanceof UnavailableException)) {
-            throw located(name, fault, failure);
+          Setback setback =
+              failure instanceof Fault told ? Setback.of(told) : translation.apply(failure);
+          boolean isBriefOver =
+              tries >= TRIES || setback.pause().compareTo(LONGEST_BRIEF_PAUSE) > 0;
+          boolean mayWait =
+              isWorthWaiting
+                  && hasAnswered
+                  && setback.outlook() == Setback.Outlook.PASSING
+                  && setback.pause().compareTo(longestWait) < 0
+                  && waiting.filter(Retry::isOver).isEmpty();
+          if (setback.outlook() == Setback.Outlook.LASTING || (isBriefOver && !mayWait)) {
+            throw located(name, setback, tries, failure);
           }
+          if (isBriefOver && waiting.isEmpty()) {
+            waiting = Optional.of(retry.within(longestWait));
+            persistence
+                .say()
+                .accept(
+                    "waiting for the store, for up to "
+                        + DurationText.printGo(longestWait)
+                        + ": "
+                        + where(name)
+                        + ": "
+                        + setback.fault().getMessage());
+          }
+          Waiting.sleep(Collections.max(List.of(retry.nextPause(), setback.pause())));
         }
-        Waiting.sleep(retry.nextPause());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -70,12 +171,13 @@ record Attempts(String location, Duration timeout, Function<Exception, Fault> tr
     }
   }
 
-  private Fault located(String name, Fault fault, Exception cause) {
+  private Fault located(String name, Setback setback, int tries, Exception cause) {
+    Fault fault = setback.fault();
     String message = where(name) + ": " + fault.getMessage();
     Fault located =
         fault instanceof UnavailableException
             ? new UnavailableException(
-                message + " (tried " + TRIES + " times)",
+                message + (tries == 1 ? "" : " (tried " + tries + " times)"),
                 fault.hint().orElse("check the store and the way to it, then try again"))
             : fault instanceof NotFoundException
                 ? new NotFoundException(message, fault.hint().orElse("check the location"))

@@ -1,12 +1,16 @@
 package io.fireweed.archive.store;
 
 import com.azure.core.credential.AzureSasCredential;
+import com.azure.core.http.HttpHeaderName;
 import com.azure.core.http.HttpPipeline;
 import com.azure.core.http.HttpPipelineBuilder;
+import com.azure.core.http.HttpPipelineCallContext;
+import com.azure.core.http.HttpResponse;
 import com.azure.core.http.jdk.httpclient.JdkHttpClientBuilder;
 import com.azure.core.http.policy.AddDatePolicy;
 import com.azure.core.http.policy.AzureSasCredentialPolicy;
 import com.azure.core.http.policy.HttpPipelinePolicy;
+import com.azure.core.http.policy.HttpPipelineSyncPolicy;
 import com.azure.core.util.ConfigurationBuilder;
 import com.azure.storage.blob.BlobContainerClient;
 import com.azure.storage.blob.BlobContainerClientBuilder;
@@ -15,6 +19,7 @@ import com.azure.storage.common.StorageSharedKeyCredential;
 import com.azure.storage.common.policy.StorageSharedKeyCredentialPolicy;
 import io.fireweed.format.fault.RefusedException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,6 +27,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Where an Azure container is and who asks: from the location, then the environment.
 final class AzureAccess {
@@ -41,7 +47,7 @@ final class AzureAccess {
   }
 
   BlobContainerClient client() {
-    URI endpoint =
+    ServerAddress server =
         BucketUrl.endpoint(
             url.find("endpoint")
                 .or(() -> setting("AZURE_STORAGE_SERVICE_ENDPOINT", "BlobEndpoint"))
@@ -51,12 +57,19 @@ final class AzureAccess {
                             + account()
                             + ".blob."
                             + connection.getOrDefault("EndpointSuffix", "core.windows.net")));
+    if (url.find("ca").isPresent() && server.isPlain()) {
+      throw BucketUrl.wrong("ca", "an endpoint with https");
+    }
+    Network network = new Network(variables, Optional.of(server), url.find("ca"), url.timeout());
+    HttpPipelinePolicy credentials = credentials(server);
+    URI endpoint = server.uri();
+    ProxySetting way = network.proxy(endpoint);
     // A pipeline of our own, without the SDK's retries, logs and settings from the process.
     HttpPipeline pipeline =
         new HttpPipelineBuilder()
-            .policies(new AddDatePolicy(), credentials())
+            .policies(new AddDatePolicy(), credentials, new Passage(way))
             .httpClient(
-                new JdkHttpClientBuilder(http(endpoint))
+                new JdkHttpClientBuilder(http(server, network, way))
                     .configuration(
                         new ConfigurationBuilder(_ -> Map.of(), _ -> Map.of(), _ -> Map.of())
                             .build())
@@ -73,19 +86,68 @@ final class AzureAccess {
         .buildClient();
   }
 
-  private HttpClient.Builder http(URI endpoint) {
+  private static HttpClient.Builder http(ServerAddress server, Network network, ProxySetting way) {
     HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-    if (url.find("ca").isPresent() && "http".equals(endpoint.getScheme())) {
-      throw BucketUrl.wrong("ca", "an endpoint with https");
+    if (!server.isPlain()) {
+      http.sslContext(network.tls());
     }
-    url.find("ca").map(Network::trusting).ifPresent(http::sslContext);
-    if (Network.proxy(endpoint, variables).address() instanceof InetSocketAddress proxy) {
+    if (way.proxy().type() == Proxy.Type.SOCKS) {
+      throw new RefusedException(
+          "expected an HTTP proxy for Azure, found SOCKS",
+          "name the store in NO_PROXY, or reach it through rclone:");
+    }
+    if (way.proxy().address() instanceof InetSocketAddress proxy) {
       http.proxy(ProxySelector.of(proxy));
     }
     return http;
   }
 
-  private HttpPipelinePolicy credentials() {
+  /// Logs in at the proxy, and lets no web page pass for an answer.
+  private static final class Passage extends HttpPipelineSyncPolicy {
+    private final ProxySetting way;
+
+    Passage(ProxySetting way) {
+      this.way = way;
+    }
+
+    @Override
+    protected void beforeSendingRequest(HttpPipelineCallContext call) {
+      way.findAuthorization()
+          .ifPresent(
+              value -> call.getHttpRequest().setHeader(HttpHeaderName.PROXY_AUTHORIZATION, value));
+    }
+
+    @Override
+    protected HttpResponse afterReceivedResponse(
+        HttpPipelineCallContext call, HttpResponse answer) {
+      if (answer.getHeaderValue(HttpHeaderName.X_MS_REQUEST_ID) == null) {
+        StoreErrors.requireNoPage(
+            answer.getStatusCode(),
+            Optional.ofNullable(answer.getHeaderValue(HttpHeaderName.CONTENT_TYPE)));
+      }
+      return answer;
+    }
+  }
+
+  private static HttpPipelinePolicy bearing(
+      ServerAddress server, Supplier<Renewed.Lasting<String>> source) {
+    AzureIdentity.requirePrivate(server);
+    Renewed<String> token = new Renewed<>(source);
+    return new HttpPipelineSyncPolicy() {
+      @Override
+      protected void beforeSendingRequest(HttpPipelineCallContext call) {
+        call.getHttpRequest().setHeader(HttpHeaderName.AUTHORIZATION, "Bearer " + token.get());
+      }
+    };
+  }
+
+  private HttpPipelinePolicy credentials(ServerAddress server) {
+    AzureIdentity identity = new AzureIdentity(variables, url.timeout());
+    Optional<String> kind = url.find("credentials", "managed|workload", "managed or workload");
+    if (kind.isPresent()) {
+      return bearing(
+          server, kind.get().equals("managed") ? identity::ofMachine : identity::ofWorkload);
+    }
     Optional<String> key = setting("AZURE_STORAGE_KEY", "AccountKey");
     if (key.isPresent()) {
       if (!key.get().matches("[A-Za-z0-9+/]+={0,2}") || key.get().length() % 4 != 0) {
@@ -94,14 +156,18 @@ final class AzureAccess {
       return new StorageSharedKeyCredentialPolicy(
           new StorageSharedKeyCredential(account(), key.get()));
     }
+    Optional<String> given = setting("AZURE_STORAGE_SAS_TOKEN", "SharedAccessSignature");
+    if (given.isEmpty() && variables.find(AzureIdentity.TOKEN_FILE).isPresent()) {
+      return bearing(server, identity::ofWorkload);
+    }
     String signature =
-        setting("AZURE_STORAGE_SAS_TOKEN", "SharedAccessSignature")
+        given
             .filter(token -> token.matches("\\S+"))
             .orElseThrow(
                 () ->
                     new RefusedException(
                         "azblob://" + url.bucket() + ": expected credentials, found none",
-                        "set AZURE_STORAGE_KEY, AZURE_STORAGE_SAS_TOKEN or AZURE_STORAGE_CONNECTION_STRING"));
+                        "set AZURE_STORAGE_KEY, AZURE_STORAGE_SAS_TOKEN or AZURE_STORAGE_CONNECTION_STRING; for this machine's identity add ?credentials=managed"));
     return new AzureSasCredentialPolicy(new AzureSasCredential(signature), false);
   }
 

@@ -20,7 +20,6 @@ import com.azure.storage.blob.models.ListBlobsOptions;
 import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
 import com.azure.storage.blob.options.BlockBlobStageBlockOptions;
 import com.azure.storage.blob.specialized.BlockBlobClient;
-import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -33,7 +32,6 @@ import java.util.Base64;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -46,10 +44,12 @@ record AzureRemote(BlobContainerClient container, String prefix, Attempts attemp
   private static final long RANGE_BYTES_MIN = 256 << 10;
   private static final long RANGE_BYTES_MAX = 4 << 20;
 
-  static ObjectStore open(String location, Map<String, String> environment) {
-    BucketUrl url = BucketUrl.parse(location, List.of("account", "endpoint", "ca", "timeout"));
-    Attempts attempts = new Attempts(location, url.timeout(), AzureRemote::translate);
-    BlobContainerClient container = new AzureAccess(url, new Variables(environment)).client();
+  static ObjectStore open(String location, Variables variables, Persistence persistence) {
+    BucketUrl url =
+        BucketUrl.parse(location, List.of("account", "endpoint", "credentials", "ca", "timeout"));
+    Attempts attempts =
+        new Attempts(location, url.timeout(), AzureRemote::translate, persistence, variables);
+    BlobContainerClient container = new AzureAccess(url, variables).client();
     return new RemoteStore(new AzureRemote(container, url.prefix(), attempts), attempts);
   }
 
@@ -144,9 +144,9 @@ record AzureRemote(BlobContainerClient container, String prefix, Attempts attemp
                   Base64.getEncoder()
                       .encodeToString(
                           (upload + HexFormat.of().toHexDigits(number)).getBytes(UTF_8));
-              attempts.run(
+              attempts.runOfLarge(
                   name,
-                  attempts.limit(content.length),
+                  content.length,
                   () ->
                       blob(name)
                           .stageBlockWithResponse(
@@ -156,7 +156,7 @@ record AzureRemote(BlobContainerClient container, String prefix, Attempts attemp
                               Context.NONE));
               return id;
             });
-    attempts.run(name, () -> blob(name).commitBlockList(blocks, true));
+    attempts.runOfLarge(name, 0, () -> blob(name).commitBlockList(blocks, true));
   }
 
   @Override
@@ -168,7 +168,7 @@ record AzureRemote(BlobContainerClient container, String prefix, Attempts attemp
           try {
             return putOnce(name, content, null);
           } catch (BlobStorageException e) {
-            if (!Network.isArchived(code(e))) {
+            if (!StoreErrors.isArchived(code(e))) {
               throw e;
             }
             // An archived blob cannot be replaced, and nobody can be reading it.
@@ -230,10 +230,13 @@ record AzureRemote(BlobContainerClient container, String prefix, Attempts attemp
     }
   }
 
-  private static Fault translate(Exception failure) {
+  private static Setback translate(Exception failure) {
     return failure instanceof HttpResponseException e
-        ? Network.answered(e.getResponse().getStatusCode(), code(e))
-        : Network.unanswered(failure);
+        ? StoreErrors.answered(
+            e.getResponse().getStatusCode(),
+            code(e),
+            Optional.ofNullable(e.getResponse().getHeaderValue(HttpHeaderName.RETRY_AFTER)))
+        : Setback.of(StoreErrors.unanswered(failure));
   }
 
   private static String code(HttpResponseException e) {

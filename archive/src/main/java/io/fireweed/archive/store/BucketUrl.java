@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.DurationText;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.HashMap;
@@ -92,19 +90,11 @@ record BucketUrl(String bucket, String prefix, Map<String, String> parameters) {
         .orElseThrow(() -> wrong("timeout", "a time such as 30s or 2m"));
   }
 
-  static URI endpoint(String text) {
+  static ServerAddress endpoint(String text) {
     if (text.contains("@") || text.contains("?")) {
       throw secret();
     }
-    try {
-      URI uri = new URI(text.replaceFirst("/+$", ""));
-      if (text.matches("https?://.*") && uri.getHost() != null) {
-        return uri;
-      }
-    } catch (URISyntaxException malformed) {
-      // Told below, without its text.
-    }
-    throw wrong("endpoint", "https://HOST[:PORT] or http://HOST[:PORT]");
+    return ServerAddress.parse(text, "parameter endpoint of the location");
   }
 
   static RefusedException wrong(String name, String expected) {

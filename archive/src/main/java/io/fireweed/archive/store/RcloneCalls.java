@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,12 +21,14 @@ import java.util.regex.Pattern;
 
 /// The remote control protocol of rclone.
 record RcloneCalls(RcloneProcess process) {
+  static final String MEND_CONFIGURATION =
+      "correct that file, and save it as UTF-8; if it is encrypted, set RCLONE_CONFIG_PASS. Then try: rclone listremotes";
+
   private static final JsonFactory JSON = new JsonFactory();
   private static final Pattern FORBIDDEN =
       Pattern.compile(
           "(?i)permission.denied|access.?denied|forbidden|unauthorized|unable to authenticate"
-              + "|read-only file|: 40[13][ ,]|ExpiredToken|invalid_grant|is a file not a dir"
-              + "|load config file");
+              + "|read-only file|: 40[13][ ,]|ExpiredToken|invalid_grant|is a file not a dir");
 
   /// {@return the plain values of the answer by their names, at whatever depth; nothing if a file
   /// or folder is not there}
@@ -113,6 +116,9 @@ record RcloneCalls(RcloneProcess process) {
       return new RefusedException(
           "expected this remote in rclone.conf, found none",
           "see rclone listremotes, as the same user; RCLONE_CONFIG names another file");
+    }
+    if (text.toLowerCase(Locale.ROOT).contains("load config file")) {
+      return new RefusedException(text, MEND_CONFIGURATION);
     }
     return FORBIDDEN.matcher(text).find()
         ? new RefusedException(

@@ -98,10 +98,14 @@ final class RcloneProcess implements AutoCloseable {
     String message = "expected rclone to run, found that it does not: " + reason;
     // It reads rclone.conf only at the first request, and ends if it cannot.
     port.obtrudeException(
-        port.isDone() && !reason.contains("config")
-            ? new UnavailableException(message, "try again")
-            : new RefusedException(
-                message, "install it (apt install rclone), and try: rclone listremotes"));
+        reason.contains("config")
+            ? new RefusedException(
+                "expected rclone to read its configuration, found: " + reason,
+                RcloneCalls.MEND_CONFIGURATION)
+            : port.isDone()
+                ? new UnavailableException(message, "try again")
+                : new RefusedException(
+                    message, "install it (apt install rclone), and try: rclone listremotes"));
   }
 
   /// {@return a message of rclone without its time and stack, and without what may be a secret: a

@@ -14,10 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// A folder of one of the user's rclone remotes.
 final class RcloneRemote implements Remote {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int OLDEST_MINOR = 57;
   private static final Duration LIST_LIMIT = Duration.ofMinutes(15);
   private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
@@ -50,17 +53,25 @@ final class RcloneRemote implements Remote {
     this.place = place;
     this.calls = calls;
     this.attempts = attempts;
+    requireRecent();
     this.features = attempts.run("", () -> require("operations/fsinfo", Map.of("fs", place)));
   }
 
-  static ObjectStore open(String place, Map<String, String> environment) throws IOException {
+  static ObjectStore open(String place, Variables variables, Persistence persistence)
+      throws IOException {
     if (!place.matches("[\\p{L}\\p{N}_.+@ -]+:(?!//)[^\\]\\p{Cntrl}]*")) {
       throw new RefusedException(
           "expected rclone:REMOTE:PATH, with the plain name of a remote and no ] in the path",
           "options and secrets belong into rclone.conf: rclone config");
     }
-    Attempts attempts = new Attempts("rclone:" + place, TIMEOUT, RcloneCalls::translate);
-    RcloneProcess process = new RcloneProcess(environment);
+    Attempts attempts =
+        new Attempts(
+            "rclone:" + place,
+            TIMEOUT,
+            failure -> Setback.of(RcloneCalls.translate(failure)),
+            persistence,
+            variables);
+    RcloneProcess process = new RcloneProcess(variables.values());
     try {
       RcloneRemote remote = new RcloneRemote(place, new RcloneCalls(process), attempts);
       remote.requireBucket();
@@ -68,6 +79,18 @@ final class RcloneRemote implements Remote {
     } catch (IOException | RuntimeException e) {
       process.close();
       throw e;
+    }
+  }
+
+  /// `operations/stat` came with 1.57. An older one would take uploads, and fail at the first look.
+  private void requireRecent() throws IOException {
+    String version =
+        attempts.run("", () -> require("core/version", Map.of())).getOrDefault("version", "");
+    Matcher minor = Pattern.compile("v?1\\.(\\d{1,3})\\b.*").matcher(version);
+    if (minor.matches() && Integer.parseInt(minor.group(1)) < OLDEST_MINOR) {
+      throw new RefusedException(
+          "expected rclone 1." + OLDEST_MINOR + " or later, found " + version,
+          "install a newer one, such as the package from rclone.org");
     }
   }
 
@@ -172,15 +195,49 @@ final class RcloneRemote implements Remote {
   @Override
   public void put(String name, Path file) throws IOException {
     String source = file.toRealPath().toString().substring(1);
-    Duration limit = attempts.limit(Files.size(file));
-    if (writesInPlace()) {
-      attempts.run(name, limit, () -> transfer("copyfile", "/", source, name, ALWAYS));
-      return;
-    }
-    if (!swept.getAndSet(true)) {
+    long size = Files.size(file);
+    Duration limit = attempts.limit(size);
+    if (!writesInPlace() && !swept.getAndSet(true)) {
       sweep();
     }
-    attempts.run(name, limit, () -> putByRenaming(source, name, limit));
+    Step<Boolean> upload =
+        () -> {
+          try {
+            if (!writesInPlace()) {
+              return putByRenaming(source, name, limit);
+            }
+            transfer("copyfile", "/", source, name, ALWAYS);
+            return true;
+          } catch (IOException failure) {
+            requireSeen(source);
+            throw failure;
+          }
+        };
+    boolean _ =
+        size > Parts.BYTES
+            ? attempts.runOfLarge(name, size, upload)
+            : attempts.run(name, limit, upload);
+  }
+
+  /// A snap has a `/tmp` of its own, and sees little else of the machine.
+  private void requireSeen(String source) throws IOException {
+    boolean isSeen;
+    try {
+      isSeen =
+          calls
+              .call("operations/stat", Map.of("fs", "/", "remote", source, "opt", FILES))
+              .orElse(Map.of())
+              .containsKey("Path");
+    } catch (IOException unanswered) {
+      isSeen = !String.valueOf(unanswered.getMessage()).contains("permission denied");
+    }
+    if (!isSeen && Files.exists(Path.of("/", source))) {
+      throw new RefusedException(
+          "expected rclone to read /"
+              + source
+              + ", found that it cannot see that file: it is confined, as a snap is",
+          "install the rclone of the distribution, or the package from rclone.org");
+    }
   }
 
   private boolean putByRenaming(String source, String name, Duration limit) throws IOException {

@@ -76,7 +76,7 @@ final class ResumingInput extends BulkInput {
   }
 
   private Optional<Download> request(long offset) throws IOException {
-    return attempts.run(
+    return attempts.download(
         name,
         () -> {
           Optional<Download> found = remote.read(name, offset);

@@ -1,6 +1,5 @@
 package io.fireweed.archive.store;
 
-import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import java.io.ByteArrayInputStream;
@@ -16,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -46,6 +46,7 @@ record S3Remote(
           "path-style",
           "profile",
           "credentials",
+          "role",
           "ca",
           "timeout",
           "sse",
@@ -58,13 +59,15 @@ record S3Remote(
 
   private static final String TYPE = "application/octet-stream";
 
-  static ObjectStore open(String location, Map<String, String> environment) throws IOException {
+  static ObjectStore open(String location, Variables variables, Persistence persistence)
+      throws IOException {
     BucketUrl url = BucketUrl.parse(location, PARAMETERS);
     S3Protection protection = new S3Protection(url);
-    Attempts attempts = new Attempts(location, url.timeout(), S3Remote::translate);
+    Attempts attempts =
+        new Attempts(location, url.timeout(), S3Remote::translate, persistence, variables);
     S3Remote remote =
         new S3Remote(
-            new S3Access(url, new Variables(environment)).client(),
+            new S3Access(url, variables).client(),
             url.bucket(),
             url.prefix(),
             protection,
@@ -149,7 +152,7 @@ record S3Remote(
           } catch (NoSuchKeyException absent) {
             return false;
           } catch (S3Exception e) {
-            if (e.statusCode() == 416 || Network.isArchived(code(e))) {
+            if (e.statusCode() == 416 || StoreErrors.isArchived(code(e))) {
               return true;
             }
             throw e;
@@ -185,8 +188,9 @@ record S3Remote(
     String key = prefix + name;
     String mark = Names.unique();
     CreateMultipartUploadResponse upload =
-        attempts.run(
+        attempts.runOfLarge(
             name,
+            0,
             () ->
                 s3.createMultipartUpload(
                     create ->
@@ -202,11 +206,9 @@ record S3Remote(
           Parts.send(
               file,
               (number, content) ->
-                  attempts.run(
-                      name,
-                      attempts.limit(content.length),
-                      () -> putPart(key, id, number, content)));
-      attempts.run(name, attempts.limit(Parts.BYTES), () -> complete(key, id, mark, parts));
+                  attempts.runOfLarge(
+                      name, content.length, () -> putPart(key, id, number, content)));
+      attempts.runOfLarge(name, Parts.BYTES, () -> complete(key, id, mark, parts));
     } catch (IOException | RuntimeException e) {
       try {
         attempts.run(
@@ -321,10 +323,15 @@ record S3Remote(
     return Base64.getEncoder().encodeToString(Parts.md5(content));
   }
 
-  private static Fault translate(Exception failure) {
+  private static Setback translate(Exception failure) {
     return failure instanceof S3Exception e
-        ? Network.answered(e.statusCode(), code(e))
-        : Network.unanswered(failure);
+        ? StoreErrors.answered(
+            e.statusCode(),
+            code(e),
+            Optional.ofNullable(e.awsErrorDetails())
+                .map(AwsErrorDetails::sdkHttpResponse)
+                .flatMap(answer -> answer.firstMatchingHeader("Retry-After")))
+        : Setback.of(StoreErrors.unanswered(failure));
   }
 
   private static String code(S3Exception e) {

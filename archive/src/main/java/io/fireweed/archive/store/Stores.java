@@ -21,14 +21,21 @@ public final class Stores {
   /// @throws RefusedException if the location or the credentials cannot be used as they are
   public static ObjectStore open(String location, Map<String, String> environment)
       throws IOException {
+    return open(location, environment, Persistence.NONE);
+  }
+
+  /// {@return the same for work that is worth waiting for}
+  public static ObjectStore open(
+      String location, Map<String, String> environment, Persistence persistence)
+      throws IOException {
     String scheme = scheme(location);
     String rest = scheme.isEmpty() ? location : location.substring(scheme.length() + 1);
     return switch (scheme) {
       case "" -> FileStore.at(rest);
       case "file" -> FileStore.at(pathOfUrl(rest));
-      case "s3" -> S3Remote.open(location, environment);
-      case "azblob" -> AzureRemote.open(location, environment);
-      case "rclone" -> RcloneRemote.open(rest, environment);
+      case "s3" -> S3Remote.open(location, new Variables(environment), persistence);
+      case "azblob" -> AzureRemote.open(location, new Variables(environment), persistence);
+      case "rclone" -> RcloneRemote.open(rest, new Variables(environment), persistence);
       default ->
           throw new RefusedException(
               "expected a location that begins with file:, s3:, azblob: or rclone:, found "

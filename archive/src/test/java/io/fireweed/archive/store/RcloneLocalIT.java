@@ -2,13 +2,18 @@ package io.fireweed.archive.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.StoreServer;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +62,55 @@ class RcloneLocalIT extends ObjectStoreContract {
     assertThatThrownBy(
             () -> Stores.open(store.location(), with("RCLONE_CONFIG", broken.toString())))
         .hasMessageContaining("could not parse")
-        .hasMessageNotContaining("hunter2");
+        .hasMessageNotContaining("hunter2")
+        .isInstanceOfSatisfying(
+            Fault.class,
+            told -> assertThat(told.hint().orElseThrow()).startsWith("correct that file"));
+  }
+
+  /// {@return the variables with which that script stands for rclone}
+  private Map<String, String> withProgram(Path folder, String script) throws IOException {
+    Files.writeString(
+            folder.resolve("rclone"),
+            "#!/bin/sh\nPATH='" + System.getenv("PATH") + "'\n" + script + "\n")
+        .toFile()
+        .setExecutable(true);
+    return with("PATH", folder + ":" + System.getenv("PATH"));
+  }
+
+  @Test
+  void aReleaseThatIsTooOldIsRefusedAtOnce(@TempDir Path folder) throws IOException {
+    try (PlayedServer old =
+        new PlayedServer(
+            _ -> PlayedServer.Reply.of(200, "application/json", "{\"version\":\"v1.53.3-DEV\"}"))) {
+      Map<String, String> variables =
+          withProgram(
+              folder,
+              "echo 'Serving remote control on " + old.url() + "/'; exec tail -f /dev/null");
+      assertThatThrownBy(() -> Stores.open(store.location(), variables))
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContaining("expected rclone 1.57 or later, found v1.53.3");
+    }
+  }
+
+  @Test
+  void aConfinedOneIsCalledSo(@TempDir Path folder, @TempDir Path hidden) throws IOException {
+    assumeTrue(
+        ProgramRun.of(List.of("sh", "-c", "unshare -m true"), Map.of(), Duration.ofMinutes(5))
+                .exitCode()
+            == 0,
+        "needs a mount namespace");
+    Map<String, String> variables =
+        withProgram(
+            folder,
+            "exec unshare -m sh -c 'mount -t tmpfs none \"$0\" && exec rclone \"$@\"' '"
+                + hidden
+                + "' \"$@\"");
+    try (ObjectStore snap = Stores.open(store.location(), variables)) {
+      assertThatThrownBy(() -> snap.put("confined", Files.writeString(hidden.resolve("a"), "a")))
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContaining("it is confined");
+    }
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.format.fault.RefusedException;
 import java.net.Proxy;
-import java.net.URI;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +27,7 @@ class StoresTest {
       s3://b/p&sse=AES256 | expected ?
       s3://b?regoin=hunter2 | unknown parameter regoin
       s3://b?region=a&region=b | one value
-      s3://b?endpoint=localhost | https://HOST
+      s3://b?endpoint=ftp://localhost                   | https://HOST
       s3://b?sse=yes | AES256
       s3://b?kms-key=k | sse=aws:kms
       s3://b?lock=governance | lock-days
@@ -73,11 +72,39 @@ class StoresTest {
     "https://s3.near.test,DIRECT",
     "https://notnear.test,HTTP",
     "http://far.test,DIRECT",
-    "https://127.0.0.1,DIRECT"
+    "https://127.0.0.1,DIRECT",
+    "https://minio_1:9000,DIRECT",
+    "https://minio_1:9001,HTTP",
+    "https://10.1.2.3,DIRECT",
+    "https://11.1.2.3,HTTP",
+    "https://[fd00::7]:9000,DIRECT",
+    "HTTPS://UPPER.test,DIRECT",
+    "far.test:9000,HTTP"
   })
-  void theUsualVariablesChooseTheProxy(URI server, Proxy.Type way) {
+  void theUsualVariablesChooseTheProxy(String server, Proxy.Type way) {
     Variables variables =
-        new Variables(Map.of("https_proxy", "proxy.test:3128", "NO_PROXY", "a, .near.test"));
-    assertThat(Network.proxy(server, variables).type()).isEqualTo(way);
+        new Variables(
+            Map.of(
+                "https_proxy",
+                "proxy.test:3128",
+                "NO_PROXY",
+                "a, .near.test,minio_1:9000,10.0.0.0/8,fd00::/8,Upper.test"));
+    assertThat(ProxySetting.of(ServerAddress.parse(server, "s"), variables).proxy().type())
+        .isEqualTo(way);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HTTP://proxy_1/,HTTP @ proxy_1/<unresolved>:80",
+    "socks5://p,SOCKS @ p/<unresolved>:1080",
+    "http://u:p%40@p:1,HTTP @ p/<unresolved>:1"
+  })
+  void aProxyHasManySpellings(String text, String proxy) {
+    assertThat(
+            ProxySetting.of(
+                    ServerAddress.parse("far.test", "s"),
+                    new Variables(Map.of("HTTPS_PROXY", text)))
+                .proxy())
+        .hasToString(proxy);
   }
 }

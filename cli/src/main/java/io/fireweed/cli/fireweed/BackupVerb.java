@@ -125,7 +125,7 @@ final class BackupVerb {
                         + "; a recovery would stumble over that, see: fireweed doctor -c FILE"));
     BackupReport report;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      report = backup.run(location, scope, progress);
+      report = backup.run(location, scope, progress, err::println);
     }
     report.notes().forEach(text -> err.println("note: " + text));
     tell(report.problems(), err);

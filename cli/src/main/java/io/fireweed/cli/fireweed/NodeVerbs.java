@@ -209,7 +209,8 @@ final class NodeVerbs {
             role == Orders.Role.JOIN ? kin(call) : Orders.Kin.OF_THE_BACKUPS);
     Outcome outcome;
     try (OpenRepository access =
-            RepositoryFlags.open(call, copy, Optional.of(Configuration.read(call)));
+            RepositoryFlags.open(
+                call, copy, Optional.of(Configuration.read(call)), RepositoryFlags.patient(call));
         Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       outcome =

@@ -71,7 +71,7 @@ final class PointFlags {
   static PointOpener opener(Disk disk, Invocation call) {
     return new PointOpener(
         disk,
-        location -> RepositoryFlags.open(call, location),
+        location -> RepositoryFlags.open(call, location, RepositoryFlags.patient(call)),
         Optional.of(call.text(HISTORY)).filter(id -> !id.isEmpty()),
         folders(call),
         new RemarkPrinter(call.terminal()));

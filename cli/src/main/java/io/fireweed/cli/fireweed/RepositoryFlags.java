@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Failures;
@@ -45,6 +46,15 @@ final class RepositoryFlags {
 
   /// Opens the repository of the first argument, or of the configuration if there is none.
   static OpenRepository open(Invocation call) throws IOException {
+    return open(call, Persistence.NONE);
+  }
+
+  /// {@return what a command needs that downloads much, while somebody waits for it}
+  static Persistence patient(Invocation call) {
+    return new Persistence(Persistence.Scope.DOWNLOADS, call.terminal().err()::println);
+  }
+
+  static OpenRepository open(Invocation call, Persistence persistence) throws IOException {
     if (call.arguments().contains("")) {
       throw new CommandFailure(ExitCode.USAGE, "REPO expected a location, found an empty text");
     }
@@ -59,19 +69,24 @@ final class RepositoryFlags {
           ExitCode.USAGE,
           "REPO expected a location, found a point\nhint: leave out @" + moment.get());
     }
-    return open(call, location);
+    return open(call, location, persistence);
   }
 
-  static OpenRepository open(Invocation call, Optional<String> location) throws IOException {
+  static OpenRepository open(Invocation call, Optional<String> location, Persistence persistence)
+      throws IOException {
     Optional<Settings> settings =
         location.isEmpty() || call.isGiven(Configuration.FLAG)
             ? Optional.of(Configuration.read(call))
             : usualSettings(call, location.get());
-    return open(call, location, settings);
+    return open(call, location, settings, persistence);
   }
 
   static OpenRepository open(
-      Invocation call, Optional<String> location, Optional<Settings> settings) throws IOException {
+      Invocation call,
+      Optional<String> location,
+      Optional<Settings> settings,
+      Persistence persistence)
+      throws IOException {
     Map<String, String> environment =
         settings.map(Settings::environment).orElse(call.terminal().environment());
     String identity =
@@ -87,7 +102,8 @@ final class RepositoryFlags {
         settings,
         environment,
         Optional.of(identity).filter(name -> !name.isEmpty()),
-        call.isGiven(CLUSTER) ? Optional.of(call.text(CLUSTER)) : Optional.empty());
+        call.isGiven(CLUSTER) ? Optional.of(call.text(CLUSTER)) : Optional.empty(),
+        persistence);
   }
 
   /// This machine's configuration knows how to reach its own repository. A broken one stops

@@ -26,7 +26,7 @@ final class RepositoryVerification {
     WriteOut format = WriteOut.of(call);
     double share = share(call.text(SUBSET));
     RepositoryAudit audit;
-    try (OpenRepository access = RepositoryFlags.open(call);
+    try (OpenRepository access = RepositoryFlags.open(call, RepositoryFlags.patient(call));
         Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       audit = RepositoryAudit.of(access.catalog(), call.text("history"), share, scratch, progress);

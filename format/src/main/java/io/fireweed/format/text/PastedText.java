@@ -44,6 +44,12 @@ public final class PastedText {
             .replaceAll("[" + DASHES + "]", "-");
   }
 
+  /// {@return the text without blanks or invisible characters at its ends}
+  public static String strip(String text) {
+    String around = "[\\s" + BLANKS + INVISIBLE + BREAKS + "]++";
+    return text.replaceFirst("\\A" + around, "").replaceFirst(around + "\\z", "");
+  }
+
   /// Looks at all but comments.
   ///
   /// @param name of the file, for the message

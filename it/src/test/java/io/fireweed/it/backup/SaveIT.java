@@ -3,10 +3,14 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.served.Ask;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -70,6 +74,20 @@ class SaveIT {
       ProgramRun careless = saver.fireweed(member.asRoot(save + " --user root:sesame"));
       assertThat(careless.exitCode()).isEqualTo(2);
       assertThat(careless.err()).contains("ETCDCTL_PASSWORD").doesNotContain("sesame");
+    }
+  }
+
+  @Test
+  @Slow
+  void aHandshakeThatHangsIsNotBlamedOnCertificates() throws IOException {
+    try (ServerSocket silent =
+        new ServerSocket(FreePorts.one(), 0, InetAddress.getLoopbackAddress())) {
+      Saver saver = new Saver(folder, List.of("https://127.0.0.1:" + silent.getLocalPort()));
+      ProgramRun run = saver.command();
+      assertThat(run.exitCode()).as("%s", run).isEqualTo(6);
+      assertThat(run.err())
+          .contains("TLS handshake did not end in time")
+          .doesNotContain("Pipeline", "certificates");
     }
   }
 }

@@ -12,6 +12,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
@@ -27,14 +28,47 @@ import org.jspecify.annotations.Nullable;
 /// purpose and host as the JDK checks them; then the list of revoked ones, which knows serial
 /// numbers alone, as etcd reads it; then the names that are allowed.
 public final class CertificateTrust extends X509ExtendedTrustManager {
-  private final X509ExtendedTrustManager chains;
+  private final Chains chains;
   private final Set<BigInteger> revoked;
   private final List<String> hosts;
   private final List<String> commonNames;
   private final Optional<String> serverName;
 
+  /// The JDK's check of a chain.
+  private interface Chains {
+    X509ExtendedTrustManager get() throws CertificateException;
+  }
+
+  /// Reading some hundred certificates is left to the first handshake that needs them.
+  private static final class OfSystem implements Chains {
+    private final Map<String, String> environment;
+    private @Nullable X509ExtendedTrustManager read;
+
+    OfSystem(Map<String, String> environment) {
+      this.environment = Map.copyOf(environment);
+    }
+
+    @Override
+    public synchronized X509ExtendedTrustManager get() throws CertificateException {
+      if (read == null) {
+        Optional<List<X509Certificate>> found =
+            System.getProperty("javax.net.ssl.trustStore") != null
+                ? Optional.empty()
+                : SystemAuthorities.find(
+                    environment, Path.of("/"), Path.of(System.getProperty("java.home")));
+        try {
+          read = chains(found.isPresent() ? store(found.get()) : null);
+        } catch (IOException | GeneralSecurityException e) {
+          throw new CertificateException(
+              "the authorities of this machine cannot be read: " + e.getMessage(), e);
+        }
+      }
+      return read;
+    }
+  }
+
   private CertificateTrust(
-      X509ExtendedTrustManager chains,
+      Chains chains,
       Set<BigInteger> revoked,
       List<String> hosts,
       List<String> commonNames,
@@ -46,32 +80,44 @@ public final class CertificateTrust extends X509ExtendedTrustManager {
     this.serverName = serverName;
   }
 
-  private CertificateTrust(X509ExtendedTrustManager chains) {
+  private CertificateTrust(Chains chains) {
     this(chains, Set.of(), List.of(), List.of(), Optional.empty());
   }
 
-  /// {@return trust in the authorities of a PEM file; in the JDK's own set when it is absent}
+  /// {@return trust in the authorities of a PEM file; in the machine's when it is absent}
   public static CertificateTrust read(Optional<Path> authorities)
       throws IOException, GeneralSecurityException {
     return authorities.isPresent()
         ? in(PemFiles.certificates(authorities.get()))
-        : new CertificateTrust(chains(null));
+        : ofSystem(System.getenv());
+  }
+
+  /// {@return trust in the [authorities of this machine][SystemAuthorities]} If the JVM was given
+  /// a `javax.net.ssl.trustStore`, it is that.
+  public static CertificateTrust ofSystem(Map<String, String> environment) {
+    return new CertificateTrust(new OfSystem(environment));
   }
 
   /// {@return trust in these authorities and no others}
   public static CertificateTrust in(Collection<? extends Certificate> authorities)
+      throws IOException, GeneralSecurityException {
+    X509ExtendedTrustManager chains = chains(store(authorities));
+    return new CertificateTrust(() -> chains);
+  }
+
+  private static KeyStore store(Collection<? extends Certificate> authorities)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
     for (Certificate authority : authorities) {
       store.setCertificateEntry("ca" + store.size(), authority);
     }
-    return new CertificateTrust(chains(store));
+    return store;
   }
 
   /// {@return trust in any chain for any host} The traffic is encrypted; nobody is identified.
   public static CertificateTrust inAnybody() {
-    return new CertificateTrust(new Anybody());
+    return new CertificateTrust(Anybody::new);
   }
 
   /// {@return the same, but for what the list in that file has revoked, if there is one}
@@ -103,20 +149,20 @@ public final class CertificateTrust extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String kind, SSLEngine engine)
       throws CertificateException {
-    chains.checkClientTrusted(chain, kind, engine);
+    chains.get().checkClientTrusted(chain, kind, engine);
     requireAllowed(chain);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String kind, Socket socket)
       throws CertificateException {
-    chains.checkClientTrusted(chain, kind, socket);
+    chains.get().checkClientTrusted(chain, kind, socket);
     requireAllowed(chain);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String kind) throws CertificateException {
-    chains.checkClientTrusted(chain, kind);
+    chains.get().checkClientTrusted(chain, kind);
     requireAllowed(chain);
   }
 
@@ -126,7 +172,7 @@ public final class CertificateTrust extends X509ExtendedTrustManager {
     if (serverName.isPresent()) {
       checkServerTrusted(chain, kind);
     } else {
-      chains.checkServerTrusted(chain, kind, engine);
+      chains.get().checkServerTrusted(chain, kind, engine);
       requireAllowed(chain);
     }
   }
@@ -142,14 +188,14 @@ public final class CertificateTrust extends X509ExtendedTrustManager {
         && !AnyServerName.isTakenByJdk(tls.getHandshakeSession().getPeerHost())) {
       expecting(tls.getHandshakeSession().getPeerHost()).checkServerTrusted(chain, kind);
     } else {
-      chains.checkServerTrusted(chain, kind, socket);
+      chains.get().checkServerTrusted(chain, kind, socket);
       requireAllowed(chain);
     }
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String kind) throws CertificateException {
-    chains.checkServerTrusted(chain, kind);
+    chains.get().checkServerTrusted(chain, kind);
     if (serverName.isPresent()) {
       CertificateNames.require(chain[0], serverName.get());
     }
@@ -158,7 +204,11 @@ public final class CertificateTrust extends X509ExtendedTrustManager {
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return chains.getAcceptedIssuers();
+    try {
+      return chains.get().getAcceptedIssuers();
+    } catch (CertificateException none) {
+      return new X509Certificate[0];
+    }
   }
 
   private void requireAllowed(X509Certificate[] chain) throws CertificateException {

@@ -9,6 +9,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.node.Checkup;
@@ -35,9 +36,16 @@ public record MachineBackup(
   }
 
   /// Saves once. Old backups expire only where `location` is the configured repository.
-  public BackupReport run(String location, BackupJob.Scope scope, Progress progress)
+  ///
+  /// @param waits hears when a base waits for the store
+  public BackupReport run(
+      String location, BackupJob.Scope scope, Progress progress, Consumer<String> waits)
       throws IOException {
-    try (ObjectStore store = Stores.open(location, settings.environment())) {
+    try (ObjectStore store =
+        Stores.open(
+            location,
+            settings.environment(),
+            new Persistence(Persistence.Scope.LARGE_OBJECTS, waits))) {
       Repository repository = new Repository(store, settings.keys());
       return Backup.run(
           new BackupJob(

@@ -5,6 +5,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.text.HumanText;
@@ -65,7 +66,8 @@ public record OpenRepository(Repository repository, Optional<String> cluster)
       Optional<Settings> settings,
       Map<String, String> environment,
       Optional<String> identity,
-      Optional<String> cluster)
+      Optional<String> cluster,
+      Persistence persistence)
       throws IOException {
     Keys keys = settings.map(Settings::keys).orElse(Keys.NONE);
     if (identity.isPresent()) {
@@ -77,7 +79,7 @@ public record OpenRepository(Repository repository, Optional<String> cluster)
       }
     }
     return new OpenRepository(
-        new Repository(Stores.open(location, environment), keys),
+        new Repository(Stores.open(location, environment, persistence), keys),
         cluster.or(
             () ->
                 settings

@@ -176,7 +176,7 @@ class LibraryRoundTripIT {
             Optional.empty(),
             Optional.empty());
     return new MachineBackup(settings, cluster, "a", Map.of(), _ -> {})
-        .run(repository(), BackupJob.Scope.WHAT_IS_DUE, Progress.NONE);
+        .run(repository(), BackupJob.Scope.WHAT_IS_DUE, Progress.NONE, _ -> {});
   }
 
   private String repository() {

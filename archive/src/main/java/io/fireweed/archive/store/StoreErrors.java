@@ -1,0 +1,228 @@
+package io.fireweed.archive.store;
+
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLHandshakeException;
+import javax.xml.stream.XMLStreamException;
+
+/// What the failures of a store over HTTP mean, in words that show no library's insides.
+final class StoreErrors {
+  /// R2 takes one write to a key a second.
+  private static final Duration AFTER_TOO_MANY = Duration.ofSeconds(1);
+
+  private static final String CHECK_ENDPOINT =
+      "check the endpoint: it must be the address of the store's API, not of its console, a proxy's login or another server";
+
+  private StoreErrors() {}
+
+  /// {@return what an error of the server means}
+  ///
+  /// @param retryAfter that header of the answer
+  static Setback answered(int status, String code, Optional<String> retryAfter) {
+    Setback usual = Setback.of(fault(status, code));
+    return new Setback(
+        usual.fault(),
+        code.equals("NoSuchUpload") || code.equals("InvalidBlockList")
+            ? Setback.Outlook.DOUBTFUL
+            : usual.outlook(),
+        retryAfter
+            .flatMap(StoreErrors::findPause)
+            .orElse(status == 429 ? AFTER_TOO_MANY : Duration.ZERO));
+  }
+
+  /// The header has seconds, or a date.
+  private static Optional<Duration> findPause(String header) {
+    try {
+      return Optional.of(
+          header.strip().matches("\\d{1,9}")
+              ? Duration.ofSeconds(Long.parseLong(header.strip()))
+              : Duration.between(
+                  Instant.now(),
+                  ZonedDateTime.parse(header.strip(), DateTimeFormatter.RFC_1123_DATE_TIME)
+                      .toInstant()));
+    } catch (DateTimeException odd) {
+      return Optional.empty();
+    }
+  }
+
+  private static Fault fault(int status, String code) {
+    String text = ("the store answered " + status + " " + code).strip();
+    if (status == 407) {
+      return new RefusedException(
+          "the proxy wants a login, or refused it",
+          "set it in the variable: http://USER:PASSWORD@HOST:PORT");
+    }
+    if (status == 501) {
+      return new RefusedException(text, "leave out the parameters that this store does not know");
+    }
+    if (code.endsWith("QuotaExceeded")) {
+      return new RefusedException(
+          text,
+          "raise the quota, or make room with fireweed expire; old versions in a bucket count too");
+    }
+    if (isArchived(code)) {
+      return new NotFoundException(
+          "expected an object that can be read, found it archived (" + code + ")",
+          "have the store fetch it back, then run this again");
+    }
+    return switch (code) {
+      case "NoSuchBucket", "ContainerNotFound" ->
+          new RefusedException(text, "check the name of the bucket or container, or make it");
+      case "RequestTimeTooSkewed" -> new RefusedException(text, "set this machine's clock");
+      case "ExpiredToken", "TokenRefreshRequired" ->
+          new RefusedException(text, "renew the credentials");
+      case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
+          new RefusedException(text, "name the bucket's own region with ?region=");
+      case "RequestTimeout",
+          "BadDigest",
+          "IncompleteBody",
+          "Md5Mismatch",
+          "InternalError",
+          "SlowDown",
+          "OperationAborted",
+          "ConditionalRequestConflict",
+          "NoSuchUpload",
+          "InvalidBlockList" ->
+          new UnavailableException(text);
+      default ->
+          status >= 500 || status == 408 || status == 429
+              ? new UnavailableException(text)
+              : new RefusedException(
+                  text, "check the location, the credentials and their permissions");
+    };
+  }
+
+  /// {@return whether an error says that the object is there, but in cold storage}
+  static boolean isArchived(String code) {
+    return List.of("InvalidObjectState", "BlobArchived", "BlobBeingRehydrated").contains(code);
+  }
+
+  /// Refuses the answer of a web server. A balancer before a store sends its own errors as pages
+  /// too.
+  static void requireNoPage(int status, Optional<String> contentType) {
+    if (contentType
+            .filter(type -> type.toLowerCase(Locale.ROOT).startsWith("text/html"))
+            .isPresent()
+        && status < 500
+        && !List.of(407, 408, 413, 429).contains(status)) {
+      throw new RefusedException(
+          "expected an answer of the store, found a web page with status " + status,
+          CHECK_ENDPOINT);
+    }
+  }
+
+  /// {@return what a request without an answer, or with one that cannot be read, means}
+  static Fault unanswered(Throwable failure) {
+
+    List<Throwable> causes =
+        Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(20).toList();
+    String words =
+        causes.stream()
+            .map(cause -> String.valueOf(cause.getMessage()))
+            .collect(Collectors.joining("; "));
+    for (Throwable cause : causes) {
+      if (cause instanceof Fault told) {
+        return told;
+      }
+      if (cause instanceof CertificateException) {
+        return new RefusedException(
+            "the store's certificate is not trusted: "
+                + distrust(causes, String.valueOf(cause.getMessage())),
+            "name its authority with ?ca=FILE, or add that to this machine's");
+      }
+    }
+    if (words.matches(
+        "(?is).*(unrecognized SSL message|plaintext connection|Unrecognized record version).*")) {
+      return new RefusedException(
+          "expected TLS, found a server that speaks plain HTTP",
+          "write the endpoint with http://, or name the port that has TLS");
+    }
+    Matcher tunnel =
+        Pattern.compile("(?:Proxy returns \"HTTP/1.\\d |Tunnel failed, got: )(\\d{3})")
+            .matcher(words);
+    if (tunnel.find()) {
+      return tunnel.group(1).equals("407")
+          ? fault(407, "")
+          : new UnavailableException(
+              "the proxy answered " + tunnel.group(1) + " when asked for the store",
+              "check HTTPS_PROXY and NO_PROXY");
+    }
+    // The JDK passes on a tunnel's 407 without a body, at which the SDK of Azure stumbles.
+    if (words.contains("'inputStream' cannot be null")) {
+      return fault(407, "");
+    }
+    if (has(causes, XMLStreamException.class)
+        ? !has(causes, SocketException.class) && !has(causes, InterruptedIOException.class)
+        : !has(causes, IOException.class) && !has(causes, TimeoutException.class)) {
+      return new UnavailableException(
+          "expected an answer of the store, found one that is cut or of another kind of server",
+          CHECK_ENDPOINT);
+    }
+    return new UnavailableException("expected an answer, found " + silence(causes, words));
+  }
+
+  private static String distrust(List<Throwable> causes, String words) {
+    if (has(causes, CertificateExpiredException.class)
+        || has(causes, CertificateNotYetValidException.class)) {
+      return "it is not valid at this machine's time";
+    }
+    return words.contains("PKIX") ? "no authority that this machine knows has signed it" : words;
+  }
+
+  private static String silence(List<Throwable> causes, String words) {
+    if (has(causes, UnknownHostException.class) || has(causes, UnresolvedAddressException.class)) {
+      return "no address for the name of the host";
+    }
+    if (has(causes, InterruptedIOException.class)
+        || has(causes, HttpTimeoutException.class)
+        || has(causes, TimeoutException.class)) {
+      return "none in time";
+    }
+    if (has(causes, ConnectException.class) || has(causes, NoRouteToHostException.class)) {
+      return "that no connection is taken there";
+    }
+    Matcher alert = Pattern.compile("fatal alert: (\\w+)").matcher(words);
+    if (alert.find()) {
+      return "that the server refuses the TLS handshake (" + alert.group(1) + ")";
+    }
+    if (has(causes, SSLHandshakeException.class)) {
+      return "the connection closed during the TLS handshake";
+    }
+    // Other words may quote a URL, and that may carry a signature.
+    return causes.getLast() instanceof IOException last
+            && String.valueOf(last.getMessage()).startsWith("expected ")
+        ? "another: " + last.getMessage()
+        : "the connection closed before it was whole";
+  }
+
+  private static boolean has(List<Throwable> causes, Class<? extends Throwable> kind) {
+    return causes.stream().anyMatch(kind::isInstance);
+  }
+}
