@@ -1,5 +1,7 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.GateCases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LinesOfHistoryIT extends BackupScene {
   @ParameterizedTest
   @CsvSource({"a, a", "a, x", "a b c, a/new b/new c/new", "a b c, x y z"})
+  @GateCases(2)
   void aWipedClusterIsNotTheLatest(String before, String after) throws IOException {
     repo.encrypted(Keys.newPair());
     RecordedCluster old = only("old");
@@ -73,6 +76,7 @@ class LinesOfHistoryIT extends BackupScene {
 
   @ParameterizedTest
   @CsvSource({"auto, ''", "auto, etcd-cluster", "none, ''", "none, etcd-cluster"})
+  @GateCases(1)
   void aRestoredClusterContinues(String bump, String token) throws IOException {
     RecordedCluster first = only("first").write(3);
     repo.save(first, "a");
@@ -96,6 +100,7 @@ class LinesOfHistoryIT extends BackupScene {
   }
 
   @Test
+  @Slow
   void aTimeOfALifeThatWasLeftBehindIsNotAnsweredByAnother() throws IOException {
     repo.save(only("first").write(5), "a");
     RecordedCluster second = restored("latest", "second").write(2);
@@ -136,6 +141,7 @@ class LinesOfHistoryIT extends BackupScene {
   /// The sites have one cluster id. Once the busier has compacted, no row can be compared.
   @ParameterizedTest
   @CsvSource({"b, 2", "b, 20", "a/clone, 2"})
+  @GateCases(1)
   void twoSitesWithOneNameStayApart(String machine, long compacted) throws IOException {
     RecordedCluster quiet = only("quiet").write(3);
     String history = repo.save(quiet, "a");
@@ -152,6 +158,7 @@ class LinesOfHistoryIT extends BackupScene {
   }
 
   @Test
+  @Slow
   void clonesAndKilledRunsOnOneClusterAreOneLine() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     repo.save(etcd, "a");
@@ -188,6 +195,7 @@ class LinesOfHistoryIT extends BackupScene {
   }
 
   @Test
+  @Slow
   void aCloneUnderItsOwnIdStaysAnotherLineWhenItsOldChainExpires() throws IOException {
     String history = repo.save(only("prod").write(3), "a");
     endClusters();
@@ -210,6 +218,7 @@ class LinesOfHistoryIT extends BackupScene {
   }
 
   @Test
+  @Slow
   void aMonitorWithoutAnIdentityTellsACloneFromASecondMachineAtOnce() throws IOException {
     repo.encrypted(Keys.newPair());
     repo.save(only("prod").write(3), "a");
