@@ -7,6 +7,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `cluster-health` beside that of Go's 3.4 under `ETCDCTL_API=2`.
+@Slow
 class ClusterHealthIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Map<String, String> OLD = Map.of("ETCDCTL_API", "2");

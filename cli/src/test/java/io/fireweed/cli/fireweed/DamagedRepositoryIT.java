@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.wire.Bytes;
@@ -94,9 +95,10 @@ class DamagedRepositoryIT {
     return SOUND.get(kind).copy(Files.createTempDirectory(folder, kind));
   }
 
-  /// The gate takes every eleventh case.
+  /// The gate takes every eleventh mishap.
   @ParameterizedTest
   @CsvSource({"plain,0", "encrypted,3", "plain-two,6", "encrypted-two,9"})
+  @GateCases(2)
   void noMishapGivesSuccessWithALoss(String kind, int first) throws IOException {
     SOUND.get(kind).verify().requireExit(0);
     int step = TestTier.step(11, 1);

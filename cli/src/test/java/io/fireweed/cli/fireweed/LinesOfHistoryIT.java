@@ -1,12 +1,12 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.fixtures.Slow;
-import io.fireweed.fixtures.GateCases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.GateCases;
+import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

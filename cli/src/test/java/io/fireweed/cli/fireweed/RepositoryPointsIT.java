@@ -21,6 +21,7 @@ import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.wire.Bytes;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// What the verbs make of a repository with one history.
 class RepositoryPointsIT extends BackupScene {
   @Test
+  @Slow
   void betweenWitnessesOnlyWhatNoCompactionHidIsProven() throws IOException {
     RecordedCluster etcd = start("3.5", ClusterPlan.of(3), "etcd");
     repo.save(etcd.write(3), "a");
@@ -73,6 +75,7 @@ class RepositoryPointsIT extends BackupScene {
 
   @ParameterizedTest
   @CsvSource({"3.4, 3.4, ''", "3.4, 3.5, ''", "3.5, 3.5, ''", "3.5, 3.4, 3.4", "3.4, 3.5, 3.5"})
+  @GateCases(1)
   void restoredMembersStartWithTheSameHashKv(String from, String to, String format)
       throws IOException {
     RecordedCluster etcd = start(from, plan, "old").write(4).addUser("ada");
@@ -91,6 +94,7 @@ class RepositoryPointsIT extends BackupScene {
 
   @ParameterizedTest
   @CsvSource({"0, none", "0, auto", "4, none", "4, auto"})
+  @GateCases(1)
   void aRevisionWithoutARowIsRestored(int writeCount, String bump) throws IOException {
     RecordedCluster etcd = only("old");
     repo.save(etcd, "a");

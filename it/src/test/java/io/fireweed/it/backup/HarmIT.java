@@ -221,6 +221,7 @@ class HarmIT {
   }
 
   @Test
+  @Slow
   void baseThatIsOnlyOldAndFailsIsNotAskedForInEveryRun() throws IOException {
     saver.backup();
     relay.broken.add("Snapshot");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
@@ -60,6 +61,7 @@ class HistoriesIT {
     "ab, xycd!...., revision 3 read differently",
     "ab, xy!...., revision 3 read differently"
   })
+  @GateCases({1, 4})
   void clusterThatBeganAgainStartsAHistoryWhichNamesItsParent(
       String before, String after, String cause) throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
@@ -112,6 +114,7 @@ class HistoriesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"auto", "none"})
+  @GateCases(1)
   void restoreAfterAWipeEndsTheComplaintOnEveryMachine(String bump) throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
       Saver saver = new Saver(folder, site.urls());
@@ -220,6 +223,7 @@ class HistoriesIT {
 
   @ParameterizedTest
   @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @Slow
   void cyclesOfRestoreAndBackupContinueEachOtherAndTellOldWatchers(Kind kind) throws IOException {
     try (Site site = new Site(folder, kind, 1)) {
       Saver saver = new Saver(folder, site.urls());

@@ -7,7 +7,9 @@ import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
@@ -35,6 +37,7 @@ class RowsIT {
 
   @ParameterizedTest
   @EnumSource(names = {"GO_3_4", "GO_3_5", "OURS"})
+  @GateCases(2)
   void fragmentsLargeValuesAndNoticesOfProgressLeaveTheMembersRows(Kind kind) throws IOException {
     try (Site site =
             new Site(folder, kind, 1, "--max-txn-ops=2000", "--max-request-bytes=1600000");
@@ -83,6 +86,7 @@ class RowsIT {
   }
 
   @Test
+  @Slow
   void revisionWithoutItsLastFragmentIsNotSavedAndTheRunSaysHowFarItCame() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1);
         Relay relay = new Relay(site)) {
@@ -117,6 +121,7 @@ class RowsIT {
 
   @ParameterizedTest
   @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @GateCases(1)
   void compactionAtTheLastSavedRevisionCostsNothing(Kind kind) throws IOException {
     try (Site site = new Site(folder, kind, 1);
         Relay relay = new Relay(site)) {

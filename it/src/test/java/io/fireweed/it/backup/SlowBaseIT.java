@@ -8,6 +8,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
@@ -68,6 +69,7 @@ class SlowBaseIT {
   }
 
   @Test
+  @Slow
   void baseThatFailsLateLeavesTheRevisionsThatOvertookIt() throws IOException {
     saver.backup();
     beforeTheBaseArrives(
@@ -81,6 +83,7 @@ class SlowBaseIT {
   }
 
   @Test
+  @Slow
   void storeThatRefusesBasesCostsNoSnapshotInEveryRunAndKeepsNoFolders() throws IOException {
     IntStream.range(0, 34).forEach(i -> site.client().put("k" + i, "v".repeat(1 << 20)));
     site.etcdctl("defrag");

@@ -8,6 +8,7 @@ import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.client.UserLogin;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
@@ -36,6 +37,7 @@ class StaleIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @GateCases(1)
   void pointsAfterAChangeOfUsersThatNoBaseHasAreNotCalledWhole(boolean isIdle) throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
       Saver saver = new Saver(folder, site.urls());
@@ -152,6 +154,7 @@ class StaleIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @GateCases(1)
   void authenticationThatIsTurnedOnOrOffIsSeenWithTheCertificateOfRoot(boolean hasLogin)
       throws IOException {
     try (TlsMember member = new TlsMember(folder, Kind.GO_3_4)) {

@@ -11,6 +11,7 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.MemberId;
@@ -149,6 +150,7 @@ class SurroundingsIT {
 
   @ParameterizedTest
   @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  @GateCases(1)
   void changeOfUsersOrRolesGivesABaseAndAUserWithoutRootIsToldSo(Kind kind) throws IOException {
     try (Site site = new Site(folder, kind, 1)) {
       Saver saver = new Saver(folder, site.urls());

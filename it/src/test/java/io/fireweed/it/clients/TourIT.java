@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Server;
 import io.fireweed.it.served.Subject;
 import java.nio.file.Files;
@@ -36,12 +37,15 @@ class TourIT {
 
   private String url = "";
 
-  /// Every tool at our member; with every case asked for, at etcds too.
+  /// One of Go's tools at our member; in the slow tier every tool, and at etcds too.
   static Stream<Arguments> pairs() {
     return Subject.memberProcesses().stream()
         .flatMap(
             server ->
-                Stream.of(Subject.ETCD_3_4, Subject.ETCD_3_5, Subject.ETCD_3_7, Subject.OURS)
+                TestTier.cases(
+                        List.of(Subject.ETCD_3_5),
+                        List.of(Subject.ETCD_3_4, Subject.ETCD_3_7, Subject.OURS))
+                    .stream()
                     .map(ctl -> Arguments.of(ctl, server)));
   }
 

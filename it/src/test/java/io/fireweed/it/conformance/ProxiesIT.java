@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The gateway and the gRPC proxy, beside Go's.
+@Slow
 class ProxiesIT {
   private static final String PROXY = "grpc-proxy";
   private static final String SHARED = "\netcd_grpc_proxy_watchers_coalescing_total ";
@@ -212,7 +213,6 @@ class ProxiesIT {
   }
 
   @Test
-  @Slow
   void watchesSeeEveryRevisionOnceWhileEachMemberIsKilled() throws IOException {
     ClusterPlan plan = ClusterPlan.of(3);
     try (EtcdCluster cluster = EtcdCluster.start(Subject.ETCD_3_5.programs(), plan, folder);
@@ -272,7 +272,6 @@ class ProxiesIT {
   }
 
   @Test
-  @Slow
   void slowReaderLeavesTheSharedWatchAndMissesNothing() throws IOException {
     try (Server member = member();
         ProxyProcess proxy =
@@ -311,7 +310,6 @@ class ProxiesIT {
   }
 
   @Test
-  @Slow
   void registersBesideGosProxy() throws IOException {
     try (Server member = member()) {
       String[] flags = {
@@ -358,7 +356,6 @@ class ProxiesIT {
   }
 
   @Test
-  @Slow
   void servesOpenShiftsMetricsAndLendsNobodyItsName() throws IOException {
     Authority authority = Authority.create(folder, "ca");
     Authority.Identity named = authority.issue("peer");
@@ -435,7 +432,6 @@ class ProxiesIT {
   }
 
   @Test
-  @Slow
   void knowsGosFlagsAndRefusesInItsWords() {
     for (String command : List.of("gateway", PROXY)) {
       assertThat(run(Subject.OURS, command, "--help").requireSuccess().out())

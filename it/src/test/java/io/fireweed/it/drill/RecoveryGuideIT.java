@@ -7,6 +7,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The commands of etcd's guide to disaster recovery, as printed: the snapshot saved from a live
 /// etcd by its own etcdctl, looked at and restored with ours, the members started by etcd.
+@Slow
 class RecoveryGuideIT {
   private static final Duration RUN_LIMIT = Duration.ofMinutes(3);
   private static final Duration READY_LIMIT = Duration.ofMinutes(2);

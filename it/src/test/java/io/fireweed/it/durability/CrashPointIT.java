@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
@@ -58,6 +59,7 @@ class CrashPointIT {
   }
 
   @Test
+  @Slow
   void keepsWhatItAcknowledgedWhereverItWasKilled() {
     subject.survives(
         () ->

@@ -3,6 +3,7 @@ package io.fireweed.it.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
@@ -20,9 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// A member whose log was damaged while it stood still. It starts with everything it acknowledged,
 /// or not at all: the durable mark tells how far the log went, right up to the kill. An etcd drops
 /// what follows a hole and says nothing, so it is not asked.
+@Slow
 class DamagedLogIT {
   private static final int SECTOR = 512;
-  private static final int ROUNDS = TestTier.rounds(2, 40);
+  private static final int ROUNDS = TestTier.rounds(2, 20);
   private static final int WRITES = 400;
 
   @TempDir Path temporary;

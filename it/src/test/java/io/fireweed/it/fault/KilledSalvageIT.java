@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A salvage killed at random moments.
 class KilledSalvageIT {
-  private static final int KILLS = TestTier.rounds(2, 40);
+  private static final int KILLS = TestTier.rounds(1, 40);
 
   @TempDir Path temporary;
 

@@ -83,6 +83,7 @@ class SystemCallIT {
   }
 
   @Test
+  @Slow
   void aSalvage() {
     List<String> words = List.of("salvage", at(DEAD), "--output", at("salvaged.db"));
     sweep(Program.FIREWEED, words, to -> Fixtures.copyTree("v34-dirty", to.resolve(DEAD)));

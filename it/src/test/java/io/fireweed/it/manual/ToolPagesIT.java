@@ -3,6 +3,7 @@ package io.fireweed.it.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.CrashedCluster;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,7 @@ class ToolPagesIT {
   }
 
   @Test
+  @Slow
   void fireweedUsesARepository() throws Exception {
     Page page = Page.of("docs/fireweed.md");
     Samples.repository(folder);
@@ -69,6 +71,7 @@ class ToolPagesIT {
     "Entries in doubt, restored-same-address-plus-leftover",
     "When the dbs are lost, restored-cluster-dbs-lost"
   })
+  @GateCases(1)
   void salvageWritesASnapshot(String heading, String cluster) throws Exception {
     operator.type("export LEFT=" + CrashedCluster.unpack(cluster, folder).getFileName());
     operator.type("for m in m1 m2 m3; do mv $LEFT/$m $m.etcd; done");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.CrashedCluster;
+import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,7 @@ class V2PageIT {
   }
 
   @Test
+  @Slow
   void theTreeIsReadWithTheFieldsThatAreListed() throws Exception {
     operator.assumeInstalled("jq");
     List<List<String>> fields = page.table("| JSON of |");
@@ -58,6 +60,7 @@ class V2PageIT {
   }
 
   @Test
+  @Slow
   void onlyEtcdutlTakesV3KeysUnasked() throws Exception {
     operator.follow(page, "The old backup command");
 

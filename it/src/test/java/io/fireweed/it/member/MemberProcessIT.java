@@ -221,6 +221,7 @@ class MemberProcessIT {
   }
 
   @Test
+  @Slow
   void everyLineOfTheLogHasEtcdsKeysFirst() throws Exception {
     try (LoggedProcess etcd = member(Map.of("ETCD_VERIFY", "all"))) {
       etcd.awaitLog(EtcdCommands.READY);
@@ -254,6 +255,7 @@ class MemberProcessIT {
   }
 
   @Test
+  @Slow
   void aPortThatIsTakenIsNamedAndEndsIt() throws Exception {
     URI client = URI.create(plan.clientUrl());
     try (ServerSocket taken =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.moved.Contents.Shell;
 import io.fireweed.it.served.Subject;
@@ -32,6 +33,7 @@ class RefusedDirectoryIT {
   }
 
   @Test
+  @Slow
   void aDbAheadOfItsLogIsRefused() throws IOException {
     EtcdPrograms etcd = EtcdPrograms.assume("3.5");
     Path directory = directoryOfEtcd();
@@ -49,6 +51,7 @@ class RefusedDirectoryIT {
   }
 
   @Test
+  @Slow
   void aLogOfAnotherMemberIsRefused() throws IOException {
     Path directory = directoryOfEtcd();
     EtcdPrograms etcd = EtcdPrograms.assume("3.5");

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A directory of etcd goes to our member and back, with everything in it.
 class ThereAndBackIT {
   private static final String SMALL = "--quota-backend-bytes=400000";
+  private static final String CHEAP = "--bcrypt-cost=4";
   private static final Optional<String> NOBODY = Optional.empty();
   private static final Optional<String> ROOT = Optional.of("root:secret");
 
@@ -33,14 +34,14 @@ class ThereAndBackIT {
     EtcdPrograms ours = Subject.OURS.programs();
     Path directory = temporary.resolve("m1");
     Contents before;
-    try (RealEtcd member = RealEtcd.start(etcd, directory, SMALL, "--snapshot-count=40")) {
+    try (RealEtcd member = RealEtcd.start(etcd, directory, SMALL, "--snapshot-count=40", CHEAP)) {
       live(new Shell(member, etcd, NOBODY), "first", 12);
       fill(new Shell(member, etcd, NOBODY));
       before = Contents.of(member, etcd, NOBODY);
       assertThat(before.alarms()).contains("NOSPACE");
       member.stop();
     }
-    try (RealEtcd member = RealEtcd.start(ours, directory, "--snapshot-count=40")) {
+    try (RealEtcd member = RealEtcd.start(ours, directory, "--snapshot-count=40", CHEAP)) {
       assertThat(Contents.of(member, etcd, NOBODY)).isEqualTo(before);
       Shell shell = new Shell(member, etcd, NOBODY);
       shell.run("alarm", "disarm");
@@ -53,7 +54,7 @@ class ThereAndBackIT {
       assertThat(before.alarms()).isEmpty();
       member.stop();
     }
-    try (RealEtcd member = RealEtcd.start(etcd, directory, "--snapshot-count=40")) {
+    try (RealEtcd member = RealEtcd.start(etcd, directory, "--snapshot-count=40", CHEAP)) {
       assertThat(Contents.of(member, etcd, ROOT)).isEqualTo(before);
       Shell shell = new Shell(member, etcd, ROOT);
       assertThat(shell.attempt("--user=root:wrong", "get", "k").exitCode()).isNotZero();

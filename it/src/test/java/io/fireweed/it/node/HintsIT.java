@@ -3,11 +3,13 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.PrintedHint;
+import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// An operator who types only what was printed: the hints that change plans and members.
+@Slow
 class HintsIT extends Scenarios {
   @Test
   void hintsAloneLeadFromAnOpenPlanToACluster() throws IOException {

@@ -12,6 +12,7 @@ import io.fireweed.cli.kit.Installation;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
@@ -128,6 +129,7 @@ class BackupUnitsIT {
   }
 
   @Test
+  @Slow
   void theServiceBacksUpByItsOwnCommandLine() throws IOException {
     run("mkdir -p machine/usr/local/bin machine/etc/fireweed");
     run(

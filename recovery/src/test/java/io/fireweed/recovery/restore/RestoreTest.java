@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.Fixtures;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
@@ -108,7 +109,7 @@ class RestoreTest {
 
   @Test
   void aFlippedByteAnywhereIsNeverRestored() throws IOException {
-    for (int at = 0; at < original.length; at += 97) {
+    for (int at = 0; at < original.length; at += TestTier.step(397, 97)) {
       byte[] damaged = original.clone();
       damaged[at] ^= 0x40;
       Files.write(snapshot, damaged);

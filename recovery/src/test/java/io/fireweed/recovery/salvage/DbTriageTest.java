@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.Fixtures.Fixture;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.DbOptions;
@@ -109,6 +110,7 @@ class DbTriageTest {
 
   @ParameterizedTest
   @MethodSource("rowDamages")
+  @GateCases({1, 5, 9})
   void theStateOneCommitBackIsTakenIfItsRowsAreSound(RowDamage damage) throws IOException {
     Path directory = Fixtures.copyTree("v34-single", scratch.resolve("m"));
     long before = ((DbEvidence.Whole) look(db(directory))).meta().txid().value();

@@ -8,7 +8,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
-import io.fireweed.fixtures.TestTier;
+import io.fireweed.fixtures.Slow;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.util.internal.PlatformDependent;
@@ -23,8 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Many clients that are connected and say nothing: half of them speak HTTP/2, half HTTP/1.1.
 @Timeout(600)
+@Slow
 class IdleConnectionsTest {
-  private static final int COUNT = TestTier.isSlow() ? 10_000 : 1_000;
+  private static final int COUNT = 10_000;
 
   /// What is open besides: the log, the db, classes.
   private static final int OTHER_FILES = 500;

@@ -35,6 +35,7 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.server.config.MemberConfig;
 import io.grpc.ManagedChannel;
@@ -69,6 +70,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Two members of ours and one of etcd in one cluster: whoever leads, clients of every member are
 /// answered alike.
 @Timeout(600)
+@Slow
 class MixedCallsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
   private static final long LEASE = 7;

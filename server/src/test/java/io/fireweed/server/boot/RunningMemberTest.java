@@ -9,6 +9,7 @@ import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LayeredDisk;
@@ -116,6 +117,7 @@ class RunningMemberTest {
   }
 
   @Test
+  @Slow
   void raftSnapshotsAreTakenAndAMemberStartsBehindThem() throws Exception {
     for (int life = 0; life < 3; life++) {
       try (RunningMember member = start("--snapshot-count=50");

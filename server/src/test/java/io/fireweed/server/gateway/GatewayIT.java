@@ -8,6 +8,7 @@ import com.google.gson.JsonStreamParser;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.server.boot.RunningMember;
 import io.fireweed.server.config.MemberConfig;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The same requests to a real etcd's gateway and to a member's, one after another.
+@Slow
 class GatewayIT {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

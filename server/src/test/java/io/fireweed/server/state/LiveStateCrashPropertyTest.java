@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.fault.UnavailableException;
@@ -55,6 +56,7 @@ class LiveStateCrashPropertyTest {
   }
 
   @Test
+  @Slow
   void afterAFailureOfAnyEventNothingMoreIsPromised() {
     SeededRandom.check(
         ROUNDS,

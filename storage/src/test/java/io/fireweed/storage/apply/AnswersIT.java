@@ -18,6 +18,7 @@ import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.backend.BufferedBackend;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// Where sorted rows tie, etcd promises no order, so only what they were sorted by is compared. A
 /// lease in an answer without values, which etcd left out later, is not.
+@Slow
 class AnswersIT {
   private static final int MAX_OPERATIONS = 128;
 

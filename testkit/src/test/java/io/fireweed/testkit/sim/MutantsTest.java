@@ -2,6 +2,8 @@ package io.fireweed.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.GateCases;
+import io.fireweed.fixtures.Slow;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
@@ -14,6 +16,7 @@ class MutantsTest {
 
   @ParameterizedTest
   @EnumSource
+  @GateCases({2, 6, 7})
   void eachMutantIsCaught(Mutant mutant) throws Exception {
     assertThat(seenOf(mutant)).isIn(mutant.seenAs().stream().map(Enum::name).toList());
   }
@@ -31,6 +34,7 @@ class MutantsTest {
   }
 
   @Test
+  @Slow
   void theRealCoreLoadedTheSameWayPassesTheSameSeeds() throws Exception {
     LongFunction<String> run = MutantLoader.load(SeedRun.class, List.of());
     for (long seed = 1; seed <= MOST_SEEDS; seed++) {

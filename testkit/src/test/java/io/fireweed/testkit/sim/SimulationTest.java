@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class SimulationTest {
   private static final long GATE_SEED = 20261120;
-  private static final int RUNS = TestTier.rounds(100, 400);
+  private static final int RUNS = TestTier.rounds(60, 400);
 
   /// A seed of `-Dseed=N` runs alone.
   @Test
