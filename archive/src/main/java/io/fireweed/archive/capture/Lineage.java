@@ -2,6 +2,7 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectName;
@@ -24,6 +25,7 @@ final class Lineage {
   private final Ends ends;
   private final Continuity continuity;
   private final TakenSnapshot taken;
+  private final List<Problem> problems = new ArrayList<>();
   private final List<String> agrees = new ArrayList<>();
   private final Map<String, Long> contradicts = new HashMap<>();
 
@@ -87,7 +89,7 @@ final class Lineage {
         parent.map(Head::history),
         agrees,
         contradicts,
-        restore.map(one -> replacedBy(one.getValue())).orElse(Map.of()),
+        restore.isPresent() ? replacedBy(restore.get().getValue(), parent) : Map.of(),
         restore.map(one -> one.getValue().history()),
         restore.map(Map.Entry::getKey));
   }
@@ -149,7 +151,8 @@ final class Lineage {
   }
 
   /// Not another restore that the operator could not know of, nor another start of this one.
-  private Map<String, Long> replacedBy(RestoreRecord restore) {
+  private Map<String, Long> replacedBy(RestoreRecord restore, Optional<Head> parent)
+      throws IOException {
     Map<String, Long> replaced = new HashMap<>();
     for (Folder folder : catalog.folders()) {
       boolean isStranger =
@@ -164,6 +167,36 @@ final class Lineage {
       }
     }
     agrees.forEach(replaced::remove);
+    // A cluster that went on after the restore was given up only if its own machines go over.
+    // Else this may be a rehearsal, which must not take its place on the day that it is down.
+    List<Folder> origins = catalog.origins(restore);
+    long known = origins.stream().mapToLong(Folder::knownRevision).max().orElse(0);
+    if (known > restore.reached() && origins.stream().noneMatch(new Lines(catalog)::isReplaced)) {
+      if (parent
+          .filter(
+              head ->
+                  restore.saw().contains(head.history())
+                      || origins.stream()
+                          .anyMatch(
+                              folder ->
+                                  folder.findClusterId().equals(Optional.of(head.clusterId()))))
+          .isEmpty()) {
+        origins.forEach(folder -> replaced.remove(folder.id()));
+      } else if (restore.lacks(known)) {
+        problems.add(
+            new Problem(
+                "expected a cluster that was restored from the newest revision, %d, found one from %d: the old one went on after that restore"
+                    .formatted(known, restore.revision()),
+                "this is told only once. Those writes are still in the backups, at @rev:"
+                    + known
+                    + "; see: fireweed points REPO"));
+      }
+    }
     return replaced;
+  }
+
+  /// {@return what the operator must hear of the last [#record]}
+  List<Problem> problems() {
+    return List.copyOf(problems);
   }
 }

@@ -208,19 +208,19 @@ final class Snapshotting {
     Optional<HistoryRecord> begun = Optional.empty();
     if (!present.goesOn()) {
       Ends others = new Ends(run.readCatalog(), run.workspace());
+      Lineage lineage =
+          new Lineage(
+              others, new Continuity(run.keys(), Reading.take(now.member(), run.clock())), taken);
       begun =
           Optional.of(
-              new Lineage(
-                      others,
-                      new Continuity(run.keys(), Reading.take(now.member(), run.clock())),
-                      taken)
-                  .record(
-                      writer.findHead(),
-                      present.isParentTrue(),
-                      writer.findRemoved(),
-                      present.findBeginning().orElseThrow(),
-                      now.answered()));
+              lineage.record(
+                  writer.findHead(),
+                  present.isParentTrue(),
+                  writer.findRemoved(),
+                  present.findBeginning().orElseThrow(),
+                  now.answered()));
       run.began(begun.get());
+      lineage.problems().forEach(run::problem);
       if (writer.findHead().isPresent()) {
         others.keep(writer.head());
       }

@@ -366,4 +366,27 @@ public record Catalog(
   boolean canOpen(ObjectName name) {
     return !name.isEncrypted() || repository.keys().hasIdentity();
   }
+
+  /// {@return the folders of the cluster that a restore was made from}
+  public List<Folder> origins(RestoreRecord restore) {
+    Optional<Long> cluster =
+        folders.stream()
+            .filter(folder -> folder.id().equals(restore.history()))
+            .flatMap(folder -> folder.findClusterId().stream())
+            .findFirst();
+    return folders.stream()
+        .filter(
+            folder ->
+                cluster.isPresent()
+                    && cluster.equals(folder.findClusterId())
+                    && restore.saw().contains(folder.id()))
+        .filter(
+            folder ->
+                folders.stream()
+                    .noneMatch(
+                        origin ->
+                            origin.id().equals(restore.history())
+                                && Kinship.isToldApart(origin, folder)))
+        .toList();
+  }
 }

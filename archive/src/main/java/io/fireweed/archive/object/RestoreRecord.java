@@ -7,13 +7,15 @@ import java.util.List;
 ///
 /// @param startRevision where it starts: above `revision` after a bump
 /// @param saw the histories that the operator could choose from
+/// @param reached how far the restored one was known to go then; [Long#MAX_VALUE] if not told
 public record RestoreRecord(
     String history,
     long revision,
     long startRevision,
     long clusterId,
     Instant time,
-    List<String> saw) {
+    List<String> saw,
+    long reached) {
   public RestoreRecord {
     saw = List.copyOf(saw);
   }
@@ -25,7 +27,8 @@ public record RestoreRecord(
         label.number("to"),
         label.number("cluster-id"),
         label.time("time"),
-        label.all("saw"));
+        label.all("saw"),
+        label.find("reached").isPresent() ? label.number("reached") : Long.MAX_VALUE);
   }
 
   /// @param serial how many restores were recorded before
@@ -33,6 +36,13 @@ public record RestoreRecord(
     return Label.of(ObjectKind.RESTORE, revision, startRevision, serial, time)
         .with("history", history)
         .with("cluster-id", clusterId)
-        .withAll("saw", saw);
+        .withAll("saw", saw)
+        .with("reached", reached);
+  }
+
+  /// {@return whether the newest point was restored, and its cluster has gone on to that revision
+  /// since}
+  public boolean lacks(long known) {
+    return revision >= reached && known > reached;
   }
 }

@@ -225,7 +225,14 @@ final class ModelSite {
     ObjectName _ =
         writing.put(
             folder.path(),
-            new RestoreRecord(folder.history(), revision, made.revision, made.id, now, saw)
+            new RestoreRecord(
+                    folder.history(),
+                    revision,
+                    made.revision,
+                    made.id,
+                    now,
+                    saw,
+                    point.line().knownRevision())
                 .label(fresh()));
     return made;
   }

@@ -367,9 +367,14 @@ final class Site {
     box.fireweed("get " + repository + "@rev:5 base").ends(0, "base");
   }
 
+  /// Ends the commands that still run, as Ctrl-C would.
+  void abandonCalls() {
+    calls.forEach(Call::abandon);
+  }
+
   void close() throws IOException {
     try {
-      calls.forEach(Call::abandon);
+      abandonCalls();
     } finally {
       closeBoxes();
       Runtime.getRuntime().removeShutdownHook(atExit);

@@ -1,10 +1,12 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
@@ -24,7 +26,8 @@ import java.util.function.LongPredicate;
 record Descent(Catalog catalog, List<Plan> plans, Optional<String> history) {
   /// What a look has found.
   sealed interface Finding {
-    record Continues() implements Finding {}
+    /// @param doubt why no row could show it
+    record Continues(Optional<String> doubt) implements Finding {}
 
     /// The member has stopped answering.
     record Unknown() implements Finding {}
@@ -69,12 +72,53 @@ record Descent(Catalog catalog, List<Plan> plans, Optional<String> history) {
                 + ": one cluster has started empty, or was replaced or cloned",
             "see them: fireweed points REPO; then run this command again with the right one as --history");
       }
-      return findBreak(serving, revision.get(), lines)
+      Optional<String> outdated = findOutdated(serving.clusterId(), lines);
+      return (outdated.isPresent() ? outdated : findBreak(serving, revision.get(), lines))
           .<Finding>map(why -> breaks(serving, revision.get(), why))
-          .orElseGet(Finding.Continues::new);
+          .orElseGet(() -> new Finding.Continues(findDoubt(serving, lines)));
     } catch (UnavailableException silent) {
       return new Finding.Unknown();
     }
+  }
+
+  /// Directories that were restored as the newest point may be started much later.
+  private Optional<String> findOutdated(long cluster, List<Line> own) throws IOException {
+    for (RestoreRecord restore :
+        own.isEmpty() ? catalog.restores().values() : List.<RestoreRecord>of()) {
+      long known =
+          catalog.origins(restore).stream().mapToLong(Folder::knownRevision).max().orElse(0);
+      if (restore.clusterId() == cluster && restore.lacks(known) && !isPlanned(cluster)) {
+        return Optional.of(
+            "it was restored from revision "
+                + restore.revision()
+                + ", and they have gone on to "
+                + known
+                + " since");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean isPlanned(long cluster) throws IOException {
+    for (Plan plan : plans) {
+      if (plan.findClusterId().equals(Optional.of(cluster))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static Optional<String> findDoubt(RollCall.Voice serving, List<Line> lines) {
+    return lines.stream()
+        .filter(line -> isOf(line, serving.clusterId()))
+        .map(Line::knownRevision)
+        .max(Comparator.naturalOrder())
+        .filter(serving::hasCompacted)
+        .map(
+            saved ->
+                "the cluster has compacted revision "
+                    + saved
+                    + ", where the backups end, so nothing shows that it is the one that they saved; look at its keys");
   }
 
   private static Finding breaks(RollCall.Voice serving, long revision, String why) {

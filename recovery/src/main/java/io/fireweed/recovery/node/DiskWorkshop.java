@@ -15,6 +15,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
+import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.EtcdRelease;
@@ -121,7 +122,14 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
         puts.add(KeyValue.parseFrom(Bytes.of(rows.get().value()).toArray()));
       }
     }
-    return new Ending(HashKv.currentRevision(tx), puts);
+    return new Ending(
+        HashKv.currentRevision(tx),
+        puts,
+        tx.findBucket(EtcdBucket.AUTH.bytes())
+            .flatMap(auth -> auth.find(AuthKey.REVISION.bytes()))
+            .filter(value -> value.byteSize() == Long.BYTES)
+            .map(value -> Bytes.of(value).buffer().getLong())
+            .orElse(0L));
   }
 
   @Override

@@ -81,7 +81,8 @@ record Entering(Node node) {
     }
     if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
       switch (node.descent().of(serving)) {
-        case Descent.Finding.Continues _ -> {}
+        case Descent.Finding.Continues(Optional<String> doubt) ->
+            doubt.ifPresent(text -> node.patience().say("warning: " + text));
         case Descent.Finding.Unknown _ -> {
           return false;
         }
@@ -92,7 +93,7 @@ record Entering(Node node) {
                     + ". To join it all the same, and give up what the backups and this disk hold, add --accept-other-history");
       }
     }
-    new JoinCheck(node, serving).require();
+    new JoinCheck(node, call, serving).require();
     return true;
   }
 

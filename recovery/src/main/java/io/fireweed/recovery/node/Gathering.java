@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.plan.Offer;
@@ -157,6 +158,7 @@ final class Gathering {
                     ? plan.howToAbandon()
                     : "to keep it: fireweed recover cancel REPO"));
       }
+      new Revival(node, plan).requireNone(call);
     }
   }
 
@@ -178,6 +180,7 @@ final class Gathering {
     node.backups().refresh();
     BackupView.Saved saved = node.backups().read(plan.opening());
     node.workshop().requireRoom(saved.dbBytes());
+    Optional<String> unsaved = findUnsaved(saved);
     new OldDirectory(node, plan, seat().name()).requireNoneElsewhere(saved.revision());
     // Building the point may have taken minutes, in which members have come back.
     if (node.directories().isInUse() && !awaitNoQuorum()) {
@@ -190,6 +193,9 @@ final class Gathering {
     Report report =
         new OldDirectory(node, plan, seat.name())
             .report(seat.voter().map(Peer::name), saved.revision());
+    if (unsaved.isPresent() && report.witness().isEmpty()) {
+      report = report.told(report.disk(), List.of(unsaved.get()));
+    }
     node.patience()
         .say(
             "the backups reach revision "
@@ -211,10 +217,45 @@ final class Gathering {
         plan.write(
             Step.REPORT,
             seat.name(),
-            Plan.stopping(report.label(), seat().voter())
+            Plan.stopping(new Revival(node, plan).stamped(report.label()), seat().voter())
                 .with("machine", node.machine().id())
                 .with("access", node.orders().access().name().toLowerCase(Locale.ROOT)));
     node.remember();
+  }
+
+  /// {@return what this machine has saved that the repository lacks} Without a disk that may have
+  /// it, that is refused: the repository may be an old copy, or its disk not mounted.
+  private Optional<String> findUnsaved(BackupView.Saved saved) throws IOException {
+    Optional<Head> last =
+        node.files()
+            .findLastHead()
+            .filter(head -> head.revision() > saved.revision() && head.rivals().isEmpty())
+            .filter(
+                head ->
+                    saved.line().contains(head.history())
+                        || node.backups().catalog().folders().stream()
+                            .noneMatch(folder -> folder.history().equals(head.history())))
+            .filter(
+                _ ->
+                    plan.opening().at().isEmpty()
+                        && saved.losses().isEmpty()
+                        && node.orders().access() == Orders.Access.SHARED);
+    Optional<String> found =
+        last.map(
+            head ->
+                "this machine has backed up revision "
+                    + head.revision()
+                    + ", and the repository ends at "
+                    + saved.revision());
+    if (found.isPresent()
+        && node.orders().directory() == Orders.Directory.ASK
+        && node.directories().findWholeIdentity().isEmpty()) {
+      throw new Flaw(
+              "expected the repository that this machine saved to, found that " + found.get(),
+              "correct repository: if it names an old copy, or mount its disk. To go on without those writes, run the command again with --directory use")
+          .refusal();
+    }
+    return found;
   }
 
   private void fix() throws IOException {

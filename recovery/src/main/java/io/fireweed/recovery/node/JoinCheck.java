@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
+import io.fireweed.api.rpc.AuthStatusRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.catalog.Catalog;
@@ -20,7 +21,7 @@ import java.util.Optional;
 /// Sees to it that a join without a plan loses no write that only this machine's directory has.
 ///
 /// @param serving a member of the cluster that is to be joined
-record JoinCheck(Node node, RollCall.Voice serving) {
+record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
   /// A member reads every key to find those of some revisions, which only a small db may cost it.
   private static final long MAX_SEARCHED_BYTES = 64L << 20;
 
@@ -69,6 +70,14 @@ record JoinCheck(Node node, RollCall.Voice serving) {
       return;
     }
     requireReached(ending.get().revision());
+    if (ending.get().authRevision() > 1
+        && tellsAuthRevision()
+        && serving.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()).getAuthRevision()
+            < ending.get().authRevision()) {
+      throw lacking(
+          ending.get().revision(),
+          "that it lacks changes of users or roles: it was forced from a member that was behind");
+    }
     Optional<Long> differing = findDiffering(ending.get());
     if (differing.isPresent()) {
       throw lacking(
@@ -77,6 +86,16 @@ record JoinCheck(Node node, RollCall.Voice serving) {
               + differing.get()
               + " reads differently there: it was forced from a member that was behind");
     }
+  }
+
+  /// The question goes through the log, where it would end a member of 3.4.
+  private boolean tellsAuthRevision() {
+    return serving.members().stream()
+        .allMatch(
+            member ->
+                call.find(serving.clusterId(), member.getID())
+                    .filter(voice -> voice.status().getVersion().matches("3\\.([5-9]|\\d\\d)\\..*"))
+                    .isPresent());
   }
 
   /// {@return one of the disk's last revisions that the cluster has otherwise}

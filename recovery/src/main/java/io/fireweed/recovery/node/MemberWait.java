@@ -140,6 +140,12 @@ public final class MemberWait {
                   + ". If that one is wanted, add --accept-other-history. Else, "
                   + hint);
         }
+        if (finding instanceof Descent.Finding.Continues(Optional<String> doubt)
+            && doubt.isPresent()
+            && !hasWarned) {
+          hasWarned = true;
+          patience.say("warning: " + doubt.get());
+        }
         wanted =
             id ->
                 finding instanceof Descent.Finding.Continues

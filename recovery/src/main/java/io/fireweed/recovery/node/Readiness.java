@@ -191,13 +191,22 @@ public final class Readiness {
                   "correct cluster.endpoints, or stop the member that does not belong"));
         }
       }
-      if (catalog.isPresent()
-          && new Descent(catalog.get(), plans(catalog.get()), history).of(serving)
-              instanceof Descent.Finding.Breaks(String found, String hint)) {
-        add(
-            Part.CLUSTER,
-            State.FAILED,
-            new Flaw("expected the cluster of the backups, found " + found, hint));
+      switch (catalog.isPresent()
+          ? new Descent(catalog.get(), plans(catalog.get()), history).of(serving)
+          : new Descent.Finding.Unknown()) {
+        case Descent.Finding.Breaks(String found, String hint) ->
+            add(
+                Part.CLUSTER,
+                State.FAILED,
+                new Flaw("expected the cluster of the backups, found " + found, hint));
+        case Descent.Finding.Continues(Optional<String> doubt) ->
+            doubt.ifPresent(
+                text ->
+                    add(
+                        Part.CLUSTER,
+                        State.WARNING,
+                        new Flaw(text, "if they are right, back up: fireweed backup -c FILE")));
+        case Descent.Finding.Unknown _ -> {}
       }
       call.findSplit(serving.clusterId())
           .ifPresent(

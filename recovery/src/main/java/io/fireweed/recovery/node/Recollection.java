@@ -1,9 +1,8 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.object.Head;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.ClusterId;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 
@@ -17,18 +16,9 @@ record Recollection(Optional<Head> saved, Set<Long> replaced) {
     replaced = Set.copyOf(replaced);
   }
 
-  /// A mistyped `repository` or `cluster.name` must not hide a head, so the directory counts too.
   static Recollection of(Machine machine) {
     return new Recollection(
-        KeptHead.all(machine.workDir()).stream()
-            .filter(
-                kept ->
-                    kept.isOf(machine.cluster().name(), machine.id())
-                        || Whereabouts.find(kept.head())
-                            .filter(seen -> seen.place().equals(machine.place()))
-                            .isPresent())
-            .map(KeptHead::head)
-            .max(Comparator.comparing(Head::written)),
+        new WorkFiles.OnDisk(new LocalDisk(), machine).findLastHead(),
         new Guard(machine).replaced());
   }
 

@@ -5,6 +5,7 @@ import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
@@ -69,6 +70,22 @@ final class RollCall implements AutoCloseable {
                           LIMIT)
                       .getHeader()
                       .getRevision());
+    }
+
+    boolean hasCompacted(long revision) {
+      try {
+        RangeResponse _ =
+            ask(
+                Rpc.RANGE,
+                RangeRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("health"))
+                    .setRevision(revision)
+                    .setCountOnly(true)
+                    .build());
+        return false;
+      } catch (Fault failure) {
+        return CallWords.isAbout(failure, EtcdError.COMPACTED);
+      }
     }
 
     /// {@return the members as it knows them; none if it does not tell}

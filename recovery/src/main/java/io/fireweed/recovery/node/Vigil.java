@@ -95,12 +95,19 @@ final class Vigil {
         Stream.concat(Stream.of(plan.opening().oldVoters()), more.stream()).toList()) {
       electorates.add(count.of(voters));
     }
-    return new OldQuorum(node, call)
-        .look(
-            electorates,
-            census.silent(Census.Subject.of(plan), call),
-            lost(),
-            pulse.findFresh(node.now()));
+    OldQuorum.Finding finding =
+        new OldQuorum(node, call)
+            .look(
+                electorates,
+                census.silent(Census.Subject.of(plan), call),
+                lost(),
+                pulse.findFresh(node.now()));
+    if (finding instanceof OldQuorum.Finding.Gone
+        || finding instanceof OldQuorum.Finding.CalledLost) {
+
+      new Revival(node, plan).requireNone(call);
+    }
+    return finding;
   }
 
   private OldQuorum.Lost lost() {

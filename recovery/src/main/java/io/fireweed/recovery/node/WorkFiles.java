@@ -1,5 +1,7 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.object.Head;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LockMode;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Optional;
 
 /// A member's small files in the work directory, which outlive the loss of its data directory.
@@ -20,6 +23,11 @@ interface WorkFiles {
   void keep(String ending, Bytes content) throws IOException;
 
   void delete(String ending) throws IOException;
+
+  /// {@return the last head that this machine wrote of its member's cluster, to whatever place}
+  default Optional<Head> findLastHead() {
+    return Optional.empty();
+  }
 
   /// {@return what keeps a second command out until it is closed}
   ///
@@ -50,6 +58,20 @@ interface WorkFiles {
       if (disk.exists(machine.workFile(ending))) {
         disk.delete(machine.workFile(ending));
       }
+    }
+
+    /// A mistyped `repository` or `cluster.name` must not hide it, so the directory counts too.
+    @Override
+    public Optional<Head> findLastHead() {
+      return KeptHead.all(machine.workDir()).stream()
+          .filter(
+              kept ->
+                  kept.isOf(machine.cluster().name(), machine.id())
+                      || Whereabouts.find(kept.head())
+                          .filter(seen -> seen.place().equals(machine.place()))
+                          .isPresent())
+          .map(KeptHead::head)
+          .max(Comparator.comparing(Head::written));
     }
 
     @Override

@@ -25,7 +25,8 @@ interface Workshop {
   /// How a directory ends.
   ///
   /// @param puts its last ones, as clients read them
-  record Ending(long revision, List<KeyValue> puts) {}
+  /// @param authRevision counts the changes of users and roles
+  record Ending(long revision, List<KeyValue> puts, long authRevision) {}
 
   /// Refuses disks on which a new member does not fit beside the old one.
   void requireRoom(long dbBytes) throws IOException;

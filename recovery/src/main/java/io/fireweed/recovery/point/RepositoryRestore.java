@@ -105,7 +105,8 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
             Math.max(point.revision(), startRevision),
             cluster.value(),
             now,
-            catalog.folders().stream().map(Folder::id).distinct().toList());
+            catalog.folders().stream().map(Folder::id).distinct().toList(),
+            Math.max(point.revision(), point.line().knownRevision()));
     long serial =
         catalog.folders().stream()
             .flatMap(one -> one.all(ObjectKind.RESTORE).stream())

@@ -65,7 +65,7 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
   @Override
   public Optional<Ending> findEnding(MemberDir place, UncommittedTail tail) {
     return Optional.ofNullable(machine.folders.get(place.dataDir()))
-        .map(folder -> new Ending(folder.holding.revision(), List.of()));
+        .map(folder -> new Ending(folder.holding.revision(), List.of(), 0));
   }
 
   @Override

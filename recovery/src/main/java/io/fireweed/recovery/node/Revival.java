@@ -1,0 +1,126 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Finds out that old members have run again after their machines reported them stopped.
+///
+/// A report counts for good, so that machines can come hours apart, and the guard keeps its member
+/// from starting. Where no guard runs, only the member's answer or a backup shows that it did.
+record Revival(Node node, Plan plan) {
+  /// A run that read before the quorum died may write its head after a report.
+  private static final Duration CLOCK_SLACK = Duration.ofSeconds(2);
+
+  private static final String TIME = "time";
+  private static final String READ = "read";
+
+  /// {@return a report that tells when it was made, and which reads of backups had been by then}
+  Label stamped(Label report) throws IOException {
+    return report
+        .with(TIME, node.now())
+        .withAll(READ, heads().stream().map(Revival::readOf).toList());
+  }
+
+  private static String readOf(Head head) {
+    return head.history() + " " + head.reached().toEpochMilli();
+  }
+
+  private List<Head> heads() throws IOException {
+    return node.backups().heads().values().stream()
+        .filter(head -> plan.opening().oldClusters().contains(head.clusterId()))
+        .toList();
+  }
+
+  /// Refuses a plan whose reports no longer hold.
+  ///
+  /// @param call has asked the old members
+  void requireNone(RollCall call) throws IOException {
+    if (plan.having(Step.REPORT).isEmpty() || plan.hasReplaced()) {
+      return;
+    }
+    Optional<String> found = findAnswering(call);
+    found = found.isPresent() ? found : findBackedUp();
+    if (found.isPresent()) {
+      throw new RefusedException(
+          "plan "
+              + plan.id()
+              + " expected the members that have reported to stay stopped, found that "
+              + found.get(),
+          "what they have written since is in no report. End the plan: fireweed recover cancel REPO; if that cluster is not to go on, stop every member, then run this command on each machine");
+    }
+  }
+
+  private Optional<String> findAnswering(RollCall call) throws IOException {
+    List<Peer> voters = plan.opening().oldVoters();
+    Set<String> stopped = plan.stoppedBy(Step.REPORT, voters);
+    Map<String, Report> reports = plan.reports();
+    for (Peer voter : voters) {
+      Optional<RollCall.Voice> voice =
+          call.find(voter.id())
+              .filter(one -> plan.opening().oldClusters().contains(one.clusterId()));
+      Report report = reports.get(voter.name());
+      if (stopped.contains(voter.name())
+          && report != null
+          && voice
+              .filter(one -> one.status().getHeader().getRevision() > report.whole().revision())
+              .isPresent()) {
+        return Optional.of(
+            voter.name()
+                + " answers at "
+                + voice.orElseThrow().endpoint()
+                + " with later revisions");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> findBackedUp() throws IOException {
+    List<Head> heads = heads();
+    for (String name : plan.having(Step.REPORT)) {
+      Optional<Label> report =
+          plan.find(Step.REPORT, name).filter(label -> label.find(TIME).isPresent());
+      for (Head head : report.isPresent() ? heads : List.<Head>of()) {
+        if (!report.get().all(READ).contains(readOf(head))
+            && head.reached().isAfter(report.get().time(TIME).plus(CLOCK_SLACK))
+            && isOfPlan(head)) {
+          return Optional.of("a backup has read from their quorum after " + name + " reported");
+        }
+      }
+    }
+    // Whatever the clocks say: what a majority's whole logs lack was committed later.
+    List<Report> whole =
+        plan.reports().values().stream().filter(report -> report.witness().isPresent()).toList();
+    for (Head head :
+        whole.size() > plan.opening().oldVoters().size() / 2 ? heads : List.<Head>of()) {
+      if (whole.stream()
+              .allMatch(
+                  report ->
+                      report.trace().cluster() == head.clusterId()
+                          && report.whole().revision() < head.revision())
+          && isOfPlan(head)) {
+        return Optional.of("the backups have gone on to revision " + head.revision());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// A clone that the operator has passed over with `--history` may go on backing up.
+  private boolean isOfPlan(Head head) throws IOException {
+    return new Lines(node.backups().catalog())
+        .choose(new Moment.Latest(), Optional.of(plan.opening().history())).folders().stream()
+            .anyMatch(folder -> folder.history().equals(head.history()));
+  }
+}
