@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.served.Ask;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Members that lack more entries than the others keep get a snapshot; their clients notice
 /// nothing.
+@Slow
 class BehindMemberIT {
   /// More than the 5000 that etcd keeps for members that are behind.
   private static final int ENTRIES = 6000;

@@ -1,6 +1,7 @@
 package io.fireweed.it.cluster;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Recorder;
 import io.fireweed.it.served.Client;
@@ -28,6 +29,9 @@ final class Load implements AutoCloseable {
 
   /// Before each new connection: members that start need the processor.
   private static final Duration BACKOFF = Duration.ofMillis(50);
+
+  /// Between the calls of a client. The gate shares its cores with other tests.
+  private static final Duration PAUSE = Duration.ofMillis(TestTier.isSlow() ? 0 : 30);
 
   private final Cluster cluster;
   private final String round;
@@ -76,6 +80,7 @@ final class Load implements AutoCloseable {
       try (Client connection = member.connect()) {
         Client client = connection.patientFor(CALL_LIMIT);
         for (int left = CALLS_OF_MEMBER; left > 0 && !over; left--, i++) {
+          LockSupport.parkNanos(PAUSE.toNanos());
           String key = round + "/" + calls.getAndIncrement() / CALLS_OF_KEYS;
           String value = round + "-" + number + "-" + i;
           if (recorder.call(client, random, key + "/" + random.nextInt(KEYS), value)

@@ -29,13 +29,13 @@ class RollingReplacementIT {
         List.of(Arguments.of(GO_3_5, GO_3_5)));
   }
 
-  /// The directory stays, another program starts on it.
+  /// The directory stays, another program starts on it. Only the slow tier goes the way back.
   @ParameterizedTest
   @MethodSource("pairs")
   void membersAreReplacedOnTheirDirectories(Kind etcd, Kind other) {
     replaceAll(
         etcd,
-        List.of(other, etcd),
+        TestTier.cases(List.of(other), List.of(etcd)),
         (cluster, next) -> {
           for (Member member : cluster.members()) {
             member.stop();
@@ -46,15 +46,14 @@ class RollingReplacementIT {
         });
   }
 
-  /// The member is removed and an empty one added. The way back takes as long and is the same, so
-  /// only the slow tests go it.
+  /// The member is removed and an empty one added.
   @ParameterizedTest
   @MethodSource("pairs")
   @Slow
   void membersAreReplacedByEmptyOnes(Kind etcd, Kind other) {
     replaceAll(
         etcd,
-        TestTier.cases(List.of(other), List.of(etcd)),
+        List.of(other, etcd),
         (cluster, next) -> {
           for (Member member : List.copyOf(cluster.members())) {
             cluster.leave(member);

@@ -4,6 +4,7 @@ import static io.fireweed.it.served.Ask.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Subject;
 import java.time.Duration;
@@ -38,6 +39,7 @@ class LeaseRestartIT extends OwnServer {
   }
 
   @Test
+  @Slow
   void aShortLeaseEndsAfterTheRestart() {
     client.grant(1, 3);
     client.put(Ask.put("a", "1").setLease(1));

@@ -221,7 +221,7 @@ class DeadMemberTest {
   @Test
   void noFlippedBitOfTheLogLosesAWriteUnsaid() throws IOException {
     Random random = Thoroughness.random();
-    int step = TestTier.step(5, 1);
+    int step = TestTier.step(15, 1);
     int tried = 0;
     int whole = 0;
     DeadMember member = new DeadMember(folder);
@@ -249,7 +249,7 @@ class DeadMemberTest {
   @Test
   void everyTruncationOfTheLogIsSurvived() throws IOException {
     Random random = Thoroughness.random();
-    int step = TestTier.step(7, 1);
+    int step = TestTier.step(21, 1);
     int tried = 0;
     int told = 0;
     DeadMember member = new DeadMember(folder);

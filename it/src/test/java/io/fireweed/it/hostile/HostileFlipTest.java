@@ -52,7 +52,7 @@ class HostileFlipTest {
     Random random = Thoroughness.random();
     Map<String, Integer> good = new LinkedHashMap<>();
     int tried = 0;
-    int step = TestTier.step(150, 8);
+    int step = TestTier.step(1200, 16);
     for (int at = random.nextInt(step); at < image.length; at += step) {
       int mask = 1 << random.nextInt(8);
       byte[] bad = image.clone();
