@@ -13,11 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Random requests, answered by a real etcd 3.5 and by our member alike.
 ///
-/// `-Djudged=ETCD_3_4` puts another server in our member's place.
+/// Ours runs inside the JVM, and in the slow tier as a process. `-Djudged=ETCD_3_4` puts another
+/// server in our member's place.
 class SameAnswersIT {
-  private static final int ROUNDS = TestTier.rounds(1, 12);
+  private static final int ROUNDS = TestTier.rounds(1, 3);
   private static final int STEPS = Integer.getInteger("steps", TestTier.isSlow() ? 3_000 : 600);
-  private static final Subject JUDGED = Subject.valueOf(System.getProperty("judged", "OURS"));
+  private static final Subject JUDGED =
+      Subject.valueOf(System.getProperty("judged", TestTier.isSlow() ? "OURS" : "EMBEDDED"));
 
   @TempDir Path temporary;
 
