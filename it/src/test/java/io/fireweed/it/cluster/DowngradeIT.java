@@ -67,6 +67,25 @@ class DowngradeIT {
     }
   }
 
+  @Test
+  @Slow
+  void theFlagRaisesTheVersionAgainAfterADowngrade() {
+    try (Cluster cluster = Cluster.found(temporary, List.of(OURS, OURS, OURS))) {
+      Member first = cluster.members().getFirst();
+      cluster.insist("downgrade", "validate", "3.6");
+      cluster.etcdctl("downgrade", "enable", "3.6").requireSuccess();
+      awaitStorage(first, "3.6.0");
+      Eventually.within(
+          Member.PATIENCE, first::lastWords, () -> !first.status().getDowngradeInfo().getEnabled());
+      for (Member member : cluster.members()) {
+        member.kill();
+        member.start(cluster.present(), "existing", "--fireweed-cluster-version=3.7");
+        member.awaitReady();
+      }
+      cluster.members().forEach(member -> awaitStorage(member, "3.7.0"));
+    }
+  }
+
   private static void awaitStorage(Member member, String version) {
     Eventually.within(
         Member.PATIENCE,

@@ -112,4 +112,36 @@ class LostDirectoryIT {
       assertThat(cluster.agree()).isGreaterThanOrEqualTo(11);
     }
   }
+
+  @Test
+  @Slow
+  void aRestoredMemberNamesTheOldOneThatStillRuns() throws IOException {
+    try (Cluster cluster =
+        Cluster.found(temporary, List.of(Kind.GO_3_4, Kind.GO_3_4, Kind.GO_3_4))) {
+      cluster.fill("k", 20);
+      Member old = cluster.members().getFirst();
+      Member restored = cluster.members().getLast();
+      String snapshot = temporary.resolve("saved.db").toString();
+      old.running().etcdctl("snapshot", "save", snapshot).requireSuccess();
+      cluster.members().subList(1, 3).forEach(Member::kill);
+      new LocalDisk().deleteTree(restored.directory());
+      old.running()
+          .etcdctl(
+              "snapshot",
+              "restore",
+              snapshot,
+              "--name=" + restored.name(),
+              "--data-dir=" + restored.directory(),
+              "--initial-cluster=" + cluster.present().initialCluster(),
+              "--initial-cluster-token=" + cluster.present().token(),
+              "--initial-advertise-peer-urls=" + restored.place().peerUrl())
+          .requireSuccess();
+      restored.become(Kind.OURS);
+      restored.restart();
+      cluster.awaitEnd(restored);
+      assertThat(restored.lastWords())
+          .contains("keep this directory", old.place().peerUrl())
+          .doesNotContain("just made");
+    }
+  }
 }

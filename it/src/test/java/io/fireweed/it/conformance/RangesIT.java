@@ -230,6 +230,11 @@ class RangesIT extends SharedServer {
         List.of(all().setSortOrder(SortOrder.ASCEND), all().setSortTarget(SortTarget.VERSION))) {
       assertThat(client.stream(KVGrpc.getRangeStreamMethod(), byKey.build()).next()).isNotNull();
     }
+    RangeRequest.Builder byRevision = all().setSortTarget(SortTarget.MOD).setLimit(8);
+    RangeResponse.Builder sorted = RangeResponse.newBuilder();
+    client.stream(KVGrpc.getRangeStreamMethod(), byRevision.build())
+        .forEachRemaining(piece -> sorted.mergeFrom(piece.getRangeResponse()));
+    assertThat(sorted.getKvsList()).isEqualTo(client.range(byRevision).getKvsList());
     assertThat(streamRefusal(all().setSortOrder(SortOrder.DESCEND)))
         .isEqualTo(
             new Refusal(

@@ -11,8 +11,8 @@ import io.fireweed.raft.message.PeerMessage;
 import io.fireweed.server.peer.Inbox;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,17 +46,17 @@ final class NewcomerGate implements Inbox {
   private final Question question;
   private final AtomicReference<Standing> standing = new AtomicReference<>(Standing.UNKNOWN);
   private final BooleanSupplier leads;
-  private final Consumer<RefusedException> ending;
+  private final BiConsumer<Long, RefusedException> ending;
 
   /// @param founded index of the last entry of the founding
   /// @param leads whether this member leads now
-  /// @param ending told if the member must not take part
+  /// @param ending told whose message showed that the member must not take part
   NewcomerGate(
       Inbox member,
       long founded,
       Question question,
       BooleanSupplier leads,
-      Consumer<RefusedException> ending) {
+      BiConsumer<Long, RefusedException> ending) {
     this.member = member;
     this.founded = founded;
     this.question = question;
@@ -113,7 +113,7 @@ final class NewcomerGate implements Inbox {
       told = Standing.NEW;
     } catch (RefusedException known) {
       told = Standing.ASKING;
-      ending.accept(known);
+      ending.accept(sender, known);
     } catch (IOException silent) {
       LOG.atWarn()
           .addKeyValue("error", String.valueOf(silent.getMessage()))

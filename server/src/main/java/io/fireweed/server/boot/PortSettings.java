@@ -54,6 +54,16 @@ final class PortSettings {
                       + url
                       + " with HTTPS scheme");
             });
+    config.urls().listenMetrics().stream()
+        .filter(url -> url.scheme().secure() && !isClientReady)
+        .findFirst()
+        .ifPresent(
+            url -> {
+              throw new RefusedException(
+                  "TLS key/cert (--cert-file, --key-file) must be provided for metrics url "
+                      + url
+                      + " with HTTPS scheme");
+            });
     if (of(config).tls().isPresent()) {
       PortCertificates _ = PortCertificates.open(of(config).tls().get());
     }

@@ -187,6 +187,7 @@ final class Startup {
 
   private Inbox gate(
       LiveMember member, DurableLog durable, LiveState state, PeerTransport transport) {
+    boolean isRestored = durable.snapshot().isPresent();
     return new NewcomerGate(
         member,
         durable.lastIndex(),
@@ -197,12 +198,27 @@ final class Startup {
             transport::urlsOfStranger,
             new PeerQuestions(peers.client())),
         () -> member.cluster().leader() == member.id(),
-        known ->
+        (sender, known) ->
             member.end(
                 new RefusedException(
                     String.valueOf(known.getMessage()),
-                    "delete %s, which it has just made; %s"
-                        .formatted(places.dataDir(), known.hint().orElse("")))));
+                    isRestored
+                        ? afterRestore(state, sender)
+                        : "delete %s, which it has just made; %s"
+                            .formatted(places.dataDir(), known.hint().orElse("")))));
+  }
+
+  /// A restore with the old token gives the old ids, so a member of the old cluster is let in.
+  private static String afterRestore(LiveState state, long sender) {
+    MemberId id = new MemberId(sender);
+    return ("this directory was restored, and member %s%s runs on from before that: keep this directory, stop that member and restore its too, then start all."
+            + " If only this member lost its directory, it must not be restored: remove it from the cluster, and add it again")
+        .formatted(
+            id,
+            state
+                .look(tables -> tables.members().find(id))
+                .map(row -> " (" + row.name() + ", " + String.join(",", row.peerUrls()) + ")")
+                .orElse(""));
   }
 
   /// {@return what `--force-new-cluster` will do, if nothing speaks against it}

@@ -498,7 +498,9 @@ public final class LiveMember implements Member, Inbox, AutoCloseable {
     boolean isDoubtful =
         doubtfulUntil.filter(end -> nanoClock.getAsLong() - end < 0).isPresent()
             && state.revision() <= 1
-            && application.rows().size() == 1;
+            // The first of several founders is alone too, until the next entry is applied.
+            && application.rows().size() == 1
+            && application.view().leader() == id;
     if (isDoubtful) {
       end(
           new RefusedException(

@@ -5,6 +5,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.server.loop.Proposal;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.apply.Answered;
+import io.grpc.Context;
 import java.util.concurrent.CompletableFuture;
 
 /// A request whose client waits until it is applied.
@@ -14,6 +15,9 @@ final class Waiting implements Proposal {
   private final long beganNanos;
   private final long deadlineNanos;
   private final Waits waits;
+
+  /// The call that this thread handles, if any. It ends when its client gives up.
+  private final Context call = Context.current();
   private final CompletableFuture<Answered> answer = new CompletableFuture<>();
 
   /// Whether the core did not take it, for want of a leader, and was not asked again since.
@@ -40,13 +44,14 @@ final class Waiting implements Proposal {
     return dropped;
   }
 
+  /// A write that its client has given up could land on top of what that has written since.
   @Override
   public boolean isOver() {
-    return answer.isDone();
+    return answer.isDone() || call.isCancelled();
   }
 
   boolean isOver(long nanoTime) {
-    return nanoTime - deadlineNanos >= 0;
+    return nanoTime - deadlineNanos >= 0 || (dropped && call.isCancelled());
   }
 
   @Override

@@ -69,7 +69,7 @@ final class Waits {
   List<Waiting> takeDropped() {
     List<Waiting> again = new ArrayList<>();
     for (Waiting one = dropped.poll(); one != null; one = dropped.poll()) {
-      if (!one.answer().isDone()) {
+      if (!one.isOver()) {
         one.again();
         again.add(one);
       }

@@ -47,6 +47,7 @@ import io.fireweed.server.member.Member;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.storage.auth.AuthStore;
 import io.fireweed.storage.auth.AuthStore.Caller;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.Base64;
 import java.util.List;
@@ -329,7 +330,9 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
           rights.requireRoot(caller);
           return passwords
               .hash(Bytes.ofUtf8(password))
-              .thenCompose(hash -> propose(request.apply(base64(hash)), caller, response));
+              .thenComposeAsync(
+                  hash -> propose(request.apply(base64(hash)), caller, response),
+                  Context.current()::run);
         });
   }
 

@@ -22,6 +22,7 @@ import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.mvcc.KeyRange;
 import io.fireweed.storage.mvcc.RangeQuery;
 import io.fireweed.storage.mvcc.RangeRows;
+import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
@@ -142,16 +143,23 @@ public final class KvService {
         () -> {
           refuse(RequestCheck.refuse(request));
           refuse(streamRefusal(request));
-          // Its rows come in the order of the keys, which is all that may be asked for.
-          RangeQuery query =
-              RangeQueries.of(request.toBuilder().clearSortOrder().clearSortTarget().build());
+          RangeQuery query = RangeQueries.of(request);
           Caller caller = rights.caller();
           rights.requireRead(caller, query.range());
           RangeStream stream =
               new RangeStream(
                   member.state(), replies, maxPartBytes, (ServerCallStreamObserver<Reply>) call);
           afterBarrier(
-              request.getSerializable(), StreamedCall::run, call, () -> stream.send(query));
+              request.getSerializable(),
+              StreamedCall::run,
+              call,
+              () -> {
+                if (request.getSortTarget() == RangeRequest.SortTarget.KEY) {
+                  stream.send(query);
+                } else {
+                  stream.sendSorted(query);
+                }
+              });
         });
   }
 
@@ -266,7 +274,7 @@ public final class KvService {
     }
     afterBarrier(
         false,
-        Runnable::run,
+        Context.current()::run,
         call,
         () -> {
           refuse(member.state().refusal(request, caller));

@@ -28,6 +28,7 @@ import io.fireweed.storage.mvcc.RangeQuery.Target;
 import io.fireweed.storage.mvcc.RangeRows;
 import io.fireweed.storage.watch.Change;
 import io.fireweed.storage.watch.WatchHub;
+import io.grpc.Context;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -139,8 +140,14 @@ final class LocalClient {
             .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)));
   }
 
+  /// Apart from the call: a lock that was given up must still take its key away.
   private CompletableFuture<Answered> propose(InternalRaftRequest.Builder request) {
-    return member.propose(request, caller).thenApply(Calls::accepted);
+    Context call = Context.ROOT.attach();
+    try {
+      return member.propose(request, caller).thenApply(Calls::accepted);
+    } finally {
+      Context.ROOT.detach(call);
+    }
   }
 
   Found get(ByteString key) throws InterruptedException {

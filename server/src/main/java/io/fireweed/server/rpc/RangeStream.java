@@ -8,6 +8,7 @@ import io.fireweed.storage.mvcc.KeyRange;
 import io.fireweed.storage.mvcc.RangeQuery;
 import io.fireweed.storage.mvcc.RangeRows;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.util.List;
 
 /// Answers a range in parts, all of them as the keys stood at one revision.
 ///
@@ -55,11 +56,32 @@ final class RangeStream {
       call.send(replies.part(part.rows()));
       sent += part.rows().size();
       KeyRange rest = behind(query.range(), part.rows().getLast());
-      adapt(part);
+      adapt(part.rows());
       part = state.range(part(query, rest, revision, wanted - sent));
     }
     boolean more = query.limit() > 0 && count > query.limit();
     call.send(replies.lastPart(new RangeRows(part.rows(), count, more, storeRevision)));
+    call.end();
+  }
+
+  /// The same for another order than that of the keys, in which no part tells where the next
+  /// begins.
+  void sendSorted(RangeQuery query) throws InterruptedException {
+    RangeRows all = state.range(query);
+    int sent = 0;
+    while (all.rows().size() - sent > rows) {
+      List<Bytes> part = all.rows().subList(sent, sent + rows);
+      call.send(replies.part(part));
+      sent += part.size();
+      adapt(part);
+    }
+    call.send(
+        replies.lastPart(
+            new RangeRows(
+                all.rows().subList(sent, all.rows().size()),
+                all.count(),
+                all.more(),
+                all.revision())));
     call.end();
   }
 
@@ -79,9 +101,9 @@ final class RangeStream {
     };
   }
 
-  private void adapt(RangeRows part) {
+  private void adapt(List<Bytes> part) {
     long bytes = 0;
-    for (Bytes row : part.rows()) {
+    for (Bytes row : part) {
       bytes += row.length();
     }
     if (bytes > maxPartBytes) {

@@ -61,6 +61,9 @@ final class InStream {
   private volatile @Nullable Connection connection;
   private volatile boolean ended;
 
+  /// Whether a stream was read since the last time that dialling took too long. On its own thread.
+  private boolean wasReached;
+
   InStream(
       StreamKind kind,
       MemberId member,
@@ -115,12 +118,15 @@ final class InStream {
       if (!ended) {
         status.failed("dial " + kind.label() + " of", e);
         listener.notReached();
-        if (e instanceof SocketTimeoutException) {
+        // Only the first says anything new: a member that cannot be dialled may still dial out.
+        if (e instanceof SocketTimeoutException && wasReached) {
+          wasReached = false;
           listener.silent();
         }
       }
       return;
     }
+    wasReached = true;
     try {
       tell(LOG.atInfo(), "established TCP streaming connection with remote peer");
       receive(body);

@@ -32,7 +32,7 @@ class NewcomerGateTest {
   private volatile boolean isKnown;
   private boolean leads;
   private final NewcomerGate gate =
-      new NewcomerGate(new Member(), FOUNDED, this::ask, () -> leads, ended::add);
+      new NewcomerGate(new Member(), FOUNDED, this::ask, () -> leads, (_, why) -> ended.add(why));
 
   private void ask(long sender) {
     asked.add(sender);

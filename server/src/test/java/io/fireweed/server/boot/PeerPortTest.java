@@ -96,6 +96,11 @@ class PeerPortTest {
     assertThatThrownBy(
             () ->
                 RunningMember.start(
+                    new LocalDisk(), config("--listen-metrics-urls=https://127.0.0.1:1")))
+        .hasMessageContaining("for metrics url https://127.0.0.1:1");
+    assertThatThrownBy(
+            () ->
+                RunningMember.start(
                     new LocalDisk(),
                     config(
                         "--listen-peer-urls=https://127.0.0.1:1",

@@ -1,16 +1,21 @@
 package io.fireweed.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.KVGrpc;
+import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.server.config.MemberConfig;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,12 +23,83 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three members in this process that find each other over their peer ports.
 class ThreeMembersTest {
   @TempDir Path work;
+  private String token = "first";
+
+  private final List<RunningMember> opened = new ArrayList<>();
+
+  @AfterEach
+  void closeAll() throws Exception {
+    for (RunningMember member : opened) {
+      member.close();
+    }
+  }
+
+  private void openAll(ClusterPlan plan) throws Exception {
+    for (ClusterPlan.Member member : plan.members()) {
+      opened.add(open(plan, member));
+    }
+    for (RunningMember member : opened) {
+      assertThat(member.ready().get(2, TimeUnit.MINUTES)).isTrue();
+    }
+  }
+
+  @Test
+  void aWriteThatItsClientGaveUpIsNotAppliedOnceThereIsALeader() throws Exception {
+    ClusterPlan plan = ClusterPlan.of(3);
+    openAll(plan);
+    ClusterPlan.Member alone = plan.members().getFirst();
+    opened.removeLast().close();
+    opened.removeLast().close();
+    ManagedChannel channel = channel(alone);
+    try {
+      Eventually.within(
+          Duration.ofMinutes(2),
+          () -> "no leader",
+          () ->
+              MaintenanceGrpc.newBlockingStub(channel)
+                      .status(StatusRequest.getDefaultInstance())
+                      .getLeader()
+                  == 0);
+      PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("given-up")).build();
+      assertThatThrownBy(
+              () ->
+                  KVGrpc.newBlockingStub(channel)
+                      .withDeadlineAfter(300, TimeUnit.MILLISECONDS)
+                      .put(put))
+          .isInstanceOf(StatusRuntimeException.class);
+    } finally {
+      channel.shutdownNow();
+    }
+    opened.add(open(plan, plan.members().get(1)));
+    put(alone, "later");
+    put(alone, "later");
+    assertThat(count(alone, "given-up")).isZero();
+  }
+
+  @Test
+  @Slow
+  void aNewClusterIsFoundedInPlaceOneMemberAtATime() throws Exception {
+    ClusterPlan plan = ClusterPlan.of(3);
+    openAll(plan);
+    put(plan.members().getFirst(), "old");
+    token = "second";
+    for (ClusterPlan.Member member : plan.members()) {
+      opened.removeFirst().close();
+      new LocalDisk().deleteTree(work.resolve(member.name()));
+      opened.add(open(plan, member));
+    }
+    for (RunningMember member : opened) {
+      assertThat(member.ready().get(2, TimeUnit.MINUTES)).isTrue();
+    }
+    assertThat(count(plan.members().getFirst(), "old")).isZero();
+  }
 
   private RunningMember open(ClusterPlan plan, ClusterPlan.Member member) throws Exception {
     return RunningMember.open(
@@ -35,6 +111,7 @@ class ThreeMembersTest {
             "--advertise-client-urls=" + member.clientUrl(),
             "--listen-peer-urls=" + member.peerUrl(),
             "--initial-advertise-peer-urls=" + member.peerUrl(),
+            "--initial-cluster-token=" + token,
             "--initial-cluster=" + plan.initialCluster()));
   }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.fixtures.TcpRelay;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.EntryType;
 import io.fireweed.format.wire.Bytes;
@@ -13,11 +15,16 @@ import io.fireweed.raft.message.LogMessage.Heartbeat;
 import io.fireweed.raft.message.Message;
 import io.fireweed.raft.message.PeerMessage;
 import io.fireweed.server.transport.Forwarder.Mode;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -162,6 +169,51 @@ class PeerTransportTest {
             one.transport.send(List.of(beat(2, 1)));
             return !two.inbox.messages.isEmpty();
           });
+    }
+  }
+
+  /// The first member's dials are taken and never answered, while the second's get through.
+  @Test
+  @Slow
+  void aMemberThatCannotBeDialledKeepsTheStreamsThatItOpened() throws Exception {
+    AtomicInteger opened = new AtomicInteger();
+    TcpRelay.Tap counting =
+        new TcpRelay.Tap() {
+          @Override
+          public byte[] toServer(byte[] piece) {
+            opened.addAndGet(
+                new String(piece, StandardCharsets.ISO_8859_1).startsWith("GET /raft/stream")
+                    ? 1
+                    : 0);
+            return piece;
+          }
+
+          @Override
+          public byte[] toCaller(byte[] piece) {
+            return piece;
+          }
+        };
+    int entry = FreePorts.one();
+    try (Speaker one = Speaker.impatient(1, work).begin();
+        Speaker two = Speaker.of(2, work).begin();
+        TcpRelay _ = new TcpRelay(entry, one.port, () -> counting);
+        ServerSocket mute =
+            new ServerSocket(FreePorts.one(), 0, InetAddress.getLoopbackAddress())) {
+      one.transport.put(2, List.of("http://127.0.0.1:" + mute.getLocalPort()));
+      two.transport.put(1, List.of("http://127.0.0.1:" + entry));
+      List<Socket> dials = new ArrayList<>();
+      try {
+        mute.setSoTimeout((int) SOON.toMillis());
+        while (dials.size() < 20) {
+          dials.add(mute.accept());
+        }
+      } finally {
+        for (Socket dial : dials) {
+          dial.close();
+        }
+      }
+      // Two, and room for a busy machine. Each dial that timed out used to cost both.
+      assertThat(opened.get()).isBetween(2, 6);
     }
   }
 
