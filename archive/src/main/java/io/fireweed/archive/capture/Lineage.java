@@ -65,14 +65,7 @@ final class Lineage {
     }
     inherit();
     long clusterId = continuity.now().member().clusterId();
-    Optional<Map.Entry<ObjectName, RestoreRecord>> restore =
-        catalog.restores().reversed().entrySet().stream()
-            .filter(
-                one ->
-                    one.getValue().clusterId() == clusterId
-                        && one.getValue().startRevision() <= revision
-                        && contradicts.containsKey(one.getValue().history()))
-            .findFirst();
+    Optional<Map.Entry<ObjectName, RestoreRecord>> restore = findRestore(clusterId, parent);
     return new HistoryRecord(
         HistoryRecord.newId(),
         clusterId,
@@ -92,6 +85,37 @@ final class Lineage {
         restore.isPresent() ? replacedBy(restore.get().getValue(), parent) : Map.of(),
         restore.map(one -> one.getValue().history()),
         restore.map(Map.Entry::getKey));
+  }
+
+  /// A cluster that has started empty with the flags of a restored one has its id too.
+  private Optional<Map.Entry<ObjectName, RestoreRecord>> findRestore(
+      long clusterId, Optional<Head> parent) throws IOException {
+    for (Map.Entry<ObjectName, RestoreRecord> one : catalog.restores().reversed().entrySet()) {
+      RestoreRecord restore = one.getValue();
+      if (restore.clusterId() == clusterId
+          && restore.startRevision() <= taken.revision()
+          && contradicts.containsKey(restore.history())
+          && (restore.startRevision() > restore.revision()
+              ? taken.compactRevision() >= restore.startRevision()
+              : hasRowsOf(restore, parent))) {
+        return Optional.of(one);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// By the restored revision; after a compaction by this machine's ledger, if that ends there.
+  private boolean hasRowsOf(RestoreRecord restore, Optional<Head> parent) throws IOException {
+    Optional<Boolean> hasTip =
+        taken.tip(continuity.keys(), restore.revision()).hasRowsOf(restore.last());
+    Optional<Head> saved =
+        parent.filter(
+            head ->
+                head.position().hasRowsOf(restore.last()).orElse(false)
+                    && head.revision() == restore.revision());
+    return hasTip.isPresent()
+        ? hasTip.get()
+        : saved.isEmpty() || taken.goesOnFrom(ends.workspace(), saved.get());
   }
 
   private void judge(Folder folder) throws IOException {

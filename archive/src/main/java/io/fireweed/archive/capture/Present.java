@@ -24,6 +24,9 @@ final class Present {
   private final Staleness staleness;
   private final int ordinal;
 
+  /// As this attempt found it.
+  private final Optional<Head> firstHead;
+
   /// As they were surveyed, or as a later base has them.
   private Surroundings surroundings;
 
@@ -37,6 +40,7 @@ final class Present {
     this.run = run;
     this.writer = run.writer();
     this.cluster = cluster;
+    this.firstHead = writer.findHead();
     this.now = Reading.take(member, run.clock());
     this.continuity = new Continuity(run.keys(), now);
     this.backlog = new Backlog(run.workspace(), now);
@@ -67,6 +71,11 @@ final class Present {
     this.surroundings = Survey.take(cluster, now, known);
     this.staleness = Staleness.of(accountsNow(), member, run.keys(), surroundings);
     this.ordinal = run.countPresent();
+    if (beginning.isEmpty() && staleness.isBehind(writer.head())) {
+      String cause = "changes of users or roles were gone";
+      run.doubt(cluster, member, cause + " at " + member);
+      beginning = Optional.of(cause);
+    }
   }
 
   LiveCluster cluster() {
@@ -132,6 +141,13 @@ final class Present {
     String cause = "revision " + writer.head().revision() + " read differently";
     run.doubt(cluster, now.member(), cause + " at " + now.member());
     beginning = Optional.of(cause);
+  }
+
+  /// Takes back what the head has noted of a cluster that turns out to be another.
+  void unsee() throws IOException {
+    Head first = firstHead.orElseThrow();
+    writer.change(head -> head.unseeing(first));
+    writer.publish("");
   }
 
   /// {@return whether the head may know of a later moment than this}

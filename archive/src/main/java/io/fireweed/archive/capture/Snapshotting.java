@@ -4,7 +4,6 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Witness;
-import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.host.Room;
 import java.io.IOException;
@@ -152,6 +151,7 @@ final class Snapshotting {
     long saved = writer.head().revision();
     try {
       if (!hasSavedRows(taken)) {
+        present.unsee();
         present.readsDifferently();
         return Optional.empty();
       }
@@ -190,13 +190,7 @@ final class Snapshotting {
   private boolean hasSavedRows(TakenSnapshot taken) throws IOException {
     Head head = writer.head();
     Optional<Boolean> hasTip = taken.tip(run.keys(), head.revision()).hasRowsOf(head.position());
-    if (hasTip.isPresent()) {
-      return hasTip.get();
-    }
-    try (RowLedger saved = new RowLedger()) {
-      return !run.workspace().loadLedger(saved, head.position().link())
-          || saved.hasSurvivorsOf(taken.ledger(), head.revision());
-    }
+    return hasTip.isPresent() ? hasTip.get() : taken.goesOnFrom(run.workspace(), head);
   }
 
   /// @param isLinked whether segments lead up to it

@@ -51,6 +51,13 @@ record Staleness(
         : accounts;
   }
 
+  /// {@return whether the auth revision went back, as when an old copy is started}
+  boolean isBehind(Head head) {
+    return Head.findAuthRevision(accounts)
+        .flatMap(now -> head.findAuthRevision().filter(then -> now < then))
+        .isPresent();
+  }
+
   /// {@return the head before anything is encrypted to the recipients of now}
   Head noted(Head head) {
     return head.findRecipients().isEmpty() || head.findRecipients().equals(recipients)

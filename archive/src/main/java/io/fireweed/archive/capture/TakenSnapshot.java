@@ -1,5 +1,6 @@
 package io.fireweed.archive.capture;
 
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
@@ -51,6 +52,15 @@ final class TakenSnapshot implements AutoCloseable {
 
   RowLedger ledger() {
     return ledger;
+  }
+
+  /// {@return whether what a compaction has left fits the ledger of a head; true without one}
+  boolean goesOnFrom(Workspace workspace, Head head) throws IOException {
+    try (RowLedger saved = new RowLedger()) {
+      return !workspace.loadLedger(saved, head.position().link())
+          || (saved.hasSurvivorsOf(ledger, head.revision())
+              && saved.hadKeysOf(tx, head.revision()));
+    }
   }
 
   RowSource rows() {

@@ -134,7 +134,10 @@ final class Kinship {
     Verdict verdict = verdicts.get(pair);
     if (verdict == null) {
       verdict =
-          isToldApart(one, other) || haveOtherKeys(one, other)
+          isToldApart(one, other)
+                  || haveOtherKeys(one, other)
+                  || hasOlderUsers(one, other)
+                  || hasOlderUsers(other, one)
               ? Verdict.CONTRADICTING
               : one.savedRevision() <= other.savedRevision()
                   ? byRows(one, other)
@@ -168,6 +171,25 @@ final class Kinship {
             .flatMap(
                 print -> other.head().flatMap(Head::findFingerprint).filter(print::contradicts))
             .isPresent();
+  }
+
+  /// The auth revision only rises. A clone may differ in nothing else.
+  private static boolean hasOlderUsers(Folder later, Folder earlier) {
+    return later
+        .head()
+        .flatMap(
+            mine ->
+                earlier
+                    .head()
+                    .filter(
+                        theirs ->
+                            mine.seenRevision() > theirs.seenRevision()
+                                && mine.findAuthRevision()
+                                    .flatMap(
+                                        own ->
+                                            theirs.findAuthRevision().filter(other -> own < other))
+                                    .isPresent()))
+        .isPresent();
   }
 
   private Verdict byRows(Folder lower, Folder higher) throws IOException {

@@ -106,6 +106,15 @@ public final class Head {
             .with("accounts-seen", accounts));
   }
 
+  /// {@return this head with what an earlier one had seen}
+  public Head unseeing(Head earlier) {
+    return new Head(
+        label
+            .with("seen", earlier.seenRevision())
+            .with("index", earlier.appliedIndex())
+            .with("accounts-seen", earlier.accountsSeen()));
+  }
+
   /// {@return this head when all is saved that the cluster had at `read`}
   ///
   /// Until now a loss of the cluster would have lost what came after the run before: the lag.
@@ -412,5 +421,17 @@ public final class Head {
   /// {@return the largest lag of up to a day}
   public Duration lag() {
     return Duration.ofMillis(label.number("lag"));
+  }
+
+  /// {@return the auth revision that the last run saw, where etcd tells it}
+  public Optional<Long> findAuthRevision() {
+    return findAuthRevision(accountsSeen());
+  }
+
+  public static Optional<Long> findAuthRevision(String accounts) {
+    String[] parts = accounts.split(":");
+    return parts.length > 1 && parts[0].equals("revision") && parts[1].matches("\\d{1,18}")
+        ? Optional.of(Long.parseLong(parts[1]))
+        : Optional.empty();
   }
 }

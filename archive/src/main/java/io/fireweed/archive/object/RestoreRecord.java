@@ -1,5 +1,6 @@
 package io.fireweed.archive.object;
 
+import io.fireweed.format.wire.Bytes;
 import java.time.Instant;
 import java.util.List;
 
@@ -8,6 +9,7 @@ import java.util.List;
 /// @param startRevision where it starts: above `revision` after a bump
 /// @param saw the histories that the operator could choose from
 /// @param reached how far the restored one was known to go then; [Long#MAX_VALUE] if not told
+/// @param last the restored revision, by which the cluster is known again; it has no link
 public record RestoreRecord(
     String history,
     long revision,
@@ -15,7 +17,8 @@ public record RestoreRecord(
     long clusterId,
     Instant time,
     List<String> saw,
-    long reached) {
+    long reached,
+    Position last) {
   public RestoreRecord {
     saw = List.copyOf(saw);
   }
@@ -28,7 +31,12 @@ public record RestoreRecord(
         label.number("cluster-id"),
         label.time("time"),
         label.all("saw"),
-        label.find("reached").isPresent() ? label.number("reached") : Long.MAX_VALUE);
+        label.find("reached").isPresent() ? label.number("reached") : Long.MAX_VALUE,
+        new Position(
+            label.number("from"),
+            Bytes.EMPTY,
+            findBytes(label, "tip"),
+            findBytes(label, "tip-puts")));
   }
 
   /// @param serial how many restores were recorded before
@@ -37,12 +45,18 @@ public record RestoreRecord(
         .with("history", history)
         .with("cluster-id", clusterId)
         .withAll("saw", saw)
-        .with("reached", reached);
+        .with("reached", reached)
+        .with("tip", last.tip())
+        .with("tip-puts", last.tipPuts());
   }
 
   /// {@return whether the newest point was restored, and its cluster has gone on to that revision
   /// since}
   public boolean lacks(long known) {
     return revision >= reached && known > reached;
+  }
+
+  private static Bytes findBytes(Label label, String field) {
+    return label.find(field).isPresent() ? label.bytes(field) : Bytes.EMPTY;
   }
 }

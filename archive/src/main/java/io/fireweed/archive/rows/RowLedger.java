@@ -17,6 +17,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -156,6 +157,24 @@ public final class RowLedger implements AutoCloseable {
         own++;
       }
       if (own == count || intAt(own, CRC) != later.intAt(i, CRC)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// {@return whether every key that a db says to have been created by a revision lived here then}
+  ///
+  /// That shows in keys that have changed since, too. The ledger must have all rows up to there.
+  public boolean hadKeysOf(ReadTx later, long revision) {
+    long[] lived = living(revision).stream().mapToLong(i -> longAt(i, KEY_HASH)).sorted().toArray();
+    for (Cursor rows = later.requireBucket(EtcdBucket.KEY.bytes()).cursor(); rows.next(); ) {
+      Row row = DbRows.current(rows);
+      if (row.main() > revision
+          && !row.isTombstone()
+          && view.parse(row.value(), 0, row.value().byteSize())
+          && view.createRevision() <= revision
+          && Arrays.binarySearch(lived, Fnv1a64.of(view.key())) < 0) {
         return false;
       }
     }

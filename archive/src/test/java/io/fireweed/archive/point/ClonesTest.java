@@ -250,4 +250,15 @@ class ClonesTest extends ModelScene {
       requireWhole(at(new Moment.AtRevision(revision)), revision);
     }
   }
+
+  @Test
+  void aCloneThatDiffersOnlyInItsUsersIsAnotherLine() throws IOException {
+    prod.accounts = "revision:5:on";
+    a.save();
+    ModelMachine clone = site.machine("clone", prod.cloned());
+    clone.cluster.accounts = "revision:6:on";
+    clone.save();
+    advance(a, 1);
+    assertThat(refusal(at(new Moment.AtRevision(3)))).contains(clone.history());
+  }
 }

@@ -232,7 +232,8 @@ final class ModelSite {
                     made.id,
                     now,
                     saw,
-                    point.line().knownRevision())
+                    point.line().knownRevision(),
+                    made.tip(writing.keys(), revision))
                 .label(fresh()));
     return made;
   }

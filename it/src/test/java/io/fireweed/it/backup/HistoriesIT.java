@@ -59,6 +59,7 @@ class HistoriesIT {
     "ab!, axc...., revision 3 read differently",
     "ab, xb...., revision 3 read differently",
     "ab, xycd!...., revision 3 read differently",
+    "ab, xxxx!...., revision 3 read differently",
     "ab, xy!...., revision 3 read differently"
   })
   @GateCases({1, 4})
@@ -77,6 +78,7 @@ class HistoriesIT {
       HistoryRecord record = saver.current().record().orElseThrow();
       assertThat(record.cause()).contains(cause);
       assertThat(record.parent()).contains(parent);
+      assertThat(record.contradicts()).containsEntry(parent, 3L);
       assertThat(saver.backup().history()).isEqualTo(record.id());
     }
   }
@@ -134,6 +136,46 @@ class HistoriesIT {
       for (Saver machine : List.of(other, saver, late)) {
         machine.command().requireSuccess();
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"xyz", "xxx!"})
+  @Slow
+  void clusterThatStartedEmptyUnderTheIdOfARestoreIsNotThatRestore(String after)
+      throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      write(site, "ab");
+      String real = saver.backup().history();
+      site.restore(saver, "@latest", "none");
+      site.lose();
+      site.start();
+      write(site, after);
+      assertThat(saver.backup().problems()).singleElement().asString().contains(real);
+      assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
+    }
+  }
+
+  @Test
+  @Slow
+  void oldCopyThatLacksOnlyTheDeletionOfAUserIsAnotherCluster() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      write(site, "a");
+      site.etcdctl("user add fired:secret");
+      site.close();
+      Path disk = site.member(0).directory();
+      ProgramRun.of(List.of("cp", "-a", disk.toString(), disk + ".old"), Map.of(), Member.PATIENCE)
+          .requireSuccess();
+      site.start();
+      site.etcdctl("user delete fired");
+      String real = saver.backup().history();
+      site.lose();
+      Files.move(Path.of(disk + ".old"), disk);
+      site.start();
+      write(site, ".".repeat(30));
+      assertThat(saver.backup().problems()).singleElement().asString().contains(real);
     }
   }
 

@@ -4,12 +4,18 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.DbRows;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.directory.RevisionCeiling;
@@ -106,7 +112,8 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
             cluster.value(),
             now,
             catalog.folders().stream().map(Folder::id).distinct().toList(),
-            Math.max(point.revision(), point.line().knownRevision()));
+            Math.max(point.revision(), point.line().knownRevision()),
+            last());
     long serial =
         catalog.folders().stream()
             .flatMap(one -> one.all(ObjectKind.RESTORE).stream())
@@ -114,5 +121,16 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
             .max()
             .orElse(0);
     ObjectName _ = catalog.repository().put(folder.path(), record.label(serial));
+  }
+
+  private Position last() throws IOException {
+    try (SnapshotImage image = SnapshotImage.open(new LocalDisk(), point.file());
+        ReadTx tx = image.db().read()) {
+      return Chain.tip(
+          catalog.repository().keys(),
+          new DbRows(tx),
+          point.revision(),
+          () -> Math.max(0, point.contents().hashKv().compactRevision()));
+    }
   }
 }
