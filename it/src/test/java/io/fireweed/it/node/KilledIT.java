@@ -150,24 +150,23 @@ class KilledIT extends Scenarios {
         Site.PATIENCE,
         traced::toString,
         () -> isOver.holds() || traced.text().contains("waiting for"));
-    List<Call> calls =
-        new ArrayList<>(List.of(m2.fireweed("node recover"), m3.fireweed("node recover")));
+    List<Call> calls = new ArrayList<>(List.of(m2.node("recover"), m3.node("recover")));
     Eventually.within(Site.PATIENCE, site::lastWords, isOver);
     boolean isKilled = isHeld.get();
     if (isKilled) {
       traced.abandon();
       withIt.accept(m1);
       // As at a boot.
-      if (m1.fireweed("node guard").exitCode() == 0) {
+      if (m1.node("guard").exitCode() == 0) {
         m1.start();
       }
-      Call again = m1.fireweed("node recover");
+      Call again = m1.node("recover");
       // Killed when all was done, it finds a cluster that lives.
       calls.add(
           again.exitCode() == 4
                   && site.plan().has(Step.IN, "m1")
                   && again.text().contains("fireweed node join")
-              ? m1.fireweed("node join")
+              ? m1.node("join")
               : again);
     } else {
       traced.ends(0);
