@@ -39,8 +39,8 @@
     <build.folder>target</build.folder>
     <lint.arg>-Xlint:all,-processing,-path,-classfile,-try</lint.arg>
     <werror.arg>-Werror</werror.arg>
-    <!-- Tests run much code a few times: the second compiler is for the hottest loops alone. -->
-    <test.jvm.args>-XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=10000 -XX:Tier4CompileThreshold=200000 -XX:Tier4BackEdgeThreshold=400000</test.jvm.args>
+    <!-- The gate's tests are over before the second compiler has earned what it takes. -->
+    <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m</test.jvm.args>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- Most tests wait for processes and disks, so two classes of a module run at a time. -->
     <test.forks>2</test.forks>
@@ -628,6 +628,7 @@
         </property>
       </activation>
       <properties>
+        <test.jvm.args></test.jvm.args>
         <test.limit>3 h</test.limit>
         <test.fork.seconds>43200</test.fork.seconds>
       </properties>

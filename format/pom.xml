@@ -10,6 +10,10 @@
   <packaging>jar</packaging>
   <name>fireweed-format</name>
   <description>Bytes on disk: bbolt, WAL, .snap, schema; no policy, no threads, no clock</description>
+  <properties>
+    <!-- Its tests digest whole WAL segments, and only the second compiler does that in hardware. -->
+    <test.jvm.args></test.jvm.args>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -2,6 +2,7 @@ package io.fireweed.format.bbolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.RecordingDisk;
@@ -27,12 +28,13 @@ class DbBadInputTest {
   void everyFlippedByteEndsInSuccessOrAFault() throws IOException {
     byte[] image = image(FreelistStorage.STORED);
     int refused = 0;
-    for (int i = 0; i < image.length; i++) {
+    int step = TestTier.step(7, 1);
+    for (int i = 0; i < image.length; i += step) {
       image[i] ^= (byte) 0xff;
       refused += isRefused(image) ? 1 : 0;
       image[i] ^= (byte) 0xff;
     }
-    assertThat(refused).isBetween(100, image.length - 100);
+    assertThat(refused * step).isBetween(100, image.length - 100);
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -38,6 +39,7 @@ class GoBboltIT {
   }
 
   @Test
+  @Slow
   void etcdServesWhatItWroteAfterWeRewroteEveryPage() throws IOException {
     for (EtcdPrograms programs : EtcdPrograms.assumeAny()) {
       Path data = directory.resolve("rewritten-" + programs.version());
@@ -202,6 +204,7 @@ class GoBboltIT {
 
   /// Each takes ten seconds to say that it waits: without `-Dslow=true` only the newest is asked.
   @Test
+  @Slow
   void etcdWaitsUntilWeCloseTheDb() throws Exception {
     List<EtcdPrograms> installed = EtcdPrograms.assumeAny();
     int first = TestTier.isSlow() ? 0 : installed.size() - 1;

@@ -3,6 +3,7 @@ package io.fireweed.format.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.Checker;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -44,7 +45,7 @@ class SnapshotDamageTest {
     Assertions.assertTimeout(
         LIMIT,
         () -> {
-          for (int at = 0; at < image.length; at++) {
+          for (int at = 0; at < image.length; at += TestTier.step(11, 1)) {
             for (int mask : new int[] {0x01, 0x80, 0xff}) {
               byte[] damaged = image.clone();
               damaged[at] ^= (byte) mask;
