@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Five seeded rounds against three members of Go's etcd; 120 with `-Dslow=true`.
+/// Three seeded rounds against three members of Go's etcd; 120 with `-Dslow=true`.
 ///
 /// `-Dtrouble=PATTERN` plays only some.
 class RoundsIT {
@@ -32,7 +32,7 @@ class RoundsIT {
 
   @ParameterizedTest
   @EnumSource
-  @GateCases({2, 3, 7, 9})
+  @GateCases({2, 7})
   void onEtcd34EveryPointIsTheModelOrRefusedForACause(Trouble trouble) throws IOException {
     play(Kind.GO_3_4, trouble);
   }

@@ -7,6 +7,7 @@ import io.fireweed.cli.etcdctl.EtcdCtl;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +59,7 @@ class SharesIT {
   }
 
   @Test
+  @Slow
   void aShareThatCannotForceAFolderTakesBackupsAndSnapshots() throws IOException {
     Path share = Files.createDirectory(folder.resolve("repo"));
     Path log = folder.resolve("calls");

@@ -58,6 +58,7 @@ class DrillCommandIT {
   }
 
   @Test
+  @Slow
   void withoutEtcdTheFilesAreProvenAndTheRestIsSaidToBeSkipped() throws IOException {
     ProgramRun run = ProgramRun.of(command(), Map.of("PATH", ""), RUN_LIMIT);
     assertThat(run.exitCode()).as("%s", run).isZero();
@@ -148,6 +149,7 @@ class DrillCommandIT {
   }
 
   @Test
+  @Slow
   void whatIsNotThereIsNotFound() throws IOException {
     for (String word : List.of("no-such-file.db", "--etcd=/no/such/etcd")) {
       ProgramRun run = drill(word);

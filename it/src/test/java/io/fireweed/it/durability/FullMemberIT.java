@@ -36,7 +36,7 @@ class FullMemberIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"66m", "75m", "90m", "140m"})
-  @GateCases(3)
+  @GateCases(2)
   void keepsWhatItAcknowledgedAndGoesOnWhenThereIsSpace(String size) throws IOException {
     Path disk = Files.createDirectory(temporary.resolve("small"));
     Assumptions.assumeTrue(

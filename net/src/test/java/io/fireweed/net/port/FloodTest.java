@@ -7,6 +7,7 @@ import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RawHttp2;
+import io.fireweed.fixtures.Slow;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.Socket;
@@ -140,6 +141,7 @@ class FloodTest {
   }
 
   @Test
+  @Slow
   void idleConnectionsCostLittle() throws Exception {
     int count = 2_000;
     try (OpenPort port = OpenPort.plain();

@@ -3,7 +3,7 @@ package io.fireweed.raft.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.GateCases;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.wire.Bytes;
@@ -52,7 +52,7 @@ class PeerTrafficIT {
 
   @ParameterizedTest
   @CsvSource({"3.4, V3_4", "3.5, V3_5"})
-  @GateCases(2)
+  @Slow
   void everyMessageOfARealClusterIsReadAndWrittenAgainToTheSameBytes(
       String version, WireRelease release) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume(version);
