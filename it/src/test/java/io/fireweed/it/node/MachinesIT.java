@@ -49,6 +49,7 @@ class MachinesIT {
           ChangesIT::new,
           WrongSettingsIT::new,
           WrongClusterIT::new,
+          OutdatedEvidenceIT::new,
           DyingIT::new);
 
   private static final List<Kind> KINDS = List.of(Kind.GO_3_4, Kind.GO_3_5, Kind.OURS);
@@ -109,7 +110,7 @@ class MachinesIT {
     int place = Integer.parseInt(args[3]);
     List<Future<Boolean>> played = new ArrayList<>();
     try (ExecutorService players =
-        Executors.newFixedThreadPool(Integer.getInteger("node.jobs", 2))) {
+        Executors.newFixedThreadPool(Integer.getInteger("node.jobs", 3))) {
       for (Supplier<Scenarios> group : ALL) {
         Method[] methods = group.get().getClass().getDeclaredMethods();
         Arrays.sort(methods, Comparator.comparing(Method::getName));

@@ -28,11 +28,13 @@ class MistakesIT extends Scenarios {
   void aDiskThatIsMountedAfterItsReportIsNotPassedOver() throws IOException {
     loseAllButTheFirst();
     m1.kill();
-    Path unmounted = Files.move(m1.data, m1.home.resolve("unmounted"));
+    // On a machine of its own, that is another file system.
+    Path unmounted = m1.home.resolve("unmounted");
+    Site.run("mv", m1.data, unmounted);
     site.awaitStaleBackup();
     m1.node("recover --lost m2,m3").says("reports of").abandon();
     new LocalDisk().deleteTree(m1.data);
-    Files.move(unmounted, m1.data);
+    Site.run("mv", unmounted, m1.data);
     m1.node("recover --without m2,m3").ends(4, "fireweed recover cancel");
     m1.fireweed("recover cancel").ends(0);
     site.recover();

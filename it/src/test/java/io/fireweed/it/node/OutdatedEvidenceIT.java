@@ -93,7 +93,7 @@ class OutdatedEvidenceIT extends Scenarios {
     site.write("newer");
     site.backup();
     m1.wipe();
-    Files.move(restored.resolve("m1"), m1.data);
+    Site.run("mv", restored.resolve("m1"), m1.data);
     m1.start();
     m1.header();
   }

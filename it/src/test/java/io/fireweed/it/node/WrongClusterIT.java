@@ -255,10 +255,10 @@ class WrongClusterIT extends Scenarios {
     m1.kill();
     site.lose(m2, m3);
     Path newer = Files.move(m1.data, m1.data.resolveSibling("data.bak"));
-    Files.move(old, m1.data);
+    Site.run("mv", old, m1.data);
     List<Call> others = List.of(m2.node("recover"), m3.node("recover"));
     m1.node("recover").ends(4, newer + " is at revision");
-    Files.move(m1.data, old);
+    Site.run("mv", m1.data, old);
     Files.move(newer, m1.data);
     site.finish(List.of(m1.node("recover"), others.getFirst(), others.getLast()), 0);
     site.requireRecovered();
