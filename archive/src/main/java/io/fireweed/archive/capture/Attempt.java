@@ -20,7 +20,7 @@ final class Attempt {
   }
 
   void carryOut() throws IOException {
-    present.compareHash();
+    present.compareKeys();
     Optional<String> gap = present.goesOn() ? following.catchUp() : Optional.empty();
     if (present.goesOn() && witnessing.isDue() && !writer.isUnbroken()) {
       writer.change(head -> head.wantingBase("segments since the last base are gone"));

@@ -30,10 +30,7 @@ final class Following {
 
   /// Saves new revisions and the head, if a watch is all that it takes.
   void keepUp() throws IOException {
-    if (present.goesOn()
-        && !present.continuity().hashesDifferently(writer.head())
-        && watch().isEmpty()
-        && present.goesOn()) {
+    if (present.goesOn() && !present.hasOtherKeys() && watch().isEmpty() && present.goesOn()) {
       present.reached();
       writer.publish("");
     }

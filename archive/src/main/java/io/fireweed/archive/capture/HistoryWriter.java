@@ -57,6 +57,9 @@ final class HistoryWriter {
   private final List<StoredObject> stored = new ArrayList<>();
   private Optional<Head> head = Optional.empty();
 
+  /// Whether the head was taken from the store, where a clone with this machine's id writes too.
+  private boolean isHeadAdopted;
+
   /// This machine's last head, if its history is gone from the repository.
   private Optional<Head> removed = Optional.empty();
 
@@ -101,6 +104,7 @@ final class HistoryWriter {
     } catch (RefusedException otherKeys) {
       notes.accept("the repository was made anew, with other keys");
     }
+    List<Head> kept = List.copyOf(heads);
     try {
       repository.findLabel(machinePath + Head.NAME, Head.NAME).map(Head::of).ifPresent(heads::add);
     } catch (CorruptException damaged) {
@@ -115,6 +119,7 @@ final class HistoryWriter {
     ObjectStore store = repository.store();
     for (Head one : heads) {
       String path = machinePath + one.history() + "/";
+      isHeadAdopted = kept.stream().noneMatch(own -> own.newest().equals(one.newest()));
       if (store.exists(path + one.base())
           && (one.newest().equals(one.base()) || store.exists(path + one.newest()))) {
         head = Optional.of(one);
@@ -148,6 +153,10 @@ final class HistoryWriter {
 
   Optional<Head> findHead() {
     return head;
+  }
+
+  boolean isHeadAdopted() {
+    return isHeadAdopted;
   }
 
   Optional<Head> findRemoved() {

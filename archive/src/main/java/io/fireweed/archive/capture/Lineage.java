@@ -25,6 +25,7 @@ final class Lineage {
   private final Ends ends;
   private final Continuity continuity;
   private final TakenSnapshot taken;
+  private final boolean isParentAdopted;
   private final List<Problem> problems = new ArrayList<>();
   private final List<String> agrees = new ArrayList<>();
   private final Map<String, Long> contradicts = new HashMap<>();
@@ -34,7 +35,9 @@ final class Lineage {
 
   /// @param continuity with a reading that was taken after the catalog
   /// @param taken the first base
-  Lineage(Ends ends, Continuity continuity, TakenSnapshot taken) {
+  /// @param isParentAdopted whether a clone of this machine may have written its head
+  Lineage(Ends ends, Continuity continuity, TakenSnapshot taken, boolean isParentAdopted) {
+    this.isParentAdopted = isParentAdopted;
     this.taken = taken;
     this.ends = ends;
     this.catalog = ends.catalog();
@@ -197,6 +200,7 @@ final class Lineage {
     long known = origins.stream().mapToLong(Folder::knownRevision).max().orElse(0);
     if (known > restore.reached() && origins.stream().noneMatch(new Lines(catalog)::isReplaced)) {
       if (parent
+          .filter(_ -> !isParentAdopted)
           .filter(
               head ->
                   restore.saw().contains(head.history())

@@ -130,10 +130,15 @@ final class Present {
   }
 
   /// Begins a new history if the member has other keys at the head's revision.
-  void compareHash() {
-    if (goesOn() && continuity.hashesDifferently(writer.head())) {
+  void compareKeys() throws IOException {
+    if (goesOn() && hasOtherKeys()) {
       readsDifferently();
     }
+  }
+
+  boolean hasOtherKeys() throws IOException {
+    return continuity.hashesDifferently(writer.head())
+        || continuity.listsDifferently(writer.head(), run.workspace());
   }
 
   /// One damaged member is no new history: the others are asked first.

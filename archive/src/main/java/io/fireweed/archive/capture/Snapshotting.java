@@ -204,7 +204,10 @@ final class Snapshotting {
       Ends others = new Ends(run.readCatalog(), run.workspace());
       Lineage lineage =
           new Lineage(
-              others, new Continuity(run.keys(), Reading.take(now.member(), run.clock())), taken);
+              others,
+              new Continuity(run.keys(), Reading.take(now.member(), run.clock())),
+              taken,
+              writer.isHeadAdopted());
       begun =
           Optional.of(
               lineage.record(

@@ -19,7 +19,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -179,6 +181,17 @@ public final class RowLedger implements AutoCloseable {
       }
     }
     return true;
+  }
+
+  /// {@return whether that many keys live at a revision, these among them, each as it was last put}
+  ///
+  /// @param some keys, with their mod revisions
+  public boolean hasKeys(long revision, long keyCount, Map<Bytes, Long> some) {
+    BitSet living = living(revision);
+    Map<Long, Long> wanted = new HashMap<>();
+    some.forEach((key, modRevision) -> wanted.put(Fnv1a64.of(key.segment()), modRevision));
+    living.stream().forEach(i -> wanted.remove(longAt(i, KEY_HASH), longAt(i, MAIN)));
+    return living.cardinality() == keyCount && wanted.isEmpty();
   }
 
   /// {@return the leases that keys hang on at a revision}

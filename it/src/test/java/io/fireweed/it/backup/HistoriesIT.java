@@ -51,7 +51,7 @@ class HistoriesIT {
     }
   }
 
-  /// A letter puts that key, `.` only lengthens the log, and `!` compacts.
+  /// A letter puts that key, `-` deletes `z`, `.` only lengthens the log, and `!` compacts.
   @ParameterizedTest
   @CsvSource({
     "ab, '', the revision went back from 3 to 1",
@@ -80,6 +80,24 @@ class HistoriesIT {
       assertThat(record.parent()).contains(parent);
       assertThat(record.contradicts()).containsEntry(parent, 3L);
       assertThat(saver.backup().history()).isEqualTo(record.id());
+    }
+  }
+
+  /// The last saved revision is the same in both, and a compaction has changed the hash.
+  @ParameterizedTest
+  @CsvSource({"GO_3_4, abc, a!xcd....", "GO_3_5, az-, xz-!y....", "GO_3_4, az-, xz-!y...."})
+  @Slow
+  void compactionUpToTheSavedRevisionHidesNoOtherKeys(Kind kind, String before, String after)
+      throws IOException {
+    try (Site site = new Site(folder, kind, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      write(site, before);
+      String real = saver.backup().history();
+      site.lose();
+      site.start();
+      write(site, after);
+      assertThat(saver.backup().problems()).singleElement().asString().contains(real);
+      assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
     }
   }
 
@@ -257,6 +275,7 @@ class HistoriesIT {
     for (char step : steps.toCharArray()) {
       switch (step) {
         case '.' -> site.client().delete(Ask.delete("none"));
+        case '-' -> site.client().delete(Ask.delete("z"));
         case '!' -> site.client().compact(site.client().revision());
         default -> site.client().put(String.valueOf(step), "1");
       }

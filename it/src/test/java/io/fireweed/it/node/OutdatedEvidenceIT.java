@@ -109,6 +109,19 @@ class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
+  @Slow
+  void aRehearsalOnACloneOfTheMachineDoesNotReplaceProduction() throws IOException {
+    startAnEarlierRestore();
+    String production = site.catalog().folders().getFirst().id();
+    Path clone =
+        Files.writeString(
+            m1.home.resolve("clone.yaml"),
+            Files.readString(m1.configure()).replace("work-dir: work", "work-dir: clone"));
+    m1.fireweed("backup -c " + clone).ends(3, "expected the cluster of history " + production);
+    m1.fireweed("get " + site.repository + "@latest newer").ends(4, "--history");
+  }
+
+  @Test
   void aRehearsalDoesNotReplaceAClusterThatWentOnAfterIt() throws IOException {
     startAnEarlierRestore();
     String production = site.catalog().folders().getFirst().id();
