@@ -2,19 +2,14 @@ package io.fireweed.it.packages;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.it.Checkout;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,8 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The packages in the hands of an operator who has the manual and nothing else.
 @Slow
 class PackagesIT {
-  private static final Path ROOT =
-      Path.of(System.getProperty("java.io.tmpdir"), "fireweed-debian-root");
+
   private static final String NOBODY = "setpriv --reuid nobody --regid nogroup --clear-groups ";
   private static final String DEBIANS =
       """
@@ -36,28 +30,19 @@ class PackagesIT {
   private static final String READ = "etcdctl get greeting --print-value-only";
   private static final String PID = "systemctl is-active etcd; cat /run/etcd.pid";
 
-  @TempDir static Path built;
+  private static BuiltPackages packages;
+
   @TempDir Path folder;
   private DebianMachine machine;
 
   @BeforeAll
-  static void build() {
-    assumeTrue(
-        here("sh", "-c", "command -v mmdebstrap && unshare --mount --net true").exitCode() == 0,
-        "needs root and mmdebstrap");
-    here(Checkout.root().resolve(".ci/debian-root").toString(), ROOT.toString()).requireSuccess();
-    if (packages().startsWith(built)) {
-      Path clone = built.resolve("clone");
-      here("git", "clone", "file://" + Checkout.root(), clone.toString()).requireSuccess();
-      // This checkout was built before, so the clone's build needs no network.
-      String offline = "ip link set lo up && \"$0/dev\" package";
-      here("unshare", "--net", "sh", "-c", offline, clone.toString()).requireSuccess();
-    }
+  static void build(@TempDir Path scratch) {
+    packages = BuiltPackages.assume(scratch);
   }
 
   @BeforeEach
   void boot() throws IOException {
-    machine = new DebianMachine(ROOT, packages(), folder);
+    machine = new DebianMachine(packages.root(), packages.folder(), folder);
     machine.run("! command -v java");
   }
 
@@ -300,13 +285,5 @@ class PackagesIT {
 
   private String follow(InstallPage section) throws IOException {
     return machine.run(section.commands());
-  }
-
-  private static Path packages() {
-    return Path.of(System.getProperty("fireweed.packages", built + "/clone/.fireweed/packages"));
-  }
-
-  private static ProgramRun here(String... command) {
-    return ProgramRun.of(List.of(command), Map.of(), Duration.ofHours(1));
   }
 }

@@ -83,6 +83,15 @@ class RecoveryUnitsIT {
     assertThat(etcdMayStart()).isTrue();
   }
 
+  @Test
+  void aMaskedGuardRefusesNoMore() throws IOException {
+    program("exit 4");
+    assertThat(etcdMayStart()).isFalse();
+    run("printf '#!/bin/sh\\necho masked; exit 1\\n' | install /dev/stdin usr/local/bin/systemctl");
+    String check = Unit.shipped("fireweed-guard.conf").command("ExecStartPre", root.toString());
+    run("PATH=$PWD/usr/local/bin:$PATH; " + check);
+  }
+
   /// systemd ends a guard that takes too long, shell and all.
   @Test
   void aGuardThatIsEndedLetsNoEmptyMemberStartAfterARecovery() throws IOException {
