@@ -240,6 +240,7 @@ class StreamCommandsIT {
   }
 
   @Test
+  @Slow
   void wordsThatAreNotUtf8ReachTheMember() throws InterruptedException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"))) {

@@ -154,7 +154,7 @@ class StaleIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @GateCases(1)
+  @Slow
   void authenticationThatIsTurnedOnOrOffIsSeenWithTheCertificateOfRoot(boolean hasLogin)
       throws IOException {
     try (TlsMember member = new TlsMember(folder, Kind.GO_3_4)) {

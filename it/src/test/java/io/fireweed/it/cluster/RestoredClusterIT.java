@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
@@ -22,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// One snapshot restored for three members, whoever restores it and whoever starts on it, in any
 /// order: together they serve what was saved.
+@Slow
 class RestoredClusterIT {
   private static final int KEYS = 200;
 
@@ -46,7 +46,6 @@ class RestoredClusterIT {
 
   @ParameterizedTest
   @MethodSource("origins")
-  @GateCases(3)
   void membersOfOneSnapshotFindEachOther(Origin origin) {
     EtcdPrograms tool = origin.restorer().programs();
     List<Kind> kinds = origin.members();
@@ -81,7 +80,6 @@ class RestoredClusterIT {
   /// rows of the one that took its place.
   @ParameterizedTest
   @MethodSource("replaced")
-  @Slow
   void whoWasReplacedIsBackAfterARestoreForTheFounders(Kind lost, Kind first) {
     Path snapshot = temporary.resolve("replaced.db");
     ClusterPlan founders;

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A cluster of Go's etcd is replaced member by member, and back, while clients write.
+@Slow
 class RollingReplacementIT {
   private static final int WRITES = 50;
 
@@ -29,13 +30,13 @@ class RollingReplacementIT {
         List.of(Arguments.of(GO_3_5, GO_3_5)));
   }
 
-  /// The directory stays, another program starts on it. Only the slow tier goes the way back.
+  /// The directory stays, another program starts on it.
   @ParameterizedTest
   @MethodSource("pairs")
   void membersAreReplacedOnTheirDirectories(Kind etcd, Kind other) {
     replaceAll(
         etcd,
-        TestTier.cases(List.of(other), List.of(etcd)),
+        List.of(other, etcd),
         (cluster, next) -> {
           for (Member member : cluster.members()) {
             member.stop();
@@ -49,7 +50,6 @@ class RollingReplacementIT {
   /// The member is removed and an empty one added.
   @ParameterizedTest
   @MethodSource("pairs")
-  @Slow
   void membersAreReplacedByEmptyOnes(Kind etcd, Kind other) {
     replaceAll(
         etcd,

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.fireweed.it.served.Subject#members")
 class KilledMemberIT {
-  private static final int ROUNDS = TestTier.rounds(2, 30);
+  private static final int ROUNDS = TestTier.rounds(1, 30);
   private static final int ROUNDS_OF_A_MEMBER = 10;
 
   private final Subject subject;

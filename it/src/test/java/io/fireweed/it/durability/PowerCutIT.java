@@ -52,7 +52,7 @@ class PowerCutIT {
 
   private static int rounds(LoopDisk.Kind kind) {
     return switch (kind) {
-      case EXT4 -> TestTier.rounds(2, 20);
+      case EXT4 -> TestTier.rounds(1, 20);
       case XFS -> TestTier.rounds(2, 8);
       case EXT4_EACH_SECOND, EXT4_HARDLY_EVER -> TestTier.rounds(1, 8);
     };

@@ -2,9 +2,11 @@ package io.fireweed.it.hostile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.hostile.Tool.Said;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +21,10 @@ class SnapshotDamageTableTest {
   Path folder;
 
   static Stream<Damage> damages() {
-    return Stream.of(PageDamages.all(), RowDamages.all()).flatMap(List::stream);
+    List<Damage> all =
+        Stream.of(PageDamages.all(), RowDamages.all()).flatMap(List::stream).toList();
+    return IntStream.iterate(0, at -> at < all.size(), at -> at + TestTier.step(3, 1))
+        .mapToObj(all::get);
   }
 
   @Timeout(60)

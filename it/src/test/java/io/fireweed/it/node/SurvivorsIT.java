@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What survived counts first.
+@Slow
 class SurvivorsIT extends Scenarios {
   @Test
   void theThirdHoldsWritesNewerThanTheBackup() throws IOException {
@@ -40,7 +41,6 @@ class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void uncommittedWritesAreKeptAndListed() throws IOException {
     site.begin();
     site.lose(site.others(site.dieWithUncommitted("doubtful")));
@@ -50,7 +50,6 @@ class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void uncommittedWritesAreDroppedIfOneMachineIsToldSo() throws IOException {
     site.begin();
     site.lose(site.others(site.dieWithUncommitted("doubtful")));
@@ -65,7 +64,6 @@ class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aStaleLeadersTailLosesToALaterTerm() throws IOException {
     outliveALeader();
     site.recover();
@@ -74,7 +72,6 @@ class SurvivorsIT extends Scenarios {
 
   /// The db of 3.4 does not say its term.
   @Test
-  @Slow
   void aStaleLeadersTailLosesToADbWithoutItsLog() throws IOException {
     new LocalDisk().deleteTree(outliveALeader().walDir());
     assertThat(site.onEach(site.all(), "recover", 3)).contains("may have held more");
@@ -96,7 +93,6 @@ class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void anotherHistoryUnderTheSameIdsIsNotJoined() throws IOException {
     site.begin();
     Map<String, String> saved = Map.copyOf(site.acknowledged);
@@ -111,7 +107,6 @@ class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void membersThatStartedEmptyDoNotOutvoteTheSurvivor() throws IOException {
     loseAllButTheFirst();
     m1.kill();
@@ -124,7 +119,6 @@ class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aGoodLogMakesUpForADamagedDb() throws IOException {
     site.etcdFlags = "--snapshot-count 5";
     loseAllButTheFirst();
@@ -135,7 +129,6 @@ class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aDirectoryOfRubbishIsToldAndKept() throws IOException {
     site.begin();
     site.lose(m2, m3);
@@ -150,7 +143,6 @@ class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aSurvivorThatCompactedBeyondTheBackupCounts() throws IOException {
     site.begin();
     compactAndLoseTwo();
@@ -164,7 +156,6 @@ class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aSurvivorWithNoRowToCompareIsTheOperatorsToJudge() throws IOException {
     site.begin();
     List.of("base", "segment").forEach(site::write);
@@ -177,7 +168,6 @@ class SurvivorsIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aSharedBeginningDoesNotJoinAnotherHistory() throws IOException {
     site.begin();
     Map<String, String> saved = Map.copyOf(site.acknowledged);
@@ -211,7 +201,6 @@ class SurvivorsIT extends Scenarios {
 
   /// The directory that the first plan built is a billion revisions ahead, and has less.
   @Test
-  @Slow
   void anOldClusterThatRanAfterItsReportsIsRecoveredByTheNextPlan() throws IOException {
     site.begin();
     site.write("newer");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// server in our member's place.
 class SameAnswersIT {
   private static final int ROUNDS = TestTier.rounds(1, 3);
-  private static final int STEPS = Integer.getInteger("steps", TestTier.isSlow() ? 3_000 : 600);
+  private static final int STEPS = Integer.getInteger("steps", TestTier.isSlow() ? 3_000 : 300);
   private static final Subject JUDGED =
       Subject.valueOf(System.getProperty("judged", TestTier.isSlow() ? "OURS" : "EMBEDDED"));
 

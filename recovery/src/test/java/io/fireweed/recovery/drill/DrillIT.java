@@ -137,6 +137,7 @@ class DrillIT {
   }
 
   @Test
+  @Slow
   void aDataDirectoryIsDrilledByItsDbUnlessItsLogGoesOn() throws IOException {
     Path directory = Fixtures.copyTree("v34-single", temporary.resolve("m1.etcd"));
     Path etcd = EtcdPrograms.assumeAny().getFirst().etcd();

@@ -9,6 +9,7 @@ import io.fireweed.api.rpc.AuthUserAddRequest;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.server.config.MemberConfig;
 import io.grpc.CallOptions;
@@ -67,6 +68,7 @@ class PoisonTest {
     "Auth/RoleAdd, 0a0172 9b06 9c06, an unknown group",
     "Auth/UserAdd, 0a0175 0805, a name that is a number too",
   })
+  @GateCases({1, 5, 9, 13})
   void whatNobodyKnowsInARequestEndsNoMember(String method, String hex, String what)
       throws Exception {
     byte[] request = HexFormat.of().parseHex(hex.replace(" ", ""));

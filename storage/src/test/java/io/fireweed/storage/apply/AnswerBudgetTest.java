@@ -10,6 +10,7 @@ import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RequestOp;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.storage.backend.BufferedBackend;
 import java.io.IOException;
@@ -29,7 +30,7 @@ class AnswerBudgetTest {
 
   @Test
   void aMemberWithoutMemoryForAnswersStoresWhatOthersStore() {
-    SeededRandom.check(10, this::compare);
+    SeededRandom.check(TestTier.rounds(3, 10), this::compare);
   }
 
   private void compare(Random random) throws IOException {

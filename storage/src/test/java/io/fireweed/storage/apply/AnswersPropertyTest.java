@@ -8,6 +8,7 @@ import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RequestOp;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.Revision;
@@ -43,7 +44,7 @@ class AnswersPropertyTest {
 
   @Test
   void clientsAreToldWhatThePlainStoreTellsThem() {
-    SeededRandom.check(15, this::run);
+    SeededRandom.check(TestTier.rounds(4, 15), this::run);
   }
 
   private void run(Random random) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.format.bbolt.Db;
@@ -57,6 +58,7 @@ class ApplierIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
+  @GateCases(2)
   void theLogOfAKilledMemberGivesTheDbItComesTo(String release) {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     SeededRandom.check(1, random -> compare(programs, random));

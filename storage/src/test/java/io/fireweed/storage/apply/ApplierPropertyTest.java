@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.schema.EtcdBucket;
@@ -22,14 +23,14 @@ class ApplierPropertyTest {
 
   @Test
   void keysAndLeasesAreThoseOfThePlainStore() {
-    SeededRandom.check(20, random -> compare(random, "3.4.23", 400));
-    SeededRandom.check(20, random -> compare(random, "3.6.14", 400));
+    SeededRandom.check(TestTier.rounds(5, 20), random -> compare(random, "3.4.23", 400));
+    SeededRandom.check(TestTier.rounds(5, 20), random -> compare(random, "3.6.14", 400));
   }
 
   @Test
   void whereAReplayIsCutAndReopenedDoesNotShow() {
     SeededRandom.check(
-        3,
+        TestTier.rounds(1, 3),
         random -> {
           List<Entry> entries = compare(random, "3.5.30", 60);
           DbRows whole = DbRows.of(work.resolve("db"));

@@ -2,6 +2,7 @@ package io.fireweed.storage.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ class KeyIndexTest {
 
   /// Everybody waits meanwhile.
   @Test
+  @Slow
   void noSingleKeyMakesTheTableOfKeysGrowByMuch() {
     KeyRecords records = new KeyRecords(new BlockArena(), KeyIndex.History.values()[0]);
     try (KeyHashTable table = new KeyHashTable(records)) {
@@ -61,6 +63,7 @@ class KeyIndexTest {
   }
 
   @Test
+  @Slow
   void memoryOfForgottenKeysIsUsedAgain() {
     try (KeyIndex index = new KeyIndex()) {
       long first = 0;

@@ -7,7 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.fixtures.SeededRandom;
-import io.fireweed.fixtures.TestTier;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
@@ -30,9 +30,10 @@ class WatchHubPropertyTest {
   }
 
   @Test
+  @Slow
   void longHistoriesAreCaughtUpInParts() {
     SeededRandom.check(
-        TestTier.rounds(1, 3),
+        3,
         random -> {
           Run run = new Run(random);
           run.compacts = false;

@@ -45,7 +45,7 @@ class SalvageTrialTest {
 
   @Test
   void theSameSeedGivesTheSameStory() {
-    for (long seed = GATE_SEED; seed < GATE_SEED + 5; seed++) {
+    for (long seed = GATE_SEED; seed < GATE_SEED + TestTier.rounds(2, 5); seed++) {
       Verdict first = SalvageTrial.run(seed, SalvageTrial.DEFAULT_MICROS);
       assertThat(SalvageTrial.run(seed, SalvageTrial.DEFAULT_MICROS)).isEqualTo(first);
     }

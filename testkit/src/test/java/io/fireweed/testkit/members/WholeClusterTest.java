@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class WholeClusterTest {
   private static final long GATE_SEED = 20261222;
-  private static final int RUNS = TestTier.rounds(6, 100);
+  private static final int RUNS = TestTier.rounds(4, 100);
   private static final int CONTROL_RUNS = 8;
   private static final long MICROS = 10_000_000;
   private static final long SECOND = 1_000_000_000;

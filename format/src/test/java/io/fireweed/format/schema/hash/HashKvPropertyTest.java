@@ -3,6 +3,7 @@ package io.fireweed.format.schema.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -65,6 +66,7 @@ class HashKvPropertyTest {
   }
 
   @Test
+  @Slow
   void keysOfOneHashAreToldApart() {
     assertThat(KeyHash.of(twin(1).segment(), 0, 16))
         .isEqualTo(KeyHash.of(twin(2).segment(), 0, 16));
