@@ -7,9 +7,7 @@ import static io.fireweed.it.cluster.Kind.OURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
@@ -37,19 +35,19 @@ class BehindMemberIT {
 
   /// {@return who leads, and who was away}
   static List<List<Kind>> pairs() {
-    return TestTier.cases(
-        List.of(
-            List.of(OURS, OURS),
-            List.of(GO_3_5, OURS),
-            List.of(OURS, GO_3_5),
-            List.of(GO_3_7, OURS),
-            List.of(OURS, GO_3_7)),
-        List.of(List.of(OURS, GO_3_4), List.of(GO_3_4, OURS), List.of(GO_3_5, GO_3_5)));
+    return List.of(
+        List.of(OURS, OURS),
+        List.of(GO_3_5, OURS),
+        List.of(OURS, GO_3_5),
+        List.of(GO_3_7, OURS),
+        List.of(OURS, GO_3_7),
+        List.of(OURS, GO_3_4),
+        List.of(GO_3_4, OURS),
+        List.of(GO_3_5, GO_3_5));
   }
 
   @ParameterizedTest
   @MethodSource("pairs")
-  @GateCases(2)
   void whoWasAwayAndWhoIsNewComeBySnapshot(List<Kind> pair) {
     Kind sender = pair.getFirst();
     Kind receiver = pair.getLast();

@@ -8,7 +8,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewCluster;
@@ -57,7 +56,7 @@ class DiscoveryIT {
   }
 
   static List<Kind> partners() {
-    return TestTier.cases(List.of(Kind.GO_3_5), List.of(Kind.GO_3_4));
+    return List.of(Kind.GO_3_5, Kind.GO_3_4);
   }
 
   @ParameterizedTest

@@ -68,7 +68,6 @@ class DowngradeIT {
   }
 
   @Test
-  @Slow
   void theFlagRaisesTheVersionAgainAfterADowngrade() {
     try (Cluster cluster = Cluster.found(temporary, List.of(OURS, OURS, OURS))) {
       Member first = cluster.members().getFirst();

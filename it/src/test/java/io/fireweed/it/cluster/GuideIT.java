@@ -9,7 +9,6 @@ import io.fireweed.client.RangeQuery;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +68,7 @@ class GuideIT {
   @TempDir Path temporary;
 
   static List<Kind> kinds() {
-    return TestTier.cases(List.of(Kind.OURS), List.of(Kind.GO_3_5));
+    return List.of(Kind.OURS, Kind.GO_3_5);
   }
 
   @ParameterizedTest

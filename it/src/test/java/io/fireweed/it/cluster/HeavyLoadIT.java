@@ -32,7 +32,7 @@ class HeavyLoadIT {
   private static final int CLIENTS = 24;
   private static final int KEYS = 2000;
   private static final int COMPACT_AFTER = 20_000;
-  private static final long MINUTES = Long.getLong("minutes", TestTier.rounds(1, 10));
+  private static final long MINUTES = Long.getLong("minutes", TestTier.rounds(10));
   private static final int BIG_VALUE = 1 << 20;
   private static final int BIG_VALUES = 1100;
 

@@ -114,7 +114,6 @@ class LostDirectoryIT {
   }
 
   @Test
-  @Slow
   void aRestoredMemberNamesTheOldOneThatStillRuns() throws IOException {
     try (Cluster cluster =
         Cluster.found(temporary, List.of(Kind.GO_3_4, Kind.GO_3_4, Kind.GO_3_4))) {

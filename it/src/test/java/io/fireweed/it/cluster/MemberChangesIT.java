@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import java.nio.file.Path;
@@ -22,10 +21,12 @@ class MemberChangesIT {
   @TempDir Path temporary;
 
   static List<List<Kind>> splits() {
-    return TestTier.cases(
-        List.of(
-            List.of(OURS, OURS, OURS), List.of(OURS, GO_3_7, GO_3_7), List.of(GO_3_7, OURS, OURS)),
-        List.of(List.of(OURS, GO_3_5, GO_3_5), List.of(GO_3_5, GO_3_5, GO_3_5)));
+    return List.of(
+        List.of(OURS, OURS, OURS),
+        List.of(OURS, GO_3_7, GO_3_7),
+        List.of(GO_3_7, OURS, OURS),
+        List.of(OURS, GO_3_5, GO_3_5),
+        List.of(GO_3_5, GO_3_5, GO_3_5));
   }
 
   @ParameterizedTest

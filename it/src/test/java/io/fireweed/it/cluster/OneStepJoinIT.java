@@ -11,7 +11,6 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.fixtures.TestTier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,9 +31,10 @@ class OneStepJoinIT {
   @TempDir Path work;
 
   static List<List<Kind>> pairs() {
-    return TestTier.cases(
-        List.of(List.of(Kind.GO_3_5, Kind.GO_3_5)),
-        List.of(List.of(Kind.OURS, Kind.OURS), List.of(Kind.GO_3_4, Kind.OURS)));
+    return List.of(
+        List.of(Kind.GO_3_5, Kind.GO_3_5),
+        List.of(Kind.OURS, Kind.OURS),
+        List.of(Kind.GO_3_4, Kind.OURS));
   }
 
   @ParameterizedTest

@@ -8,7 +8,6 @@ import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.fixtures.TestTier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,17 +30,15 @@ class RestoredClusterIT {
   record Origin(Kind restorer, List<Kind> members) {}
 
   static List<Origin> origins() {
-    return TestTier.cases(
-        List.of(
-            new Origin(Kind.OURS, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
-            new Origin(Kind.OURS, List.of(Kind.GO_3_4, Kind.GO_3_4, Kind.GO_3_4)),
-            new Origin(Kind.GO_3_5, List.of(Kind.OURS, Kind.GO_3_5, Kind.OURS)),
-            new Origin(Kind.OURS, List.of(Kind.OURS, Kind.GO_3_7, Kind.OURS)),
-            new Origin(Kind.GO_3_7, List.of(Kind.GO_3_7, Kind.GO_3_7, Kind.OURS))),
-        List.of(
-            new Origin(Kind.GO_3_4, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
-            new Origin(Kind.GO_3_5, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
-            new Origin(Kind.OURS, List.of(Kind.GO_3_5, Kind.GO_3_5, Kind.GO_3_5))));
+    return List.of(
+        new Origin(Kind.OURS, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
+        new Origin(Kind.OURS, List.of(Kind.GO_3_4, Kind.GO_3_4, Kind.GO_3_4)),
+        new Origin(Kind.GO_3_5, List.of(Kind.OURS, Kind.GO_3_5, Kind.OURS)),
+        new Origin(Kind.OURS, List.of(Kind.OURS, Kind.GO_3_7, Kind.OURS)),
+        new Origin(Kind.GO_3_7, List.of(Kind.GO_3_7, Kind.GO_3_7, Kind.OURS)),
+        new Origin(Kind.GO_3_4, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
+        new Origin(Kind.GO_3_5, List.of(Kind.OURS, Kind.OURS, Kind.OURS)),
+        new Origin(Kind.OURS, List.of(Kind.GO_3_5, Kind.GO_3_5, Kind.GO_3_5)));
   }
 
   @ParameterizedTest
@@ -70,9 +67,10 @@ class RestoredClusterIT {
   }
 
   static List<Arguments> replaced() {
-    return TestTier.cases(
-        List.of(Arguments.of(Kind.GO_3_4, Kind.OURS), Arguments.of(Kind.GO_3_4, Kind.GO_3_4)),
-        List.of(Arguments.of(Kind.GO_3_5, Kind.GO_3_4)));
+    return List.of(
+        Arguments.of(Kind.GO_3_4, Kind.OURS),
+        Arguments.of(Kind.GO_3_4, Kind.GO_3_4),
+        Arguments.of(Kind.GO_3_5, Kind.GO_3_4));
   }
 
   /// The founding URLs and token give the member that was replaced its id again, and etcd 3.4

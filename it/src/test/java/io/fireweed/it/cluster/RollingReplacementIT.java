@@ -5,7 +5,6 @@ import static io.fireweed.it.cluster.Kind.GO_3_7;
 import static io.fireweed.it.cluster.Kind.OURS;
 
 import io.fireweed.fixtures.Slow;
-import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.history.History;
 import io.fireweed.it.history.Verdict;
 import java.nio.file.Path;
@@ -25,9 +24,8 @@ class RollingReplacementIT {
 
   /// {@return whose cluster it is, and by whom it is replaced}
   static List<Arguments> pairs() {
-    return TestTier.cases(
-        List.of(Arguments.of(GO_3_5, OURS), Arguments.of(GO_3_7, OURS)),
-        List.of(Arguments.of(GO_3_5, GO_3_5)));
+    return List.of(
+        Arguments.of(GO_3_5, OURS), Arguments.of(GO_3_7, OURS), Arguments.of(GO_3_5, GO_3_5));
   }
 
   /// The directory stays, another program starts on it.

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
@@ -59,7 +58,6 @@ class RecoveryGuideIT {
 
   @ParameterizedTest
   @CsvSource({"3.4, etcdctl", "3.4, etcdutl", "3.5, etcdctl", "3.5, etcdutl"})
-  @GateCases(4)
   void threeMembersServeTheKeyspaceOfTheLostOne(String release, String tool) throws IOException {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     State lost = saveSnapshot(programs);

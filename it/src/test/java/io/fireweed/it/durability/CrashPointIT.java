@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.fireweed.it.served.Subject#memberProcesses")
 class CrashPointIT {
-  private static final int POINTS = TestTier.rounds(1, 6);
+  private static final int POINTS = TestTier.rounds(6);
   private static final int FAILURES = TestTier.rounds(1, 10);
 
   private static final Duration READY_LIMIT = Duration.ofMinutes(3);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow
 class DamagedLogIT {
   private static final int SECTOR = 512;
-  private static final int ROUNDS = TestTier.rounds(2, 20);
+  private static final int ROUNDS = TestTier.rounds(20);
   private static final int WRITES = 400;
 
   @TempDir Path temporary;

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A running member whose disk starts to answer otherwise than with success.
 @Slow
 class DisturbedDiskIT {
-  private static final int ROUNDS = TestTier.rounds(1, 4);
+  private static final int ROUNDS = TestTier.rounds(4);
   private static final int OPEN_FILES_MAX = 300;
   private static final String FIRST_SEGMENT = "member/wal/0000000000000000-0000000000000000.wal";
 

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.RealEtcd;
-import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.served.Client;
@@ -18,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,12 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A member killed in the middle of a snapshot, a new segment, a compaction, a defrag, or while it
-/// comes up: at each call that changes the disk there, or at some with no `-Dslow=true`.
+/// comes up: at the first calls of each kind that changes the disk there; with `-Dtimes=4` at all.
 @Slow
 class InnerCrashPointIT {
-  private static final int DRAWN = 2;
-  private static final int DRAWN_AT_MOST = 5;
-  private static final int POINTS_MAX = 60;
+  private static final int POINTS_MAX = TestTier.rounds(15);
   private static final Duration READY_LIMIT = Duration.ofMinutes(3);
 
   @TempDir Path temporary;
@@ -43,39 +39,23 @@ class InnerCrashPointIT {
 
   @ParameterizedTest
   @EnumSource
-  void ofAPhaseLosesNothing(Phase phase) {
-    SeededRandom.check(
-        1,
-        random -> {
-          int reached = 0;
-          if (TestTier.isSlow()) {
-            for (String call : phase.calls()) {
-              reached += all(phase, call);
-            }
-          } else {
-            for (int i = 0; i < DRAWN; i++) {
-              String call = phase.calls().get(random.nextInt(phase.calls().size()));
-              int at = 1 + random.nextInt(DRAWN_AT_MOST);
-              reached += points(phase, call, at, at);
-            }
-          }
-          System.out.printf("InnerCrashPointIT: %s: killed at %d points%n", phase, reached);
-        });
-  }
-
-  private int all(Phase phase, String call) throws Exception {
-    return points(phase, call, 1, POINTS_MAX);
+  void ofAPhaseLosesNothing(Phase phase) throws Exception {
+    int reached = 0;
+    for (String call : phase.calls()) {
+      reached += points(phase, call);
+    }
+    System.out.printf("InnerCrashPointIT: %s: killed at %d points%n", phase, reached);
   }
 
   /// One member, killed at one point after the other until the phase has no more of them.
   ///
   /// @return how often it was killed
-  private int points(Phase phase, String call, int first, int last) throws Exception {
+  private int points(Phase phase, String call) throws Exception {
     Path folder = Files.createTempDirectory(temporary, "phase");
     Ledger ledger = new Ledger();
     try (Server server = Subject.OURS.start(folder.resolve("m1"), phase.flags())) {
       int killed = 0;
-      for (int at = first; at <= last; at++) {
+      for (int at = 1; at <= POINTS_MAX; at++) {
         boolean reached = act(server, phase, ledger, call, "signal=KILL:when=" + at, folder);
         server.kill();
         server.restart();
@@ -117,19 +97,13 @@ class InnerCrashPointIT {
 
   /// Coming up repairs, cuts and creates: that may be interrupted as well, again and again.
   @Test
-  void ofAStartLosesNothing() {
-    SeededRandom.check(
-        1,
-        random -> {
-          List<String> calls = List.of("fdatasync", "fsync", "pwrite64", "ftruncate");
-          int drawn = random.nextInt(calls.size());
-          for (String call : TestTier.isSlow() ? calls : List.of(calls.get(drawn))) {
-            starts(random, call);
-          }
-        });
+  void ofAStartLosesNothing() throws Exception {
+    for (String call : List.of("fdatasync", "fsync", "pwrite64", "ftruncate")) {
+      starts(call);
+    }
   }
 
-  private void starts(Random random, String call) throws Exception {
+  private void starts(String call) throws Exception {
     Path folder = Files.createTempDirectory(temporary, "start");
     Path data = folder.resolve("m1");
     Ledger ledger = new Ledger();
@@ -139,9 +113,8 @@ class InnerCrashPointIT {
       Phase.SNAPSHOT.act(client, ledger);
       server.kill();
     }
-    int first = TestTier.isSlow() ? 1 : 1 + random.nextInt(DRAWN_AT_MOST);
-    int last = TestTier.isSlow() ? POINTS_MAX : first;
-    for (int at = first; at <= last; at++) {
+
+    for (int at = 1; at <= POINTS_MAX; at++) {
       boolean reached;
       try (RealEtcd traced =
           RealEtcd.launch(

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// the lead to: calls wait or time out, nothing is lost, and it goes on when the disk does.
 @Slow
 class SlowDiskIT {
-  private static final int LIFE_MILLIS = TestTier.rounds(3_000, 20_000);
+  private static final int LIFE_MILLIS = TestTier.rounds(20_000);
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir Path temporary;

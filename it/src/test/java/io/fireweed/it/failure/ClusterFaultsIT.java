@@ -15,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/// A little of the table in every check, and with `-Dslow=true` every variant of every row.
+/// Two rounds of every row of the table; with `-Dtimes=3` every variant of every row.
 @Slow
 class ClusterFaultsIT {
   private static final int ONLY_LATE = 3;
@@ -47,15 +47,10 @@ class ClusterFaultsIT {
             OwnJvm.classPath(),
             ClusterFaults.class.getName(),
             "--jobs",
-            "1"));
-    boolean isSlow = TestTier.isSlow();
-    command.addAll(
-        isSlow
-            ? List.of("--rounds", "6")
-            : List.of(
-                "--rounds", "1", "--members", "ours", "leader-frozen", "control-serializable"));
-
-    ProgramRun run = ProgramRun.of(command, Map.of(), Duration.ofMinutes(isSlow ? 170 : 9));
+            "2",
+            "--rounds",
+            Integer.toString(TestTier.rounds(2))));
+    ProgramRun run = ProgramRun.of(command, Map.of(), Duration.ofMinutes(170));
 
     assertThat(run.exitCode()).as("%s%s", run.out(), run.err()).isIn(0, ONLY_LATE);
     assertThat(run.out())

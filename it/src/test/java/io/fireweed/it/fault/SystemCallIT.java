@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Every system call by which a program changes the disk, failing or being its last.
 class SystemCallIT {
-  private static final int SAMPLED = 3;
+  private static final int SAMPLED = TestTier.rounds(3, 25);
 
   /// The input of a salvage: what cannot be read there is a finding, and no failure.
   private static final String DEAD = "dead";
@@ -163,9 +163,7 @@ class SystemCallIT {
   }
 
   private static List<Point> drawn(List<Point> points, Random random) {
-    if (TestTier.isSlow()) {
-      return points;
-    }
+
     List<Point> shuffled = new ArrayList<>(points);
     Collections.shuffle(shuffled, random);
     return shuffled.subList(0, Math.min(SAMPLED, shuffled.size()));

@@ -8,7 +8,8 @@
 /// time and memory, nothing left behind, inputs unchanged. Only content that is well-formed in
 /// every way its bytes can show may be called good.
 ///
-/// With `-Dslow=true` (`./dev check --slow`) samples become every case there is.
+/// With `-Dslow=true` (`./dev check --slow`) samples become every case there is, but for
+/// [HostileFlipTest], which needs `-Dtimes=16` for that.
 @NullMarked
 package io.fireweed.it.hostile;
 
