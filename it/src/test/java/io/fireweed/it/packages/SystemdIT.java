@@ -55,7 +55,7 @@ class SystemdIT {
 
       machine.run("systemctl stop etcd; cd /var/lib/etcd; mv default new; mv old default");
       assertThat(machine.run("! systemctl start etcd && journalctl -u fireweed-guard"))
-          .contains("fireweed node join");
+          .contains("has replaced");
       machine.run("systemctl mask fireweed-guard; systemctl start etcd");
     }
   }
