@@ -44,6 +44,14 @@ final class Accounts {
     return "lists:" + digest(all, member, keys, Integer.MAX_VALUE);
   }
 
+  /// {@return the auth revision of this moment, if `known` shows that the cluster may be asked}
+  static Optional<Long> findRevision(String known, AnsweringMember member) {
+    return isOfLists(known)
+        ? Optional.empty()
+        : Optional.of(
+            member.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()).getAuthRevision());
+  }
+
   /// {@return a digest of the lists, where `accounts` is only a revision}
   ///
   /// A cluster that was put back from a copy reaches the same revision with other changes.

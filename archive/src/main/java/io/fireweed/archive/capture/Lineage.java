@@ -25,6 +25,7 @@ final class Lineage {
   private final Ends ends;
   private final Continuity continuity;
   private final TakenSnapshot taken;
+  private final Optional<Long> authRevision;
   private final boolean isParentAdopted;
   private final List<Problem> problems = new ArrayList<>();
   private final List<String> agrees = new ArrayList<>();
@@ -35,8 +36,15 @@ final class Lineage {
 
   /// @param continuity with a reading that was taken after the catalog
   /// @param taken the first base
+  /// @param authRevision read after the catalog too
   /// @param isParentAdopted whether a clone of this machine may have written its head
-  Lineage(Ends ends, Continuity continuity, TakenSnapshot taken, boolean isParentAdopted) {
+  Lineage(
+      Ends ends,
+      Continuity continuity,
+      TakenSnapshot taken,
+      Optional<Long> authRevision,
+      boolean isParentAdopted) {
+    this.authRevision = authRevision;
     this.isParentAdopted = isParentAdopted;
     this.taken = taken;
     this.ends = ends;
@@ -126,6 +134,7 @@ final class Lineage {
     boolean isOther =
         contradicts.containsKey(folder.id())
             || folder.knownRevision() > now.revision()
+            || Rivals.hasNewerUsers(folder, authRevision)
             || folder.findClusterId().filter(id -> id != now.member().clusterId()).isPresent();
     Optional<Head> head = ends.findHead(folder);
     Optional<Boolean> isSame =

@@ -89,7 +89,12 @@ final class Rivals {
     Head head = run.writer().head();
     Catalog catalog = run.readCatalog();
     long revision = member.revision();
-    if (catalog.folders().stream().allMatch(folder -> folder.knownRevision() <= revision)) {
+    Optional<Long> users = Accounts.findRevision(head.accountsSeen(), member);
+    List<Folder> ahead =
+        catalog.folders().stream()
+            .filter(folder -> folder.knownRevision() > revision || hasNewerUsers(folder, users))
+            .toList();
+    if (ahead.isEmpty()) {
       return Optional.empty();
     }
     Lines lines = new Lines(catalog);
@@ -104,15 +109,24 @@ final class Rivals {
         recorded.add(folder.id());
       }
     }
-    return catalog.folders().stream()
+    return ahead.stream()
         .filter(folder -> folder.head().isPresent() || folder.findNewest().isPresent())
-        .filter(folder -> folder.knownRevision() > revision)
         .filter(folder -> !recorded.contains(folder.id()) && !lines.isReplaced(folder))
         .findFirst()
         .map(
             folder ->
-                "%s stood at revision %d after history %s had saved %d"
-                    .formatted(cause, revision, folder.id(), folder.knownRevision()));
+                folder.knownRevision() > revision
+                    ? "%s stood at revision %d after history %s had saved %d"
+                        .formatted(cause, revision, folder.id(), folder.knownRevision())
+                    : "%s lacked changes of users or roles that history %s had saved"
+                        .formatted(cause, folder.id()));
+  }
+
+  /// @param authRevision the cluster's, read after the folder was
+  static boolean hasNewerUsers(Folder folder, Optional<Long> authRevision) {
+    return authRevision
+        .flatMap(now -> folder.head().flatMap(Head::findAuthRevision).filter(saved -> saved > now))
+        .isPresent();
   }
 
   /// Forgets those of the head that are gone, and tells of the others.

@@ -207,6 +207,7 @@ final class Snapshotting {
               others,
               new Continuity(run.keys(), Reading.take(now.member(), run.clock())),
               taken,
+              Accounts.findRevision(present.staleness().accounts(), now.member()),
               writer.isHeadAdopted());
       begun =
           Optional.of(

@@ -197,6 +197,34 @@ class HistoriesIT {
     }
   }
 
+  @Test
+  @Slow
+  void cloneThatDiffersOnlyInItsUsersIsRecordedWithTheNextWitness() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      Saver ofClone = new Saver(folder, site.urls());
+      ofClone.id = "clone";
+      write(site, "a");
+      saver.backup();
+      site.close();
+      Path disk = site.member(0).directory();
+      ProgramRun.of(List.of("cp", "-a", disk.toString(), disk + ".real"), Map.of(), Member.PATIENCE)
+          .requireSuccess();
+      site.start();
+      site.etcdctl("user add tester:secret");
+      String clone = ofClone.backup().history();
+      site.lose();
+      Files.move(Path.of(disk + ".real"), disk);
+      site.start();
+
+      assertThat(saver.whenWitnessIsDue().backup().problems())
+          .singleElement()
+          .asString()
+          .contains(clone);
+      assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
+    }
+  }
+
   /// Without the work directory the old rows tell: those of a base, or of a segment.
   @ParameterizedTest
   @CsvSource({"xyxy!, false, ''", "xycd!, true, ''", "xycd!, true, a", "xycd, true, ''"})
