@@ -42,7 +42,7 @@
     <!-- The gate's tests are over before the second compiler has earned what it takes. -->
     <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m</test.jvm.args>
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- Most tests wait for processes and disks, so two classes of a module run at a time. -->
+    <!-- Two classes of a module run at a time; one where a second JVM would cost more than it saves. -->
     <test.forks>2</test.forks>
     <test.limit>10 m</test.limit>
     <test.fork.seconds>4200</test.fork.seconds>

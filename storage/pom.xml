@@ -10,6 +10,9 @@
   <packaging>jar</packaging>
   <name>fireweed-storage</name>
   <description>The deterministic state machine: MVCC, leases, auth, membership, the Applier</description>
+  <properties>
+    <test.forks>1</test.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.fireweed</groupId>

@@ -15,8 +15,8 @@ import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
@@ -44,7 +44,7 @@ class EtcdClientIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
-  @GateCases(1)
+  @Slow
   void keysComeBackAtTheRevisionAsked(String release) {
     try (RealEtcd etcd = start(release);
         EtcdClient client = EtcdClient.open(ClientOptions.of(etcd.clientUrl()))) {

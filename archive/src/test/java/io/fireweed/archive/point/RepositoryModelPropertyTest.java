@@ -56,7 +56,7 @@ class RepositoryModelPropertyTest {
   @Test
   void noPointIsOfAnotherLineAndMonitoringKnowsIt() {
     SeededRandom.check(
-        TestTier.rounds(150, 2_000),
+        TestTier.rounds(75, 2_000),
         random -> {
           Path scratch = Files.createTempDirectory(folder, "seed");
           Story story = new Story(random, scratch);

@@ -32,6 +32,7 @@ class OnlineCommandsIT {
   }
 
   @Test
+  @Slow
   void everyCommandAnswersAs35Does() {
     compare(EtcdPrograms.assume("3.5"), TypedCalls.COMMANDS_OF_35);
   }

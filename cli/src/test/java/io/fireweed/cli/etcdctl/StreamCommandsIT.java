@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands that go on until they are ended, beside Go's on the same real etcd.
+@Slow
 class StreamCommandsIT {
   private static final Duration LIMIT = Duration.ofSeconds(40);
 
   @TempDir Path temporary;
 
   @Test
-  @Slow
   void aWatchTellsThePastAs34Does() {
     compareWatches(EtcdPrograms.assume("3.4"));
   }
@@ -74,7 +74,6 @@ class StreamCommandsIT {
   }
 
   @Test
-  @Slow
   void aDialogueWatchesWhatIsTyped() throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume("3.5");
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"))) {
@@ -98,7 +97,6 @@ class StreamCommandsIT {
   }
 
   @Test
-  @Slow
   void aWatchOutlivesTheMemberItAsked() {
     EtcdPrograms programs = EtcdPrograms.assume("3.5");
     try (EtcdCluster cluster = EtcdCluster.start(programs, ClusterPlan.of(3), temporary)) {
@@ -131,7 +129,6 @@ class StreamCommandsIT {
   }
 
   @Test
-  @Slow
   void locksOfBothToolsExcludeEachOther() throws InterruptedException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getLast();
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"))) {
@@ -169,7 +166,6 @@ class StreamCommandsIT {
   }
 
   @Test
-  @Slow
   void leadersOfBothToolsSeeEachOther() throws InterruptedException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getLast();
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"));
@@ -199,7 +195,6 @@ class StreamCommandsIT {
   }
 
   @Test
-  @Slow
   void aLeaseIsKeptAliveUntilItIsRevoked() throws InterruptedException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"))) {
@@ -216,7 +211,6 @@ class StreamCommandsIT {
   }
 
   @Test
-  @Slow
   void aMirrorFollowsItsSource() throws IOException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getLast();
     try (RealEtcd source = RealEtcd.start(programs, temporary.resolve("source"));
@@ -240,7 +234,6 @@ class StreamCommandsIT {
   }
 
   @Test
-  @Slow
   void wordsThatAreNotUtf8ReachTheMember() throws InterruptedException {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     try (RealEtcd etcd = RealEtcd.start(programs, temporary.resolve("m"))) {

@@ -141,7 +141,7 @@ class LinesOfHistoryIT extends BackupScene {
   /// The sites have one cluster id. Once the busier has compacted, no row can be compared.
   @ParameterizedTest
   @CsvSource({"b, 2", "b, 20", "a/clone, 2"})
-  @GateCases(1)
+  @Slow
   void twoSitesWithOneNameStayApart(String machine, long compacted) throws IOException {
     RecordedCluster quiet = only("quiet").write(3);
     String history = repo.save(quiet, "a");

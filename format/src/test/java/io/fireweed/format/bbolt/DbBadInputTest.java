@@ -28,7 +28,7 @@ class DbBadInputTest {
   void everyFlippedByteEndsInSuccessOrAFault() throws IOException {
     byte[] image = image(FreelistStorage.STORED);
     int refused = 0;
-    int step = TestTier.step(7, 1);
+    int step = TestTier.step(17, 1);
     for (int i = 0; i < image.length; i += step) {
       image[i] ^= (byte) 0xff;
       refused += isRefused(image) ? 1 : 0;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Go's bbolt, inside etcd's programs, and ours on the same files and on the same locks.
+@Slow
 class GoBboltIT {
   private static final Bytes KEY_BUCKET = Bytes.ofUtf8("key");
   private static final int BATCH = 500;
@@ -39,7 +40,6 @@ class GoBboltIT {
   }
 
   @Test
-  @Slow
   void etcdServesWhatItWroteAfterWeRewroteEveryPage() throws IOException {
     for (EtcdPrograms programs : EtcdPrograms.assumeAny()) {
       Path data = directory.resolve("rewritten-" + programs.version());
@@ -204,7 +204,6 @@ class GoBboltIT {
 
   /// Each takes ten seconds to say that it waits: without `-Dslow=true` only the newest is asked.
   @Test
-  @Slow
   void etcdWaitsUntilWeCloseTheDb() throws Exception {
     List<EtcdPrograms> installed = EtcdPrograms.assumeAny();
     int first = TestTier.isSlow() ? 0 : installed.size() - 1;

@@ -45,7 +45,7 @@ class SnapshotDamageTest {
     Assertions.assertTimeout(
         LIMIT,
         () -> {
-          for (int at = 0; at < image.length; at += TestTier.step(11, 1)) {
+          for (int at = 0; at < image.length; at += TestTier.step(31, 1)) {
             for (int mask : new int[] {0x01, 0x80, 0xff}) {
               byte[] damaged = image.clone();
               damaged[at] ^= (byte) mask;

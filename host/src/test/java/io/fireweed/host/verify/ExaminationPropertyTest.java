@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The quick look and the thorough one agree, on what etcd wrote and on what somebody has changed.
 class ExaminationPropertyTest {
-  private static final int ROUNDS = TestTier.rounds(80, 400);
+  private static final int ROUNDS = TestTier.rounds(40, 400);
   private static final List<String> DBS =
       List.of(
           "v34-single/member/snap/db",

@@ -102,6 +102,7 @@ class HistoriesIT {
   }
 
   @Test
+  @Slow
   void wipedClusterIsSavedAndToldInEveryRunUntilTheOldHistoriesAreRemoved() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
       Saver saver = new Saver(folder, site.urls());

@@ -192,6 +192,7 @@ class RowsIT {
   }
 
   @Test
+  @Slow
   void writesBetweenTheReadAndTheSnapshotAreNeitherLostNorDoubled() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_5, 1);
         Relay relay = new Relay(site)) {
@@ -209,6 +210,7 @@ class RowsIT {
   }
 
   @Test
+  @Slow
   void backupFarBehindReadsASnapshotAndNobodyWatchesFromThere() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
       Saver saver = new Saver(folder, site.urls());

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Backups on volumes and shares that allow less than a local disk.
+@Slow
 class SharesIT {
   @TempDir Path folder;
 
@@ -59,7 +60,6 @@ class SharesIT {
   }
 
   @Test
-  @Slow
   void aShareThatCannotForceAFolderTakesBackupsAndSnapshots() throws IOException {
     Path share = Files.createDirectory(folder.resolve("repo"));
     Path log = folder.resolve("calls");

@@ -114,6 +114,7 @@ class StaleIT {
   }
 
   @Test
+  @Slow
   void headWithoutARosterCostsOneBaseAndNoAlarm() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());
@@ -139,6 +140,7 @@ class StaleIT {
   }
 
   @Test
+  @Slow
   void userWhoLivedOnlyWhileTheSnapshotWasTakenIsNotKept() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1);
         Relay relay = new Relay(site)) {

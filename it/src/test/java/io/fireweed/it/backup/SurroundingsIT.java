@@ -12,6 +12,7 @@ import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.GateCases;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.MemberId;
@@ -56,6 +57,7 @@ class SurroundingsIT {
   }
 
   @Test
+  @Slow
   void leaseThatRanOutSinceCostsNoRevisionAndRunsOutAgainAfterARestore() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1);
         Relay relay = new Relay(site)) {

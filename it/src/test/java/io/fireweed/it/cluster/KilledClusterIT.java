@@ -44,7 +44,7 @@ class KilledClusterIT {
 
   @ParameterizedTest
   @MethodSource("splits")
-  @GateCases(2)
+  @GateCases(3)
   void clusterKeepsWhatItAcknowledged(List<Kind> kinds) {
     SeededRandom.check(1, random -> live(kinds, random));
   }

@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Our member, in this process, on the directories that `fireweed node` writes.
+@Slow
 class RecoveredMemberIT {
   private static final Disk DISK = new LocalDisk();
 
@@ -113,7 +114,6 @@ class RecoveredMemberIT {
   }
 
   @Test
-  @Slow
   void bothKindsOfJoinerFollowALeaderThatTheyDoNotKnowButOnlyOnce() throws Exception {
     build(0, founderId(0), "hello", "m1");
     open(0);
@@ -149,7 +149,6 @@ class RecoveredMemberIT {
   }
 
   @Test
-  @Slow
   void membersThatDifferStayUnreadyUntilTheMarkIsDeleted() throws Exception {
     founders = founders(2);
     build(0, founderId(0), "hello", "m1", "m2");
@@ -176,7 +175,6 @@ class RecoveredMemberIT {
   }
 
   @Test
-  @Slow
   void doctorAndSalvagePassOverWhatARecoveryLeaves() throws IOException {
     build(0, founderId(0), "hello", "m1");
     for (String verb : List.of("doctor", "salvage --output=" + work.resolve("out.db"))) {

@@ -19,9 +19,12 @@ import io.grpc.protobuf.ProtoUtils;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Transactions: comparisons, what their operations see of each other, what is refused.
-@EverySubject
+@ParameterizedClass(name = "{0}")
+@MethodSource("io.fireweed.it.served.Subject#allWithOneEtcd")
 class TransactionsIT extends SharedServer {
   private static final int OPS_MAX = 128;
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Fixtures;
-import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Subject;
@@ -28,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `fireweed drill` as a process: what it prints, how it ends, what it leaves.
+@Slow
 class DrillCommandIT {
   private static final Duration RUN_LIMIT = Duration.ofMinutes(4);
   private static final int INTERRUPTED = 143;
@@ -58,7 +58,6 @@ class DrillCommandIT {
   }
 
   @Test
-  @Slow
   void withoutEtcdTheFilesAreProvenAndTheRestIsSaidToBeSkipped() throws IOException {
     ProgramRun run = ProgramRun.of(command(), Map.of("PATH", ""), RUN_LIMIT);
     assertThat(run.exitCode()).as("%s", run).isZero();
@@ -71,7 +70,6 @@ class DrillCommandIT {
   }
 
   @Test
-  @Slow
   void withoutAnythingElseOurOwnMembersAreLostAndBroughtBack() throws IOException {
     Path etcd = Subject.OURS.programs().etcd();
     List<String> command = new ArrayList<>(command("--load=1s"));
@@ -90,7 +88,6 @@ class DrillCommandIT {
   }
 
   @Test
-  @Slow
   void jsonTellsEveryStep() {
     ProgramRun run = drill("--etcd=none", "-w", "json");
     assertThat(run.exitCode()).as("%s", run).isZero();
@@ -106,7 +103,6 @@ class DrillCommandIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
-  @GateCases(2)
   void withEtcdEverythingIsProven(String release) throws IOException {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     ProgramRun run = drill("--etcd=" + programs.etcd(), "--load=1s");
@@ -119,7 +115,6 @@ class DrillCommandIT {
   }
 
   @Test
-  @Slow
   void whatIsKeptCanBeUsed() throws IOException {
     ProgramRun run = drill("--etcd=none", "--keep");
     assertThat(run.exitCode()).as("%s", run).isZero();
@@ -149,7 +144,6 @@ class DrillCommandIT {
   }
 
   @Test
-  @Slow
   void whatIsNotThereIsNotFound() throws IOException {
     for (String word : List.of("no-such-file.db", "--etcd=/no/such/etcd")) {
       ProgramRun run = drill(word);
@@ -162,7 +156,6 @@ class DrillCommandIT {
   }
 
   @Test
-  @Slow
   void aFullDiskLeavesNothing() throws IOException {
     ProgramRun mount =
         ProgramRun.of(
@@ -183,7 +176,6 @@ class DrillCommandIT {
   /// The moment is that in which the members have been started, and others around it.
   @ParameterizedTest
   @ValueSource(longs = {-400, -100, 0, 100, 300, 1000})
-  @Slow
   void anInterruptedDrillLeavesNoProcessAndNoDirectory(long millisAfterStart) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     List<String> command = command("--etcd=" + programs.etcd());
@@ -211,7 +203,6 @@ class DrillCommandIT {
   }
 
   @Test
-  @Slow
   void aKilledDrillLeavesNoProcess() throws Exception {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     Process process =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,8 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A salvage killed at random moments.
+@Slow
 class KilledSalvageIT {
-  private static final int KILLS = TestTier.rounds(1, 40);
+  private static final int KILLS = TestTier.rounds(40);
 
   @TempDir Path temporary;
 

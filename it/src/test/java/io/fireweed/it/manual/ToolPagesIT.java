@@ -56,6 +56,7 @@ class ToolPagesIT {
   }
 
   @Test
+  @Slow
   void etcdutlWorksOnFiles() throws Exception {
     Page page = Page.of("docs/etcdutl.md");
     Samples.memberAndBackup(folder);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.LoggedProcess;
+import io.fireweed.fixtures.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Bad flags, told to etcd and to our program: the same exit code and the same words.
+@Slow
 class BadFlagsIT {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final Pattern ERROR = Pattern.compile("\"error\":(\"(?:[^\"\\\\]|\\\\.)*\")");
@@ -77,7 +78,6 @@ class BadFlagsIT {
         "--initial-cluster=a=PEER,a=http://127.0.0.1:1",
         "--initial-cluster-state=existing",
       })
-  @GateCases({1, 10, 20, 42})
   void isToldAsByEtcd(String flags) throws Exception {
     EtcdPrograms programs = EtcdPrograms.assume("3.5");
     List<String> all = new ArrayList<>();

@@ -8,7 +8,6 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.CrashedCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
-import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
@@ -42,7 +41,7 @@ class MemberProcessIT {
 
   @ParameterizedTest
   @CsvSource({"TERM, 143, terminated", "INT, 130, interrupt"})
-  @GateCases(1)
+  @Slow
   void aSignalEndsItInGoodOrderWithTheSignalsOwnStatus(String signal, int status, String words)
       throws Exception {
     try (LoggedProcess etcd = member(Map.of())) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// What was true when it was written down is not believed once something shows otherwise.
+@Slow
 class OutdatedEvidenceIT extends Scenarios {
   /// `m1` and `m2` report, give up waiting for `m3`, and are started without the guard.
   private void reportAndStartAgain() throws IOException {
@@ -40,7 +41,6 @@ class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aBackupAfterTheReportsEndsThePlan() throws IOException {
     reportAndStartAgain();
     site.backup(m1);
@@ -51,7 +51,6 @@ class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aMemberThatAnswersWithMoreThanItReportedEndsThePlan() throws IOException {
     reportAndStartAgain();
     m2.kill();
@@ -60,7 +59,6 @@ class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void anOldCopyOfTheRepositoryIsNotTakenForIt() throws IOException {
     site.size = 1;
     site.begin();
@@ -99,7 +97,6 @@ class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void directoriesOfAnEarlierRestoreAreNotTheNewestPoint() throws IOException {
     startAnEarlierRestore();
     m1.node("wait --all --timeout 1s").ends(6, "it was restored from revision 9", "gone on to 13");
@@ -109,7 +106,6 @@ class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aRehearsalOnACloneOfTheMachineDoesNotReplaceProduction() throws IOException {
     startAnEarlierRestore();
     String production = site.catalog().folders().getFirst().id();
@@ -139,7 +135,6 @@ class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aClusterThatCannotBeComparedIsSaidToBeSo() throws IOException {
     site.size = 1;
     site.begin();
@@ -152,7 +147,6 @@ class OutdatedEvidenceIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aJoinDoesNotDropChangesOfUsers() throws IOException {
     site.all().forEach(box -> box.kind = Kind.GO_3_5);
     site.begin();

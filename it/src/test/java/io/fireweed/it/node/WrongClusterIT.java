@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Neither silence nor another cluster is taken for an answer.
+@Slow
 class WrongClusterIT extends Scenarios {
   /// Backs up `m1` as a cluster of one, which then grows to three without a backup.
   private void growUnseen() {
@@ -37,7 +38,6 @@ class WrongClusterIT extends Scenarios {
 
   /// On loopback the two are dead for a while, which looks the same from `m1`.
   @Test
-  @Slow
   void aSilentAddressThatNoBackupSawCountsAsAlive() throws IOException {
     growUnseen();
     site.all().forEach(Box::kill);
@@ -52,7 +52,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void addressesCanBeCalledLostUnlessSomethingListensThere() throws IOException {
     growUnseen();
     site.lose(m1, m2);
@@ -68,7 +67,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aMemberThatWasReplacedSinceTheBackupNeedsOnePlan() throws IOException {
     site.begin();
     long third = m3.header().getMemberId();
@@ -120,7 +118,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void whatAJoinHasPutAsideCountsInTheRecovery() throws IOException {
     startTheThirdEmpty();
     m1.node("join --accept-other-history --peer-urls " + m1.peerUrl).ends(0, "before-join");
@@ -130,7 +127,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void anEmptyClusterWithTheOldIdsIsNotHealedOnceItIsBackedUp() throws IOException {
     loseAllButTheFirst();
     String old = "--history " + site.catalog().folders().getFirst().id();
@@ -166,7 +162,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aMemberThatWasForcedIsNotStartedAsItIsNorCalledHealed() throws IOException {
     forceTheFirst();
     m1.node("join").ends(4, "a cluster of one", "--directory ignore");
@@ -186,7 +181,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void theWritesOfASideThatWasForcedAreNotPassedOverInSilence() throws IOException {
     forceTheFirst();
     site.all().forEach(Box::kill);
@@ -196,7 +190,6 @@ class WrongClusterIT extends Scenarios {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Slow
   void aSurvivorDoesNotJoinAMemberThatWasForcedWhileItWasBehind(boolean hasCompacted)
       throws IOException {
     site.begin();
@@ -221,7 +214,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aSurvivorDoesNotJoinAClusterThatWasRestoredFromLess() throws IOException {
     loseAllButTheFirst();
     Path restored = m2.home.resolve("restored");
@@ -244,7 +236,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aNewerDirectoryBesideAnOldCopyIsNotPassedOver() throws IOException {
     site.begin();
     m1.kill();
@@ -266,7 +257,6 @@ class WrongClusterIT extends Scenarios {
 
   /// A frozen member is as silent as one on a loaded machine, and may be a quorum by itself.
   @Test
-  @Slow
   void aSlowClusterOfOneIsNotStopped() throws IOException {
     startTheThirdEmpty();
     m3.ask(client -> client.ask(Rpc.DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
@@ -277,7 +267,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void theGuardRemembersARecoveryWithoutTheStoreAndTheDataDirectory() throws IOException {
     loseAllButTheFirst();
     site.recover();
@@ -300,7 +289,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aWipedSingleMemberIsNotToldToJoin() throws IOException {
     site.size = 1;
     site.begin();
@@ -315,7 +303,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void theHintToLeaveAMachineOutSaysWhatIsLost() throws IOException {
     loseAllButTheFirst();
     m1.kill();

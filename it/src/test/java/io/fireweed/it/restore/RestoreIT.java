@@ -6,7 +6,6 @@ import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdCluster;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
-import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
@@ -30,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// `etcdutl snapshot restore` as a process.
+@Slow
 class RestoreIT {
   private static final Duration RUN_LIMIT = Duration.ofMinutes(2);
   private static final int KILLS = 8;
@@ -40,7 +40,6 @@ class RestoreIT {
 
   @ParameterizedTest
   @CsvSource({"3.4, 3.4", "3.5, 3.5", "3.4, 3.5", "3.5, 3.4"})
-  @GateCases(3)
   void threeMembersStartOnEtcdAndServeTheKeyspace(String from, String to) {
     EtcdPrograms source = EtcdPrograms.assume(from);
     EtcdPrograms target = EtcdPrograms.assume(to);
@@ -73,7 +72,6 @@ class RestoreIT {
   }
 
   @Test
-  @Slow
   void aRestoreKilledAtAnyMomentLeavesNothingThatLooksComplete() throws Exception {
     Path snapshot = Fixtures.copyFile("v34-segments/member/snap/db", temporary.resolve("db"));
     Path target = temporary.resolve("m1");

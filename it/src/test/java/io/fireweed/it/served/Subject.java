@@ -58,13 +58,17 @@ public enum Subject {
     }
   };
 
-  /// {@return our member inside this process, which starts soonest, and the newest etcd that is
-  /// installed} With every case asked for, all four.
+  /// {@return our member inside this process, which starts soonest} In the slow tier, all four.
   public static List<Subject> all() {
+    return TestTier.isSlow() ? everyCase() : chosen(EMBEDDED);
+  }
+
+  /// {@return as [#all], with the newest etcd that is installed in the gate too}
+  public static List<Subject> allWithOneEtcd() {
     return TestTier.isSlow() ? everyCase() : chosen(newestEtcd(), EMBEDDED);
   }
 
-  /// {@return as [#all], with our member as a process: for tests that choose its ports}
+  /// {@return as [#allWithOneEtcd], with our member as a process: for tests that choose its ports}
   public static List<Subject> oneEtcdAndOurs() {
     return TestTier.isSlow() ? processes() : chosen(newestEtcd(), OURS);
   }

@@ -9,6 +9,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.tls.PortTlsOptions;
 import java.io.IOException;
@@ -92,6 +93,7 @@ class TlsPortTest {
 
   /// For the time in which clients are changed over, one port is listed under both schemes.
   @Test
+  @Slow
   void onePortSpeaksWithTlsAndWithout() throws Exception {
     int number = FreePorts.one();
     PortOptions secure =
@@ -280,6 +282,7 @@ class TlsPortTest {
 
   /// Key first, then words, the authority's certificate and the member's own.
   @Test
+  @Slow
   void oneFileMayHoldKeyAndCertificates() throws Exception {
     Path all = directory.resolve("all.pem");
     Files.writeString(
@@ -299,6 +302,7 @@ class TlsPortTest {
   }
 
   @Test
+  @Slow
   void aKeyOfAnyKindIsRead() throws Exception {
     Identity pkcs8 = ours.issueToServer(Authority.KeyForm.RSA_PKCS8);
     try (OpenPort port =

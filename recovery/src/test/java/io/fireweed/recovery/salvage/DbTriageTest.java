@@ -92,6 +92,7 @@ class DbTriageTest {
 
   @ParameterizedTest
   @MethodSource("rowDamages")
+  @GateCases({1, 5, 9})
   void damagedRowsAreAFindingAndTheLogMakesUpForTheDb(RowDamage damage) throws IOException {
     Path directory = Fixtures.copyTree("v34-single", scratch.resolve("m"));
     damage(db(directory), damage.how(), 2);

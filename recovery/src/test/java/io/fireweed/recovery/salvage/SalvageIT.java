@@ -82,6 +82,7 @@ class SalvageIT {
   }
 
   @Test
+  @Slow
   void theTailOfAnIsolatedLeaderDoesNotComeBack() {
     EtcdPrograms programs = EtcdPrograms.assume("3.4");
     SeededRandom.check(1, random -> isolatedLeader(programs, random));

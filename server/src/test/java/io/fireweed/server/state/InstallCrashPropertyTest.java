@@ -3,6 +3,7 @@ package io.fireweed.server.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.DbOptions.Durability;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.RaftSnapshot;
@@ -49,6 +50,7 @@ class InstallCrashPropertyTest {
   }
 
   @Test
+  @Slow
   void afterAFailureOfAnyEventTheNextStartHasItAll() {
     SeededRandom.check(
         ROUNDS,

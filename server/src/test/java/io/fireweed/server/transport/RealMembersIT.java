@@ -7,6 +7,7 @@ import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.EntryType;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members of etcd itself that follow, and are followed by, a script behind our transport: no
 /// consensus, every message chosen.
+@Slow
 class RealMembersIT {
   private static final Duration SOON = Duration.ofMinutes(2);
   private static final long TERM = 3;

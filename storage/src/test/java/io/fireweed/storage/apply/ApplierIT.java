@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.schema.EtcdBucket;
@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A real member under random load, killed: its log, played from nothing, gives the db that the
 /// member itself comes to. And the db it left behind, played on with its own log, gives the same.
+@Slow
 class ApplierIT {
   private static final List<EtcdBucket> COMPARED =
       List.of(
@@ -58,7 +59,6 @@ class ApplierIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.4", "3.5"})
-  @GateCases(2)
   void theLogOfAKilledMemberGivesTheDbItComesTo(String release) {
     EtcdPrograms programs = EtcdPrograms.assume(release);
     SeededRandom.check(1, random -> compare(programs, random));

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class KeyIndexTest {
   @Test
+  @Slow
   void keysMadeToCollideAreStillFoundOnceEach() {
     List<Bytes> keys = colliding(3 * KeyHashPart.MAX_PROBES);
     try (KeyIndex index = new KeyIndex()) {

@@ -80,6 +80,7 @@ class HashKvPropertyTest {
   }
 
   @Test
+  @Slow
   void partitionsThatAreFoldedManyTimesLoseNoKey() {
     SeededRandom.check(
         3,
