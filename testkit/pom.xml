@@ -13,6 +13,8 @@
   <properties>
     <!-- A member that restarts needs its port again, which a test beside it could be given. -->
     <test.forks>1</test.forks>
+    <!-- Its simulations take half the time with the second compiler. -->
+    <test.jvm.args></test.jvm.args>
   </properties>
   <dependencies>
     <dependency>

@@ -9,6 +9,7 @@ import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.testkit.embedded.EmbeddedEtcd;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -42,6 +43,7 @@ class UnaryLoopTest {
   }
 
   @Test
+  @Slow
   void everyPutThatIsCountedIsARevisionOfEtcds() throws IOException {
     for (EtcdPrograms programs : EtcdPrograms.assumeAny()) {
       Path data = folder.resolve(programs.version());
@@ -54,6 +56,7 @@ class UnaryLoopTest {
   }
 
   @Test
+  @Slow
   void answersLargerThanAWindowArrive() throws IOException {
     try (EmbeddedEtcd ours = EmbeddedEtcd.start()) {
       requireLargeAnswers(address(ours));
