@@ -115,6 +115,13 @@ final class CallFaults {
     if (cause instanceof NotSslRecordException) {
       return "expected TLS, found a port that speaks plain text";
     }
+    String words = cause == null ? "" : String.valueOf(cause.getMessage());
+    if (words.contains("PKIX path building failed")) {
+      return "x509: certificate signed by unknown authority";
+    }
+    if (words.contains("First received frame was not SETTINGS")) {
+      return "expected etcd, found a server that speaks no HTTP/2, or one that wants TLS";
+    }
     if (cause != null && cause.getMessage() != null) {
       return (description == null ? "" : description + ": ") + cause.getMessage();
     }

@@ -64,7 +64,9 @@ public sealed interface Moment {
   /// {@return why a text is refused that looks like a moment}
   static Optional<String> findMistake(String text) {
     return Optional.of("M may mean minutes or months: write 1m for a minute, 30d for a month")
-        .filter(_ -> text.matches("\\s*\\d+\\s*M(?![A-Za-z]).*(?i:ago)\\s*|\\s*\\d+MAGO\\s*"));
+        // After hours in a capital, as in 1H30M, it can only be minutes.
+        .filter(_ -> !text.matches(".*\\d\\s*H.*"))
+        .filter(_ -> text.matches(".*\\d\\s*M(?![A-Za-z]).*(?i:ago)\\s*|.*\\dM(?i:ago)\\s*"));
   }
 
   /// Puts the local date in place of `today` or `yesterday`, and the time too if none is given.

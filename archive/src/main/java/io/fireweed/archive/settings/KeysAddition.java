@@ -9,6 +9,7 @@ import io.fireweed.format.text.HumanText;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,8 +64,21 @@ public final class KeysAddition {
     }
   }
 
-  /// Replaces the file, whole or not at all.
+  /// Replaces the file, whole or not at all. One that is mounted, or whose owner this process
+  /// cannot give to another file, is appended to.
   public void write() throws IOException {
+    try {
+      replace();
+    } catch (FileSystemException refused) {
+      try (DiskFile same = new LocalDisk().openWrite(file)) {
+        int oldLength = Math.toIntExact(same.size());
+        same.write(ByteBuffer.wrap(content).position(oldLength), oldLength);
+        same.force();
+      }
+    }
+  }
+
+  private void replace() throws IOException {
     Disk disk = new LocalDisk();
     Path part = file.resolveSibling(file.getFileName() + AtomicFile.PART);
     disk.delete(part);

@@ -82,7 +82,7 @@ final class Attempts {
   }
 
   <T> T run(String name, Duration limit, Step<T> request) throws IOException {
-    return run(name, limit, false, request);
+    return run(name, limit, persistence.scope() == Persistence.Scope.EVERYTHING, request);
   }
 
   /// Runs a request of an upload that has more than [Parts#BYTES] in all.
@@ -102,7 +102,7 @@ final class Attempts {
         switch (persistence.scope()) {
           case NOTHING -> false;
           case LARGE_OBJECTS -> hasTakenLarge;
-          case DOWNLOADS -> true;
+          case DOWNLOADS, EVERYTHING -> true;
         },
         request);
   }

@@ -27,7 +27,12 @@ final class Names {
   /// Such as `.snapshot`, `#recycle`, `@eaDir`, `~snapshot` and `$RECYCLE.BIN`. They hold old
   /// copies of what is beside them, and no name of a cluster, machine or history begins so.
   static boolean isOfTheSystem(String folder) {
-    return folder.equals("lost+found")
+    return List.of(
+                "lost+found",
+                "Network Trash Folder",
+                "System Volume Information",
+                "Temporary Items")
+            .contains(folder)
         || (!folder.isEmpty() && ".#@~$".indexOf(folder.charAt(0)) >= 0);
   }
 

@@ -15,6 +15,8 @@ public record Persistence(Scope scope, Consumer<String> say) {
     /// What would begin again at its first byte: a large upload, and reading it back.
     LARGE_OBJECTS,
     /// Every download too, since a person waits for all of them.
-    DOWNLOADS
+    DOWNLOADS,
+    /// Lists and small writes too, for a command that does not ask again by itself.
+    EVERYTHING
   }
 }

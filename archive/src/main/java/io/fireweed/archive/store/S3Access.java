@@ -168,6 +168,8 @@ final class S3Access {
             .filter(Files::exists);
     try {
       return file.map(path -> ProfileFile.builder().content(plainText(path)).type(type).build());
+    } catch (RefusedException named) {
+      throw named;
     } catch (RuntimeException quotingItsLines) {
       throw new RefusedException(
           file.orElseThrow() + ": expected profiles, found a file that cannot be read as such");

@@ -3,6 +3,7 @@ package io.fireweed.archive.store;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.text.PastedText;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -69,13 +70,32 @@ record S3Credentials(
         .map(
             kind -> {
               if (kind.equals("container")) {
-                return ContainerCredentialsProvider.builder().build();
+                return ofMachine(
+                    ContainerCredentialsProvider.builder().build(),
+                    kind,
+                    "the process needs AWS_CONTAINER_CREDENTIALS_RELATIVE_URI or AWS_CONTAINER_CREDENTIALS_FULL_URI; environment: does not count for these");
               }
               InstanceProfileCredentialsProvider.Builder instance =
                   InstanceProfileCredentialsProvider.builder();
               variables.find("AWS_EC2_METADATA_SERVICE_ENDPOINT").ifPresent(instance::endpoint);
-              return instance.build();
+              return ofMachine(
+                  instance.build(),
+                  kind,
+                  "give the machine a role; a container needs a hop limit of 2 to reach it");
             });
+  }
+
+  /// Else its failure would be taken for the store's.
+  private static AwsCredentialsProvider ofMachine(
+      AwsCredentialsProvider source, String kind, String hint) {
+    return () -> {
+      try {
+        return source.resolveCredentials();
+      } catch (SdkException none) {
+        throw new UnavailableException(
+            "credentials=" + kind + ": expected the keys of a role, found none", hint);
+      }
+    };
   }
 
   private Optional<AwsCredentialsProvider> findInVariables() {
@@ -250,6 +270,8 @@ record S3Credentials(
             .anyMatch(key -> !key.matches(".+"))) {
       return Optional.empty();
     }
+    PastedText.requireNoQuotes(id.get(), "the access key id");
+    PastedText.requireNoQuotes(secret.get(), "the secret access key");
     return Optional.of(
         token.isPresent()
             ? AwsSessionCredentials.create(id.get(), secret.get(), token.get())

@@ -115,7 +115,10 @@ final class StoreErrors {
           status >= 500 || status == 408 || status == 429
               ? new UnavailableException(text)
               : new RefusedException(
-                  text, "check the location, the credentials and their permissions");
+                  text,
+                  code.isEmpty() && (status == 404 || status / 100 == 3)
+                      ? CHECK_ENDPOINT
+                      : "check the location, the credentials and their permissions");
     };
   }
 
@@ -155,7 +158,9 @@ final class StoreErrors {
         return new RefusedException(
             "the store's certificate is not trusted: "
                 + distrust(causes, String.valueOf(cause.getMessage())),
-            "name its authority with ?ca=FILE, or add that to this machine's");
+            words.matches("(?is).*no (subject alternative|name matching).*")
+                ? "use a name that the certificate has as the endpoint's host"
+                : "name its authority with ?ca=FILE, or add that to this machine's");
       }
     }
     if (words.matches(

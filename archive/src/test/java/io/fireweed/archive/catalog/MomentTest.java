@@ -54,6 +54,8 @@ class MomentTest {
         "1 month ago",
         "500ms ago",
         "1M ago",
+        "1h 1M ago",
+        "1d1M ago",
         "1 M 2d ago",
         "today",
         "yesterday 25:00",

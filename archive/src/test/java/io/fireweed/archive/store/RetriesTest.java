@@ -51,7 +51,7 @@ class RetriesTest {
                 afterHiccup(asked -> asked.target().endsWith("/a"), _ -> PlayedServer.EMPTY_LIST));
         ObjectStore store = open(server, scope)) {
       assertThat(store.list("")).isEmpty();
-      if (scope == Persistence.Scope.DOWNLOADS) {
+      if (scope.compareTo(Persistence.Scope.DOWNLOADS) >= 0) {
         store.open("a").close();
         assertThat(said)
             .singleElement()
@@ -60,6 +60,19 @@ class RetriesTest {
       } else {
         assertThatThrownBy(() -> store.open("a")).hasMessageContaining("tried 4 times");
       }
+    }
+  }
+
+  @Test
+  void aRestoreAlsoWaitsForAList() throws IOException {
+    try (PlayedServer server =
+            new PlayedServer(
+                afterHiccup(
+                    asked -> asked.target().contains("later"), _ -> PlayedServer.EMPTY_LIST));
+        ObjectStore store = open(server, Persistence.Scope.EVERYTHING)) {
+      assertThat(store.list("")).isEmpty();
+      assertThat(store.list("later/")).isEmpty();
+      assertThat(said).singleElement().asString().contains("waiting for the store");
     }
   }
 

@@ -150,6 +150,14 @@ class RolesTest {
   }
 
   @Test
+  void aMachineWithoutARoleIsNotAFaultOfTheStore() throws IOException {
+    issuer.rule = _ -> Reply.of(404, "text/plain", "");
+    try (ObjectStore s3 = open(store.location("s3") + "&credentials=instance")) {
+      assertThatThrownBy(() -> s3.list("")).hasMessageContaining("expected the keys of a role");
+    }
+  }
+
+  @Test
   void aRefusedRoleIsToldWithoutItsToken() throws IOException {
     issuer.rule =
         _ ->

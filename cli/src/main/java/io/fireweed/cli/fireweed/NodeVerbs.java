@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -210,7 +211,10 @@ final class NodeVerbs {
     Outcome outcome;
     try (OpenRepository access =
             RepositoryFlags.open(
-                call, copy, Optional.of(Configuration.read(call)), RepositoryFlags.patient(call));
+                call,
+                copy,
+                Optional.of(Configuration.read(call)),
+                RepositoryFlags.patient(call, Persistence.Scope.DOWNLOADS));
         Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       outcome =

@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
@@ -71,7 +72,9 @@ final class PointFlags {
   static PointOpener opener(Disk disk, Invocation call) {
     return new PointOpener(
         disk,
-        location -> RepositoryFlags.open(call, location, RepositoryFlags.patient(call)),
+        location ->
+            RepositoryFlags.open(
+                call, location, RepositoryFlags.patient(call, Persistence.Scope.EVERYTHING)),
         Optional.of(call.text(HISTORY)).filter(id -> !id.isEmpty()),
         folders(call),
         new RemarkPrinter(call.terminal()));

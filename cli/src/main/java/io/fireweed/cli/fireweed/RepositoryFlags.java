@@ -50,8 +50,8 @@ final class RepositoryFlags {
   }
 
   /// {@return what a command needs that downloads much, while somebody waits for it}
-  static Persistence patient(Invocation call) {
-    return new Persistence(Persistence.Scope.DOWNLOADS, call.terminal().err()::println);
+  static Persistence patient(Invocation call, Persistence.Scope scope) {
+    return new Persistence(scope, call.terminal().err()::println);
   }
 
   static OpenRepository open(Invocation call, Persistence persistence) throws IOException {

@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed;
 import io.fireweed.archive.catalog.Windows;
 import io.fireweed.archive.point.Audit;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
@@ -26,7 +27,9 @@ final class RepositoryVerification {
     WriteOut format = WriteOut.of(call);
     double share = share(call.text(SUBSET));
     RepositoryAudit audit;
-    try (OpenRepository access = RepositoryFlags.open(call, RepositoryFlags.patient(call));
+    try (OpenRepository access =
+            RepositoryFlags.open(
+                call, RepositoryFlags.patient(call, Persistence.Scope.EVERYTHING));
         Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       audit = RepositoryAudit.of(access.catalog(), call.text("history"), share, scratch, progress);

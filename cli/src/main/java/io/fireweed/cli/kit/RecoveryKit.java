@@ -57,7 +57,7 @@ public record RecoveryKit(String location, Optional<WritingKeys> keys, Optional<
 
   private String encryption(WritingKeys writing, String file) {
     return comments(
-            "Each machine that backs up needs the next lines, which cannot read a backup:\n"
+            "Each machine that backs up needs the next lines once. They cannot read a backup:\n"
                 + "  sed -n 's/^#> //p' "
                 + file
                 + " >>/etc/fireweed/fireweed.yaml")

@@ -1,6 +1,7 @@
 package io.fireweed.format.text;
 
 import io.fireweed.format.fault.RefusedException;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,6 +28,11 @@ public final class PastedText {
               + "]|["
               + DASHES
               + "](?=[\\w-]*:(\\s|$))|\uff1a(?=\\s)");
+
+  /// No name is meant to have a hyphen that only looks like the plain one. A secret may.
+  private static final Pattern FALSE_HYPHEN = Pattern.compile("[\u2010\u2011\u2212]");
+
+  private static final Pattern SECRET = Pattern.compile("(?i)password|user|secret|token");
 
   /// A secret between plain quotes is meant as it stands.
   private static final Pattern QUOTED_SECRET =
@@ -65,10 +71,15 @@ public final class PastedText {
           QUOTED_SECRET
               .matcher(line)
               .replaceAll(secret -> "$1" + "x".repeat(secret.group(2).length()));
-      Matcher found = IN_YAML.matcher(open.replaceFirst("(?s)(^|[ \\t])#.*", ""));
-      if (found.find()) {
-        throw refusal(
-            name + ": line " + number + ", column " + (found.start() + 1), found.group().charAt(0));
+      String settings = open.replaceFirst("(?s)(^|[ \\t])#.*", "");
+      for (Pattern pasted :
+          SECRET.matcher(settings).find() ? List.of(IN_YAML) : List.of(IN_YAML, FALSE_HYPHEN)) {
+        Matcher found = pasted.matcher(settings);
+        if (found.find()) {
+          throw refusal(
+              name + ": line " + number + ", column " + (found.start() + 1),
+              found.group().charAt(0));
+        }
       }
     }
   }
@@ -79,6 +90,14 @@ public final class PastedText {
     if (found.find()) {
       throw refusal(
           name + (found.start() == 0 ? ": at its start" : ": at its end"), found.group().charAt(0));
+    }
+  }
+
+  /// Refuses a key that stands between the quotes of a word processor.
+  public static void requireNoQuotes(String key, String name) {
+    Matcher found = Pattern.compile("\\A[" + QUOTES + "]").matcher(key);
+    if (found.find()) {
+      throw refusal(name, key.charAt(0));
     }
   }
 

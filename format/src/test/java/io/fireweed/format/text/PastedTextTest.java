@@ -22,6 +22,7 @@ class PastedTextTest {
         "`urls: [\u2018a\u2019]`|8|LEFT SINGLE QUOTATION MARK",
         "`\u2013 name: m1`|1|EN DASH",
         "`data\u2011dir: x`|5|NON-BREAKING HYPHEN",
+        "`dir: /nas\u20111`|10|NON-BREAKING HYPHEN",
         "`start: etcd \u2014name m1`|13|EM DASH",
         "`\ufeffkeep: {last: 1}`|1|ZERO WIDTH NO-BREAK SPACE",
         "`a: 1\u00a0# why`|5|NO-BREAK SPACE"

@@ -3,6 +3,7 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fireweed.archive.settings.WritingKeys;
 import io.fireweed.cli.etcdctl.EtcdCtl;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.OwnJvm;
@@ -43,6 +44,27 @@ class SharesIT {
     assumeTrue(
         ProgramRun.of(command, Map.of(), Duration.ofMinutes(5)).exitCode() == 0,
         before + " does not work here");
+  }
+
+  @Test
+  void rootThatMayNotGiveFilesAwayAddsKeysToTheFileOfAnotherUser() throws IOException {
+    List<String> contained = List.of("setpriv", "--bounding-set=-chown", "--inh-caps=-chown");
+    assumeWorks(contained);
+    Path file =
+        Files.writeString(
+            folder.resolve("f.yaml"), "repository: repo\ncluster: {name: p, endpoints: h}");
+    Files.setAttribute(file, "unix:uid", 1234);
+    run(
+            contained,
+            Fireweed.class.getName(),
+            "init",
+            "-c",
+            file.toString(),
+            "--encrypt",
+            "--write-config")
+        .requireSuccess();
+    assertThat(WritingKeys.find(file, Map.of())).isPresent();
+    assertThat(Files.getAttribute(file, "unix:uid")).isEqualTo(1234);
   }
 
   @Test

@@ -126,9 +126,12 @@ final class LocalClient {
     return await(deletion(key));
   }
 
-  /// Deletes a key for a caller that waits no more.
+  /// Deletes a key for a caller that waits no more: apart from its call, which would drop that.
   void abandon(ByteString key) {
-    var _ = deletion(key);
+    Context.ROOT.run(
+        () -> {
+          var _ = deletion(key);
+        });
   }
 
   private CompletableFuture<Answered> deletion(ByteString key) {
@@ -140,14 +143,8 @@ final class LocalClient {
             .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)));
   }
 
-  /// Apart from the call: a lock that was given up must still take its key away.
   private CompletableFuture<Answered> propose(InternalRaftRequest.Builder request) {
-    Context call = Context.ROOT.attach();
-    try {
-      return member.propose(request, caller).thenApply(Calls::accepted);
-    } finally {
-      Context.ROOT.detach(call);
-    }
+    return member.propose(request, caller).thenApply(Calls::accepted);
   }
 
   Found get(ByteString key) throws InterruptedException {

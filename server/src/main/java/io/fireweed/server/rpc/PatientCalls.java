@@ -4,6 +4,7 @@ import io.fireweed.server.auth.Rights;
 import io.fireweed.server.member.Member;
 import io.fireweed.storage.auth.AuthStore.Caller;
 import io.fireweed.storage.watch.WatchHub;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -43,7 +44,10 @@ public final class PatientCalls {
   private void begin(StreamObserver<?> call, Work work) {
     Caller caller = rights.caller();
     LocalClient client = new LocalClient(member, rights, hub, chance, caller);
-    Thread thread = Thread.ofVirtual().name("patient").unstarted(() -> run(call, client, work));
+    Thread thread =
+        Thread.ofVirtual()
+            .name("patient")
+            .unstarted(Context.current().wrap(() -> run(call, client, work)));
     ((ServerCallStreamObserver<?>) call).setOnCancelHandler(thread::interrupt);
     thread.start();
   }

@@ -9,6 +9,8 @@ import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.StatusRequest;
+import io.fireweed.api.rpc.lock.LockGrpc;
+import io.fireweed.api.rpc.lock.UnlockRequest;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
@@ -55,6 +57,7 @@ class ThreeMembersTest {
     ClusterPlan plan = ClusterPlan.of(3);
     openAll(plan);
     ClusterPlan.Member alone = plan.members().getFirst();
+    put(alone, "lock");
     opened.removeLast().close();
     opened.removeLast().close();
     ManagedChannel channel = channel(alone);
@@ -74,6 +77,14 @@ class ThreeMembersTest {
                       .withDeadlineAfter(300, TimeUnit.MILLISECONDS)
                       .put(put))
           .isInstanceOf(StatusRuntimeException.class);
+      UnlockRequest unlock =
+          UnlockRequest.newBuilder().setKey(ByteString.copyFromUtf8("lock")).build();
+      assertThatThrownBy(
+              () ->
+                  LockGrpc.newBlockingStub(channel)
+                      .withDeadlineAfter(300, TimeUnit.MILLISECONDS)
+                      .unlock(unlock))
+          .isInstanceOf(StatusRuntimeException.class);
     } finally {
       channel.shutdownNow();
     }
@@ -81,6 +92,7 @@ class ThreeMembersTest {
     put(alone, "later");
     put(alone, "later");
     assertThat(count(alone, "given-up")).isZero();
+    assertThat(count(alone, "lock")).isOne();
   }
 
   @Test
