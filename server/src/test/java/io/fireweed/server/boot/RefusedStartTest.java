@@ -16,14 +16,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,10 +56,11 @@ class RefusedStartTest {
     return all;
   }
 
+  /// A CRC, since the gate's JVM is slow at a SHA-256 of 64 MB.
   private static String digest(Path file) throws Exception {
-    MessageDigest digest = MessageDigest.getInstance("SHA-256");
-    digest.update(Files.readAllBytes(file));
-    return Files.size(file) + " bytes " + HexFormat.of().formatHex(digest.digest());
+    CRC32C checksum = new CRC32C();
+    checksum.update(Files.readAllBytes(file));
+    return Files.size(file) + " bytes " + checksum.getValue();
   }
 
   private void snapshots() throws Exception {
