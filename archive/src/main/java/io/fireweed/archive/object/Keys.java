@@ -80,6 +80,7 @@ public final class Keys {
   public Keys withRecipient(String recipient, String where) {
     Map<String, RecipientStanzaWriter> more = new TreeMap<>(recipients);
     String usual = PastedText.plain(recipient).toLowerCase(Locale.ROOT);
+    PastedText.requireNoQuotes(usual, where);
     requireKnownKind(usual, where);
     try {
       more.put(usual, X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(usual));

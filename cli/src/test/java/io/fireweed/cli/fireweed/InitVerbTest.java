@@ -184,6 +184,7 @@ class InitVerbTest {
     "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5, an SSH key",
     "age1yubikey1qwt50d05nh5vutpdzmlg5wn80xq5negm4uj9ghv0snvdd3yysf5yw3rhl3t, kind yubikey",
     "age1pq1qwt50d05nh5vutpdzmlg5wn80xq5negm4uj9ghv0snvdd3yysf5yw3rhl3tqq, kind pq",
+    "\u201cage1qwt50d05nh\u201d, LEFT DOUBLE QUOTATION MARK",
     "age1qwt50d05nh, typing error"
   })
   void aRecipientOfAnotherKindIsNoTypingError(String recipient, String told) {

@@ -91,11 +91,12 @@ final class SystemAuthorities {
         .toList();
   }
 
+  /// Without its zeros, a certificate that Notepad has saved as UTF-16 is plain text.
   private static Stream<String> blocks(Path file) {
     try {
       return Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES
           ? BLOCK
-              .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+              .matcher(Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", ""))
               .results()
               .map(MatchResult::group)
           : Stream.empty();

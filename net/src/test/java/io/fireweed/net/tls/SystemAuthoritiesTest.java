@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.Authority;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -41,6 +42,14 @@ class SystemAuthoritiesTest {
         root.resolve("etc/ssl/certs/odd"),
         "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n");
     assertThat(find(Map.of()).orElseThrow()).containsExactlyInAnyOrder(bundled, dropped);
+  }
+
+  @Test
+  void aFileThatNotepadSavedCounts() throws Exception {
+    X509Certificate named = put("one.pem");
+    Path file = root.resolve("one.pem");
+    Files.writeString(file, Files.readString(file).replace("\n", "\r\n"), StandardCharsets.UTF_16);
+    assertThat(find(Map.of("SSL_CERT_FILE", file.toString()))).contains(List.of(named));
   }
 
   @Test
