@@ -69,13 +69,21 @@ final class PeerTap implements AutoCloseable {
     @Override
     public byte[] toServer(byte[] piece) {
       String head = head(piece);
-      if (request.isEmpty() || head.startsWith("GET /") || head.startsWith("POST /")) {
+      if (request.isEmpty()) {
+        request = head;
+      } else if (head.startsWith("GET /") || head.startsWith("POST /")) {
         request = head;
         if (!lost.test(request)) {
           heads.add(head);
         }
       }
       return pass(piece);
+    }
+
+    /// Not before: a test may kill the member as soon as it sees the request.
+    @Override
+    public void connected() {
+      heads.add(request);
     }
 
     @Override
