@@ -42,13 +42,14 @@ class LeaseExpiryTest {
       StreamObserver<LeaseKeepAliveRequest> renewals = keepAlive(member, ttls);
       long renewed = began;
       while (isThere(member, 8) || renewed - began < 2 * SECONDS.toNanos(KEPT_SECONDS)) {
+        long asked = System.nanoTime();
         renewals.onNext(LeaseKeepAliveRequest.newBuilder().setID(7).build());
         Long ttl = ttls.poll(60, SECONDS);
         assumeThat(System.nanoTime() - renewed)
             .as("how long this machine stood still")
             .isLessThan(SECONDS.toNanos(KEPT_SECONDS));
         assertThat(ttl).isEqualTo(KEPT_SECONDS);
-        renewed = System.nanoTime();
+        renewed = asked; // The lease runs from then at the earliest, however late the answer is.
         Thread.sleep(100);
       }
       assertThat(liveKeys(member)).isEqualTo(1);
