@@ -46,7 +46,8 @@ class QuorumIT extends Scenarios {
     m1.node("recover").ends(4, "another at work");
     m2.fireweed("node guard").ends(0);
     List.of(m2, m3).forEach(Box::start);
-    waiting.ends(4, "heal the cluster");
+    // The members may be found while they start, or when they have a quorum.
+    waiting.ends(4, "expected no quorum", "nothing was touched");
     assertThat(site.plan().state(Instant.now())).isEqualTo(Plan.State.CANCELLED);
     site.requireOneCluster(site.all());
   }

@@ -130,7 +130,7 @@ class PackagesIT {
 
     machine.run(
         "systemctl stop etcd; cd /var/lib/etcd; mv default new; mv default.before-* default; chown -R etcd: default");
-    assertThat(machine.run("! systemctl start etcd 2>&1")).contains("fireweed node join");
+    assertThat(machine.run("! systemctl start etcd 2>&1")).contains("has replaced");
     machine.run("apt-get remove -y fireweed; systemctl start etcd");
     assertThat(machine.run("find /etc/systemd /lib/systemd -name 'fireweed*'")).isEmpty();
 
