@@ -70,6 +70,10 @@ public final class KeysAddition {
     try {
       replace();
     } catch (FileSystemException refused) {
+      // On a full or failing disk, half an addition would break the file.
+      if (!String.valueOf(refused.getMessage()).matches("(?is).*(not permitted|resource busy)")) {
+        throw refused;
+      }
       try (DiskFile same = new LocalDisk().openWrite(file)) {
         int oldLength = Math.toIntExact(same.size());
         same.write(ByteBuffer.wrap(content).position(oldLength), oldLength);
