@@ -37,7 +37,7 @@ final class Workspace implements AutoCloseable {
   private static final int LOCK_TRIES = 300;
   private static final String START = "start";
 
-  private final Disk disk = new LocalDisk();
+  private final Disk disk = LocalDisk.allowingShares();
   private final Path root;
   private final DiskFile lock;
 

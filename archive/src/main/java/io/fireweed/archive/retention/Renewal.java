@@ -68,7 +68,7 @@ public final class Renewal {
   private final ObjectStore store;
   private final Path copies;
   private final Instant now;
-  private final Disk disk = new LocalDisk();
+  private final Disk disk = LocalDisk.allowingShares();
   private final List<String> notes = new ArrayList<>();
 
   /// @param copies a directory of its own, which may be lost

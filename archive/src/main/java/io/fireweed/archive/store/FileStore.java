@@ -41,7 +41,7 @@ final class FileStore implements ObjectStore {
 
   private static final int BUFFER_BYTES = 1 << 17;
 
-  private final Disk disk = new LocalDisk();
+  private final Disk disk = LocalDisk.allowingShares();
   private final Set<Path> swept = ConcurrentHashMap.newKeySet();
   private final Path root;
 

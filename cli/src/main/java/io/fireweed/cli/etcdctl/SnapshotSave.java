@@ -197,7 +197,7 @@ final class SnapshotSave {
 
   private static Saved save(EtcdClient client, Place place, Duration limit, Path target)
       throws IOException {
-    Disk disk = new LocalDisk();
+    Disk disk = LocalDisk.allowingShares();
     Path absolute = target.toAbsolutePath();
     Path directory = absolute.getParent();
     if (directory == null) {

@@ -150,7 +150,7 @@ final class SaveVerb {
   }
 
   private static Outcome toFile(Invocation call, ClientOptions client) throws IOException {
-    Disk disk = new LocalDisk();
+    Disk disk = LocalDisk.allowingShares();
     Path file = call.pathArgument(0).toAbsolutePath();
     if (disk.exists(file)) {
       throw new RefusedException(

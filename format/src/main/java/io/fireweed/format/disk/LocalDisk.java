@@ -27,6 +27,25 @@ public final class LocalDisk implements Disk {
   /// From this size on, writing past the page cache saves more than the wait for the device costs.
   private static final long DIRECT_BYTES = 4L * SequentialFile.BLOCK_BYTES;
 
+  private final boolean allowsShares;
+
+  /// A disk on which it is a failure that a directory cannot be forced.
+  public LocalDisk() {
+    this(false);
+  }
+
+  private LocalDisk(boolean allowsShares) {
+    this.allowsShares = allowsShares;
+  }
+
+  /// {@return a disk that forces only the files where a file system cannot force a directory}
+  ///
+  /// It is for backups and saved snapshots, which people keep on shares. It is not for a member's
+  /// files: a name that a power cut takes back there takes acknowledged writes with it.
+  public static LocalDisk allowingShares() {
+    return new LocalDisk(true);
+  }
+
   @Override
   public DiskFile openRead(Path path) throws IOException {
     requireRegular(path);
@@ -129,6 +148,12 @@ public final class LocalDisk implements Disk {
       } catch (IOException failure) {
         if (!knowsNoForce(failure)) {
           throw failure;
+        }
+        if (!allowsShares) {
+          throw new IOException(
+              directory
+                  + ": expected a file system that can sync a directory, found one that cannot\nhint: name a directory on a local disk",
+              failure);
         }
       }
     }

@@ -134,8 +134,16 @@ class LocalDiskTest {
   }
 
   @Test
-  void aDirectoryThatKnowsNoForceIsNoFailure() {
-    assertThatCode(() -> new LocalDisk().forceDirectory(Path.of("/proc/self")))
+  void aDirectoryThatKnowsNoForceIsAFailure() {
+    assertThatThrownBy(() -> disk.forceDirectory(Path.of("/proc/self")))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll(
+            "/proc/self: expected a file system that can sync a directory", "hint: ");
+  }
+
+  @Test
+  void onAShareADirectoryThatKnowsNoForceIsNoFailure() {
+    assertThatCode(() -> LocalDisk.allowingShares().forceDirectory(Path.of("/proc/self")))
         .doesNotThrowAnyException();
   }
 }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.archive.settings.WritingKeys;
+import io.fireweed.cli.etcd.Etcd;
 import io.fireweed.cli.etcdctl.EtcdCtl;
 import io.fireweed.cli.fireweed.Fireweed;
+import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
@@ -81,10 +83,8 @@ class SharesIT {
     }
   }
 
-  @Test
-  void aShareThatCannotForceAFolderTakesBackupsAndSnapshots() throws IOException {
-    Path share = Files.createDirectory(folder.resolve("repo"));
-    Path log = folder.resolve("calls");
+  /// {@return what runs a program for which `share` cannot be forced}
+  private static List<String> cifs(Path share, Path log) {
     List<String> cifs =
         List.of(
             "strace",
@@ -99,8 +99,36 @@ class SharesIT {
             "-e",
             "inject=fsync:error=EINVAL");
     assumeWorks(cifs);
+    return cifs;
+  }
+
+  @Test
+  void aMemberDoesNotStartOnAShareThatCannotForceAFolder() throws IOException {
+    Path share = Files.createDirectories(folder.resolve("data/member"));
+    String clients = "http://127.0.0.1:" + FreePorts.one();
+    String peers = "http://127.0.0.1:" + FreePorts.one();
+    ProgramRun member =
+        run(
+            cifs(share, folder.resolve("calls")),
+            Etcd.class.getName(),
+            "--data-dir=" + folder.resolve("data"),
+            "--listen-client-urls=" + clients,
+            "--advertise-client-urls=" + clients,
+            "--listen-peer-urls=" + peers,
+            "--initial-advertise-peer-urls=" + peers,
+            "--initial-cluster=default=" + peers);
+    assertThat(member.exitCode()).isEqualTo(1);
+    assertThat(member.err()).contains(share + ": expected a file system that can sync a directory");
+  }
+
+  @Test
+  void aShareThatCannotForceAFolderTakesBackupsAndSnapshots() throws IOException {
+    Path share = Files.createDirectory(folder.resolve("repo"));
+    Path log = folder.resolve("calls");
+    List<String> cifs = cifs(share, log);
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
       Saver saver = new Saver(folder, site.urls());
+      saver.workDir = share.resolve(".work");
       site.client().put("a", "1");
       run(cifs, Fireweed.class.getName(), "backup", "-c", saver.configuration()).requireSuccess();
       assertThat(log).content().contains("INJECTED");
@@ -112,6 +140,14 @@ class SharesIT {
               "snapshot",
               "save",
               share.resolve("one.db").toString())
+          .requireSuccess();
+      assertThat(log).content().contains("INJECTED");
+      run(
+              cifs,
+              Fireweed.class.getName(),
+              "save",
+              "--endpoints=" + site.urls().getFirst(),
+              share.resolve("two.db").toString())
           .requireSuccess();
       assertThat(log).content().contains("INJECTED");
     }
