@@ -1,7 +1,6 @@
 package io.fireweed.archive.store;
 
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.PastedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -179,7 +178,7 @@ final class S3Access {
   /// {@return the file as the SDK reads it, also if Notepad has saved it or it was pasted}
   private static String plainText(Path file) {
     try {
-      return PastedText.plain(HumanText.decode(Files.readAllBytes(file), file.toString()));
+      return PastedText.plain(Variables.readText(file));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

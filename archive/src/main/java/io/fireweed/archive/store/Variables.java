@@ -1,8 +1,10 @@
 package io.fireweed.archive.store;
 
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.PastedText;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -12,6 +14,8 @@ import java.util.stream.Stream;
 
 /// The environment that a store was given. An empty variable counts as not set.
 record Variables(Map<String, String> values) {
+  private static final int MAX_FILE_BYTES = 1 << 20;
+
   /// {@return the first of them that is set}
   Optional<String> find(String... names) {
     return Stream.of(names)
@@ -23,11 +27,26 @@ record Variables(Map<String, String> values) {
   /// {@return the token in a file that a variable names}
   static String readToken(String file) {
     try {
-      return Files.readString(Path.of(file)).strip();
+      return readText(Path.of(file)).strip();
     } catch (IOException | InvalidPathException unread) {
       throw new RefusedException(
           file + ": expected a readable file with a token, found none",
           "check the service account's volume");
+    }
+  }
+
+  /// {@return the text of a file of tokens or profiles, also if Notepad has saved it}
+  ///
+  /// @throws RefusedException if it is longer than any such file
+  static String readText(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+      if (bytes.length > MAX_FILE_BYTES) {
+        throw new RefusedException(
+            file + ": expected at most " + MAX_FILE_BYTES + " bytes, found more",
+            "check that this is the file with the credentials");
+      }
+      return HumanText.decode(bytes, file.toString());
     }
   }
 

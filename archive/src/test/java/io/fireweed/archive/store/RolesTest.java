@@ -119,6 +119,46 @@ class RolesTest {
   }
 
   @Test
+  void aTokenIsReadUpToItsLimit() throws IOException {
+    String token = file("token", "t" + " ".repeat((1 << 20) - 1));
+    try (ObjectStore s3 =
+            open(store.location("s3"), "AWS_WEB_IDENTITY_TOKEN_FILE", token, "AWS_ROLE_ARN", "r");
+        ObjectStore azure =
+            open(
+                store.location("azblob"),
+                AzureIdentity.TOKEN_FILE,
+                token,
+                "AZURE_CLIENT_ID",
+                "app",
+                "AZURE_TENANT_ID",
+                "firm")) {
+      assertThat(signature(s3)).contains("Credential=id");
+      assertThat(signature(azure)).startsWith("Bearer token");
+      file("token", "t" + " ".repeat(1 << 20));
+      for (ObjectStore opened : List.of(s3, azure)) {
+        assertThatThrownBy(() -> opened.list(""))
+            .isInstanceOf(RefusedException.class)
+            .hasMessageContaining(token + ": expected at most 1048576 bytes, found more");
+      }
+    }
+  }
+
+  @Test
+  void profilesAreReadUpToTheirLimit() throws IOException {
+    String keys = "[default]\naws_access_key_id = me\naws_secret_access_key = s\n#";
+    String full = keys + "x".repeat((1 << 20) - keys.length());
+    for (String variable : List.of("AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE")) {
+      try (ObjectStore s3 = open(store.location("s3"), variable, file("full", full))) {
+        assertThat(signature(s3)).contains("Credential=me/");
+      }
+      String over = file("over", full + "x");
+      assertThatThrownBy(() -> open(store.location("s3"), variable, over))
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContaining(over + ": expected at most 1048576 bytes, found more");
+    }
+  }
+
+  @Test
   void rolesAreAssumedOneAfterTheOther() throws IOException {
     life = Duration.ofHours(1);
     String profiles =
