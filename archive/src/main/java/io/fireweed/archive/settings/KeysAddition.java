@@ -1,7 +1,6 @@
 package io.fireweed.archive.settings;
 
 import io.fireweed.format.disk.AtomicFile;
-import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
@@ -83,21 +82,15 @@ public final class KeysAddition {
   }
 
   private void replace() throws IOException {
-    Disk disk = new LocalDisk();
-    Path part = file.resolveSibling(file.getFileName() + AtomicFile.PART);
-    disk.delete(part);
-    try (DiskFile fresh = disk.create(part)) {
-      fresh.write(ByteBuffer.wrap(content), 0);
+    try (AtomicFile fresh = AtomicFile.replacing(new LocalDisk(), file)) {
+      Path part = fresh.file().path();
+      fresh.file().write(ByteBuffer.wrap(content), 0);
       for (String attribute : List.of("unix:uid", "unix:gid", "unix:mode")) {
         if (!Files.getAttribute(part, attribute).equals(Files.getAttribute(file, attribute))) {
           Files.setAttribute(part, attribute, Files.getAttribute(file, attribute));
         }
       }
-      fresh.force();
-      disk.replace(part, file);
-      disk.forceDirectory(file.resolveSibling("."));
-    } finally {
-      disk.delete(part);
+      fresh.publish();
     }
   }
 }

@@ -17,13 +17,16 @@ public final class AtomicFile implements AutoCloseable {
   private final Path target;
   private final Path part;
   private final DiskFile file;
+  private final boolean replaces;
   private boolean published;
 
-  private AtomicFile(Disk disk, Path target, Path part, DiskFile file) {
+  private AtomicFile(Disk disk, Path target, boolean replaces) throws IOException {
     this.disk = disk;
-    this.target = target;
-    this.part = part;
-    this.file = file;
+    this.target = target.toAbsolutePath();
+    this.replaces = replaces;
+    this.part = this.target.resolveSibling(this.target.getFileName() + PART);
+    disk.delete(part);
+    this.file = disk.create(part);
   }
 
   /// Begins a file at `target`.
@@ -33,10 +36,12 @@ public final class AtomicFile implements AutoCloseable {
     if (disk.exists(target)) {
       throw new FileAlreadyExistsException(target.toString());
     }
-    Path absolute = target.toAbsolutePath();
-    Path part = absolute.resolveSibling(absolute.getFileName() + PART);
-    disk.delete(part);
-    return new AtomicFile(disk, absolute, part, disk.create(part));
+    return new AtomicFile(disk, target, false);
+  }
+
+  /// Begins a file that takes the place of the one at `target`, which stays until it is published.
+  public static AtomicFile replacing(Disk disk, Path target) throws IOException {
+    return new AtomicFile(disk, target, true);
   }
 
   /// Gives a finished and forced file, which lies beside `target`, that name. If that cannot be
@@ -65,7 +70,12 @@ public final class AtomicFile implements AutoCloseable {
   public void publish() throws IOException {
     file.force();
     file.close();
-    publish(disk, part, target);
+    if (replaces) {
+      disk.replace(part, target);
+      disk.forceDirectory(parent(target));
+    } else {
+      publish(disk, part, target);
+    }
     published = true;
   }
 

@@ -57,6 +57,22 @@ class LocalDiskTest {
   }
 
   @Test
+  void aReplacedFileStaysUntilTheNewOneIsPublished() throws IOException {
+    Path target = Files.writeString(directory.resolve("x"), "old");
+    try (AtomicFile abandoned = AtomicFile.replacing(disk, target)) {
+      abandoned.file().write(ByteBuffer.wrap(new byte[10]), 0);
+    }
+    assertThat(disk.list(directory)).containsExactly(target);
+    try (AtomicFile file = AtomicFile.replacing(disk, target)) {
+      file.file().write(ByteBuffer.wrap(new byte[] {'n'}), 0);
+      assertThat(target).hasContent("old");
+      file.publish();
+    }
+    assertThat(target).hasContent("n");
+    assertThat(disk.list(directory)).containsExactly(target);
+  }
+
+  @Test
   void anExistingTargetIsNeverReplacedByAccident() throws IOException {
     Path target = Files.writeString(directory.resolve("x"), "precious");
     assertThatThrownBy(() -> AtomicFile.create(disk, target))
