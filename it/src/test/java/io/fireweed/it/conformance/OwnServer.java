@@ -49,7 +49,7 @@ abstract class OwnServer {
   }
 
   boolean isOurs() {
-    return subject == Subject.OURS;
+    return subject.isOurs();
   }
 
   boolean isBefore(Release release) {

@@ -107,8 +107,14 @@ class SignedTokensIT {
     assertThat(user.keepAlive(7).getTTL()).isEqualTo(1000); // no key, no revision
     assertThat(user.call(ClusterGrpc.getMemberListMethod(), MEMBERS).getMembersCount()).isOne();
     assertThat(user.grant(9, 1000).getTTL()).isEqualTo(1000);
-    assertThatThrownBy(() -> user.keepAlive(8)).hasMessageContaining(oldRevision());
-    assertThatThrownBy(() -> user.timeToLive(8)).hasMessageContaining(oldRevision());
+    if (subject == Subject.ETCD_3_4) {
+      // It does not ask who renews a lease, or who looks at its keys.
+      assertThat(user.keepAlive(8).getTTL()).isEqualTo(1000);
+      assertThat(user.timeToLive(8).getKeysCount()).isOne();
+    } else {
+      assertThatThrownBy(() -> user.keepAlive(8)).hasMessageContaining(oldRevision());
+      assertThatThrownBy(() -> user.timeToLive(8)).hasMessageContaining(oldRevision());
+    }
     assertThat(listUsers().by(root).getUsersList()).contains("v"); // no key, no revision
     aTokenOutlivesARestart(login("u", "u").by(client).getToken());
   }

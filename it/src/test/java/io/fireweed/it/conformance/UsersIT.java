@@ -279,7 +279,7 @@ class UsersIT extends GuardedServer {
 
   @Test
   void aUserAddedWithAHashAloneHasThatPassword() {
-    if (subject != Subject.OURS) {
+    if (!subject.isOurs()) {
       return; // Etcd stores the hash of the empty text.
     }
     Bytes hash = new BcryptHasher(new SecureRandom(), 4).hash(Bytes.ofUtf8("own"));

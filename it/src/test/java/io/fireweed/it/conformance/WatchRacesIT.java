@@ -24,8 +24,11 @@ import org.junit.jupiter.api.Test;
 class WatchRacesIT extends SharedServer {
   private static final int WRITES = 300;
 
+  private final Subject subject;
+
   WatchRacesIT(Subject subject) {
     super(subject);
+    this.subject = subject;
   }
 
   private long write(int from, int to) {
@@ -60,9 +63,16 @@ class WatchRacesIT extends SharedServer {
       }
       long last = writing.get();
       for (int i = 0; i < streams.size(); i++) {
-        List<Long> seen = seenUntil(last, began.get(i), streams.get(i));
+        long created = began.get(i);
+        List<Long> seen = seenUntil(last, created, streams.get(i));
         assertThat(seen).isSorted().doesNotHaveDuplicates();
-        assertThat(seen).hasSize((int) Math.min(WRITES, last - began.get(i)));
+        assertThat(seen)
+            .filteredOn(revision -> revision > created)
+            .hasSize((int) Math.min(WRITES, last - created));
+        // Go's etcd reads the revision for its answer when the watch is running already.
+        if (subject.isOurs()) {
+          assertThat(seen).allMatch(revision -> revision > created);
+        }
       }
     } finally {
       streams.forEach(WatchStream::close);

@@ -105,13 +105,18 @@ public enum Subject {
     return Arrays.stream(chosen.split(",", -1)).map(Subject::valueOf).toList();
   }
 
+  /// {@return whether it is our member, as a process or inside this one}
+  public boolean isOurs() {
+    return this == OURS || this == EMBEDDED;
+  }
+
   /// Runs a test of what a member must survive. An etcd only shows that the test can be passed:
   /// when it does not survive, the test is skipped and says so.
   public void survives(Runnable test) {
     try {
       test.run();
     } catch (AssertionError e) {
-      if (this != OURS && this != EMBEDDED) {
+      if (!isOurs()) {
         throw new TestAbortedException(this + " did not survive what our member has to", e);
       }
       throw e;
