@@ -5,9 +5,10 @@ import io.fireweed.server.config.MemberConfig;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
 
 /// A member in a process of its own, whose heap the caller chooses. It writes its port into a file
-/// and ends with its standard input.
+/// and runs until it is killed.
 final class SmallHeapMember {
   private SmallHeapMember() {}
 
@@ -25,7 +26,7 @@ final class SmallHeapMember {
       Path draft = Path.of(args[1] + ".tmp");
       Files.writeString(draft, Integer.toString(address.getPort()));
       Files.move(draft, Path.of(args[1]));
-      while (System.in.read() >= 0) {}
+      new CountDownLatch(1).await();
     }
   }
 }
