@@ -25,6 +25,7 @@
     <module>client</module>
     <module>archive</module>
     <module>recovery</module>
+    <module>agent</module>
     <module>cli</module>
     <module>testkit</module>
     <module>embedded</module>
@@ -126,6 +127,11 @@
       <dependency>
         <groupId>io.fireweed</groupId>
         <artifactId>fireweed-recovery</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-agent</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,7 +22,7 @@ oldest_jdk=25
 heap=
 # A build is over before the second compiler has earned what it takes.
 maven_tuning='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -Xms512m'
-built_modules='format host raft api net storage server client archive recovery cli'
+built_modules='format host raft api net storage server client archive recovery agent cli'
 
 say() {
   printf '%s: %s\n' "$tool" "$1" >&2
@@ -299,6 +299,15 @@ choose_flags() {
       tuning="$tuning -XX:TieredStopAtLevel=4 -XX:InlineSmallCode=500 -XX:CompileThresholdScaling=8
         -XX:Tier4CompileThreshold=100000 -XX:Tier4BackEdgeThreshold=250000 -Xmn16m"
       ;;
+    agent)
+      # It lasts, and is to stay small: a young generation that caches hold, an old one that shrinks
+      # again, and what the compilers took goes back to the system.
+      choose_flags timer
+      tuning="$tuning -Xms32m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:-ShrinkHeapInSteps
+        -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=10000 -XX:FreqInlineSize=100
+        -Dio.netty.leakDetection.level=disabled"
+      export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+      ;;
     long) tuning="-XX:+UseSerialGC -Xmx256m -XX:InlineSmallCode=500 $no_log" ;;
     server)
       tuning='-XX:+UseG1GC -Xms32m -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError
@@ -504,7 +513,7 @@ add_cache_flags() {
 delay_compilers() {
   first='-XX:Tier0InvokeNotifyFreqLog=10 -XX:Tier0BackedgeNotifyFreqLog=12'
   case $mode in
-    short | timer) tuning="$tuning $first -XX:-AOTReplayTraining" ;;
+    short | timer | agent) tuning="$tuning $first -XX:-AOTReplayTraining" ;;
     server) tuning="$tuning $first -XX:Tier2InvokeNotifyFreqLog=14 -XX:Tier2BackedgeNotifyFreqLog=19" ;;
   esac
 }

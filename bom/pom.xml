@@ -81,6 +81,11 @@
         <artifactId>fireweed-recovery</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-agent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
   <build>

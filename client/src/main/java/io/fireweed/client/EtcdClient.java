@@ -141,6 +141,12 @@ public final class EtcdClient implements AutoCloseable {
         endpoint, "watch", _ -> new MemberWatch(calls.withLeader(endpoint), endpoint, request));
   }
 
+  /// {@return the same for a watch that is to last}
+  public GatheringWatch gatherAt(Endpoint endpoint, WatchCreateRequest request) {
+    return calls.at(
+        endpoint, "watch", _ -> new GatheringWatch(calls.withLeader(endpoint), endpoint, request));
+  }
+
   /// Hands every piece of an answer to `sink`, as they come, all from one member: the first one
   /// that is connected.
   ///

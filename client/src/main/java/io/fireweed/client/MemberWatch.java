@@ -38,13 +38,13 @@ public final class MemberWatch implements AutoCloseable {
   MemberWatch(Channel channel, Endpoint endpoint, WatchCreateRequest request) {
     this.stream =
         DuplexCall.open(
-            request.getFragment()
-                ? channel
-                : ClientInterceptors.intercept(channel, new SizeLimit()),
-            WatchGrpc.getWatchMethod(),
-            AHEAD);
+            request.getFragment() ? channel : limited(channel), WatchGrpc.getWatchMethod(), AHEAD);
     this.endpoint = endpoint;
     stream.send(WatchRequest.newBuilder().setCreateRequest(request).build());
+  }
+
+  static Channel limited(Channel channel) {
+    return ClientInterceptors.intercept(channel, new SizeLimit());
   }
 
   /// {@return whether a watch without fragments has ended at a response too large for the heap}

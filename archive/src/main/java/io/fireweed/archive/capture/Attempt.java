@@ -30,6 +30,7 @@ final class Attempt {
     } else {
       snapshotting.take(gap);
     }
+    present.joinWatch();
     witnessing.fingerprint();
     present.keepSurroundings();
   }

@@ -22,10 +22,16 @@ record Backlog(Workspace workspace, Reading now) {
   private static final int MANY_LEASES = 2_000;
   private static final int MANY_KEYS = 10_000;
 
+  /// {@return why a snapshot is cheaper than asking for the leases}
+  Optional<String> findExcess(Leases leases) {
+    return Optional.of(leases.unknownCount() + " leases were new")
+        .filter(_ -> leases.unknownCount() >= MANY_LEASES && outweighDb(leases.unknownCount()));
+  }
+
   /// {@return why a snapshot is cheaper, before anything is asked for}
   Optional<String> findExcess(Head head, Leases leases) throws IOException {
-    if (leases.unknownCount() >= MANY_LEASES && outweighDb(leases.unknownCount())) {
-      return Optional.of(leases.unknownCount() + " leases were new");
+    if (findExcess(leases).isPresent()) {
+      return findExcess(leases);
     }
     long inUse = now.status().getDbSizeInUse();
     long limit = Math.clamp(inUse / DB_BYTES_A_WATCHED_BYTE, MIN_WATCHED_BYTES, MAX_WATCHED_BYTES);

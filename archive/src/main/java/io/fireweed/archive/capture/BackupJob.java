@@ -20,7 +20,8 @@ public record BackupJob(
     Settings.Schedule schedule,
     Optional<Keep> keep,
     Scope scope,
-    Inspection inspection) {
+    Inspection inspection,
+    Elsewhere elsewhere) {
   /// What a run stores.
   public enum Scope {
     WHAT_IS_DUE,
@@ -31,9 +32,20 @@ public record BackupJob(
     return cluster.name() + "/" + machine + "/";
   }
 
+  BackupJob with(Scope other) {
+    return new BackupJob(
+        repository, cluster, machine, workDir, schedule, keep, other, inspection, elsewhere);
+  }
+
   Path workspace() {
+    return workspace(workDir, cluster.name(), machine, repository);
+  }
+
+  /// {@return the directory of one cluster, machine and repository}
+  public static Path workspace(
+      Path workDir, String cluster, String machine, Repository repository) {
     return workDir.resolve(
-        workspacePrefix(cluster.name(), machine)
+        workspacePrefix(cluster, machine)
             + Sha256Trailer.of(Bytes.ofUtf8(repository.store().location()).segment())
                 .slice(0, 6)
                 .toHex());

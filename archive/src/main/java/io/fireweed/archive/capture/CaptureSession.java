@@ -1,10 +1,13 @@
 package io.fireweed.archive.capture;
 
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.tick.OwnTicks;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Progress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Optional;
 
 /// Backs up one cluster from this machine, step by step.
 ///
@@ -17,12 +20,18 @@ public final class CaptureSession implements AutoCloseable {
   private final InstantSource clock;
   private final Progress progress;
   private final Dialer dialer = new Dialer();
+  private final Spool spool;
+  private final OwnTicks stored;
+  private final OwnTicks spooled;
 
   /// Waits for another backup of the same job to end, a minute at most.
   public CaptureSession(BackupJob job, InstantSource clock, Progress progress) throws IOException {
     this.job = job;
     this.clock = clock;
     this.progress = progress;
+    this.spool = Spool.of(job.workDir(), job.cluster().name(), job.machine(), job.repository());
+    this.stored = new OwnTicks(job.repository(), job.machinePath());
+    this.spooled = new OwnTicks(spool.repository(), job.machinePath());
     this.workspace = new Workspace(job.workspace());
   }
 
@@ -31,9 +40,38 @@ public final class CaptureSession implements AutoCloseable {
   /// @return what was done, once the cluster's present revision is saved
   /// @throws Fault saying how far it came, if not that far
   public BackupReport step() throws IOException {
+    return step(run(job.scope(), HistoryWriter.Place.STORE, Optional.empty()));
+  }
+
+  Run run(BackupJob.Scope scope, HistoryWriter.Place place, Optional<Lasting> lasting) {
+    return new Run(
+        job.with(scope),
+        workspace,
+        place == HistoryWriter.Place.STORE ? stored : spooled,
+        lasting,
+        clock,
+        progress);
+  }
+
+  BackupReport step(Run run) throws IOException {
     try (Closeable _ = this::tidy) {
-      return new Step(new Run(job, workspace, clock, progress), dialer).carryOut();
+      return new Step(run, dialer).carryOut(spool, spooled);
     }
+  }
+
+  /// {@return what [Step#carryOutBriefly] does}
+  boolean stepBriefly(Run run, Head from, OwnTicks.Haste haste) throws IOException {
+    try (Closeable _ = this::tidy) {
+      return new Step(run, dialer).carryOutBriefly(from, haste);
+    }
+  }
+
+  Workspace workspace() {
+    return workspace;
+  }
+
+  Spool spool() {
+    return spool;
   }
 
   private void tidy() throws IOException {

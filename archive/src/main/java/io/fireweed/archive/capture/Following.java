@@ -2,10 +2,12 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.tick.Journal;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /// Saves new revisions as a watch tells them.
 final class Following {
@@ -28,12 +30,14 @@ final class Following {
     this.now = present.now();
   }
 
-  /// Saves new revisions and the head, if a watch is all that it takes.
-  void keepUp() throws IOException {
+  /// Saves new revisions and the head, if a watch is all that it takes. {@return whether it was}
+  boolean keepUp() throws IOException {
     if (present.goesOn() && !present.hasOtherKeys() && watch().isEmpty() && present.goesOn()) {
       present.reached();
       writer.publish("");
+      return true;
     }
+    return false;
   }
 
   /// Saves what a watch gives at a fair price. {@return why a snapshot has to give the rest, if so}
@@ -45,6 +49,11 @@ final class Following {
   private Optional<String> watch() throws IOException {
     long saved = writer.head().revision();
     try {
+      Optional<Journal> journal = present.findJournal();
+      if (journal.isPresent()) {
+        saveWatched(journal.get());
+        return Optional.empty();
+      }
       if (now.compactRevision() > saved) {
         throw Overtaken.by(now.compactRevision(), saved);
       }
@@ -63,6 +72,26 @@ final class Following {
     } catch (Overtaken overtaken) {
       see();
       return Optional.of(overtaken.told());
+    } catch (HistoryWriter.Untrue untrue) {
+      present.unsee();
+      present.readsDifferently(untrue.revision);
+      return Optional.empty();
+    }
+  }
+
+  /// No compaction overtakes a watch that has told the rows already.
+  private void saveWatched(Journal journal) throws IOException {
+    if (hasChoice) {
+      giveWayTo(present.backlog().findExcess(present.leases()));
+    }
+    present.leases().survey(run.workspace());
+    present.takeLeases();
+    see();
+    try {
+      save(present.lastRow().noting(journal.reader(AnsweringMember.CALL_LIMIT)), () -> 0);
+    } catch (Journal.Gone gone) {
+      run.findLasting().orElseThrow().leave();
+      throw new MemberFailure(now.member() + ": " + gone.getMessage());
     }
   }
 
@@ -84,7 +113,7 @@ final class Following {
             ? Optional.of(true)
             : present.continuity().hasRowsOf(writer.head(), watch);
     if (!isSame.orElse(true)) {
-      present.readsDifferently();
+      present.readsDifferently(writer.head().revision());
       return;
     }
     see();
@@ -92,18 +121,24 @@ final class Following {
       // No known row has shown that keys arrive whole at this address: a witness has to.
       writer.change(head -> head.witnessedAt(Instant.EPOCH));
     }
+    save(watch, now::compactRevisionNow);
+  }
+
+  private void save(RowSource rows, LongSupplier compactRevision) throws IOException {
     if (present.hasNews()) {
       writer.saveSegments(
-          watch,
+          rows,
           new HistoryWriter.Goal(
               now,
               now.revision(),
               now.answered(),
               this::surroundingsWith,
-              now::compactRevisionNow));
+              compactRevision,
+              present.notes()));
     }
     writer.change(head -> head.withFill(present.backlog().fill()));
     present.lastRow().keep(writer.head());
+    present.joinWatch();
   }
 
   private boolean isAdvertised() {

@@ -13,14 +13,17 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.PackedObject;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.archive.object.StoredObject;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.tick.OwnTicks;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -51,6 +54,8 @@ final class HistoryWriter {
   private static final long SEGMENT_BYTES = 64L << 20;
 
   private final Repository repository;
+  private final OwnTicks ticks;
+  private final Place place;
   private final String machinePath;
   private final Workspace workspace;
   private final InstantSource clock;
@@ -66,6 +71,9 @@ final class HistoryWriter {
   /// While a base is on its way without which they restore nothing: the segments after it.
   private Optional<List<PackedObject>> held = Optional.empty();
 
+  /// Whether the last head that was to be stored has been.
+  private boolean isPublished;
+
   /// How far segments are to go, and what stands beside them.
   ///
   /// @param time when the cluster stood at `revision`; the epoch if that is not known
@@ -76,7 +84,16 @@ final class HistoryWriter {
       long revision,
       Instant time,
       Beside surroundings,
-      LongSupplier compactRevision) {}
+      LongSupplier compactRevision,
+      Notes notes) {}
+
+  /// What is noted of rows on their way into a segment.
+  interface Notes {
+    void take(Row row);
+
+    /// {@return when they were written, as far as that was watched}
+    RevisionTimes times();
+  }
 
   /// Gives the surroundings of a segment, once its rows are known.
   @FunctionalInterface
@@ -85,9 +102,28 @@ final class HistoryWriter {
     Surroundings of(Set<Long> leases) throws IOException;
   }
 
+  /// Where it writes.
+  enum Place {
+    STORE,
+    SPOOL
+  }
+
+  /// The cluster has other rows than a tick, which was reported as stored.
+  static final class Untrue extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    final long revision;
+
+    Untrue(long revision) {
+      this.revision = revision;
+    }
+  }
+
   HistoryWriter(
-      Repository repository, String machinePath, Workspace workspace, InstantSource clock) {
-    this.repository = repository;
+      OwnTicks ticks, String machinePath, Workspace workspace, InstantSource clock, Place place) {
+    this.repository = ticks.repository();
+    this.ticks = ticks;
+    this.place = place;
     this.machinePath = machinePath;
     this.workspace = workspace;
     this.clock = clock;
@@ -134,6 +170,11 @@ final class HistoryWriter {
     }
   }
 
+  /// Goes on from a head without asking the store.
+  void takeUp(Head last) {
+    head = Optional.of(last);
+  }
+
   /// {@return whether the store lists a base and every segment from it to the head}
   boolean isUnbroken() throws IOException {
     NavigableMap<ObjectName, Long> objects = new TreeMap<>(ObjectName.ORDER);
@@ -153,6 +194,15 @@ final class HistoryWriter {
 
   Optional<Head> findHead() {
     return head;
+  }
+
+  boolean isPublished() {
+    return isPublished;
+  }
+
+  /// {@return whether the head names a base that is not stored yet}
+  boolean isHolding() {
+    return held.isPresent();
   }
 
   boolean isHeadAdopted() {
@@ -180,11 +230,15 @@ final class HistoryWriter {
     if (head.isPresent() && held.isEmpty()) {
       change(last -> last.withAlarms(Alarm.Kind.STALE, Staleness.alarms(last)));
       Bytes bytes = head().label(clock.instant(), failure).encode(repository.keys());
+      isPublished = false;
       try {
-        workspace.keep(Head.NAME, bytes);
+        if (place == Place.STORE) {
+          workspace.keep(Head.NAME, bytes);
+        }
       } finally {
         repository.store().put(machinePath + Head.NAME, bytes);
       }
+      isPublished = true;
     }
   }
 
@@ -207,6 +261,7 @@ final class HistoryWriter {
   /// Stores the revisions after the head's, up to the goal.
   ///
   /// @throws Overtaken if the source cannot give them all
+  /// @throws Untrue if they are not those of the ticks
   void saveSegments(RowSource source, Goal goal) throws IOException {
     do {
       saveSegment(source, goal);
@@ -219,6 +274,7 @@ final class HistoryWriter {
   private void saveSegment(RowSource source, Goal goal) throws IOException {
     Position before = head().position();
     Chain chain = new Chain(repository.keys(), before.revision(), before.link());
+    Optional<ObjectName> tick = ticks.findBeyond(head(), goal.revision());
     try (RowLedger piece = new RowLedger();
         DiskFile spool = workspace.fresh("rows")) {
       try (DataOutputStream out =
@@ -228,11 +284,17 @@ final class HistoryWriter {
             row -> {
               row.writeTo(out);
               piece.add(row);
+              goal.notes().take(row);
             };
         while (chain.revision() < goal.revision() && out.size() < SEGMENT_BYTES) {
           if (!chain.extend(source, sink)) {
             throw new Overtaken(
                 "revision " + (chain.revision() + 1) + " had no event, as after a revision bump");
+          }
+          if (tick.isPresent()
+              && tick.get().to() == chain.revision()
+              && tick.get().contradicts(chain.position().tip())) {
+            throw new Untrue(chain.revision());
           }
         }
       }
@@ -241,9 +303,12 @@ final class HistoryWriter {
         throw Overtaken.by(compacted, before.revision());
       }
       Position after = piece.rowCount() == 0 ? before : chain.position();
-      Surroundings surroundings = goal.surroundings().of(piece.leases(after.revision()));
+      Surroundings surroundings =
+          goal.surroundings().of(piece.leases(after.revision())).upTo(after.revision());
       Label label =
-          segmentLabel(before, after, goal)
+          goal.notes()
+              .times()
+              .into(segmentLabel(before, after, goal))
               .with("content", surroundings.digest())
               .with("bytes", spool.size());
       if (piece.rowCount() > 0) {
@@ -257,6 +322,9 @@ final class HistoryWriter {
                 last.after(name, label)
                     .withTips(chain.tips())
                     .withSurroundings(label.bytes("content")));
+        if (held.isEmpty()) {
+          ticks.cover(name.from(), name.to());
+        }
       }
     }
   }
@@ -390,6 +458,9 @@ final class HistoryWriter {
       for (PackedObject segment : segments) {
         try (segment) {
           stored.add(segment.putInto(repository.store(), path()));
+          if (segment.name().kind() == ObjectKind.SEGMENT) {
+            ticks.cover(segment.name().from(), segment.name().to());
+          }
         }
       }
       safe = head;

@@ -133,7 +133,7 @@ final class Lineage {
     Reading now = continuity.now();
     boolean isOther =
         contradicts.containsKey(folder.id())
-            || folder.knownRevision() > now.revision()
+            || folder.lastRevision() > now.revision()
             || Rivals.hasNewerUsers(folder, authRevision)
             || folder.findClusterId().filter(id -> id != now.member().clusterId()).isPresent();
     Optional<Head> head = ends.findHead(folder);
@@ -199,7 +199,7 @@ final class Lineage {
               .isPresent();
       if (restore.saw().contains(folder.id())
           || (isStranger && contradicts.containsKey(folder.id()))) {
-        replaced.put(folder.id(), folder.knownRevision());
+        replaced.put(folder.id(), folder.lastRevision());
       }
     }
     agrees.forEach(replaced::remove);

@@ -1,11 +1,16 @@
 package io.fireweed.archive.capture;
 
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.RevisionTimes;
+import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.tick.Journal;
 import io.fireweed.host.Room;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -16,6 +21,7 @@ final class Present {
   private final Run run;
   private final HistoryWriter writer;
   private final LiveCluster cluster;
+  private final Optional<Feed> feed;
   private final Reading now;
   private final Continuity continuity;
   private final Backlog backlog;
@@ -41,6 +47,13 @@ final class Present {
     this.writer = run.writer();
     this.cluster = cluster;
     this.firstHead = writer.findHead();
+    Optional<Lasting> lasting = run.findLasting();
+    this.feed = lasting.isPresent() ? Optional.of(lasting.get().attach(member)) : Optional.empty();
+    long ticked =
+        firstHead
+            .flatMap(head -> run.ticks().findBeyond(head, Long.MAX_VALUE))
+            .map(ObjectName::to)
+            .orElse(0L);
     this.now = Reading.take(member, run.clock());
     this.continuity = new Continuity(run.keys(), now);
     this.backlog = new Backlog(run.workspace(), now);
@@ -50,6 +63,9 @@ final class Present {
             .findHead()
             .map(continuity::findContradiction)
             .orElse(Optional.of("it was this machine's first backup"));
+    if (beginning.isEmpty() && now.revision() < ticked) {
+      beginning = Optional.of("the revision went back from " + ticked + " to " + now.revision());
+    }
     if (beginning.isEmpty()) {
       beginning = Split.findOtherSide(cluster, member, writer.head());
     }
@@ -132,18 +148,61 @@ final class Present {
   /// Begins a new history if the member has other keys at the head's revision.
   void compareKeys() throws IOException {
     if (goesOn() && hasOtherKeys()) {
-      readsDifferently();
+      readsDifferently(writer.head().revision());
     }
   }
 
   boolean hasOtherKeys() throws IOException {
-    return continuity.hashesDifferently(writer.head())
-        || continuity.listsDifferently(writer.head(), run.workspace());
+    return findJournal().isEmpty()
+        && (continuity.hashesDifferently(writer.head())
+            || continuity.listsDifferently(writer.head(), run.workspace()));
+  }
+
+  /// {@return what a lasting watch has told since the head, if the member has been watched all
+  /// along}
+  Optional<Journal> findJournal() {
+    return feed.filter(own -> run.findLasting().orElseThrow().goesOn(own, writer.head()))
+        .map(Feed::journal);
+  }
+
+  /// {@return what an agent notes of the rows that it saves}
+  HistoryWriter.Notes notes() {
+    String history = writer.head().history();
+    Optional<Deletions> deletions = run.findLasting().map(Lasting::deletions);
+    return new HistoryWriter.Notes() {
+      @Override
+      public void take(Row row) {
+        deletions.ifPresent(counted -> counted.note(history, row));
+      }
+
+      @Override
+      public RevisionTimes times() {
+        return new RevisionTimes(watchedTimes());
+      }
+    };
+  }
+
+  private NavigableMap<Long, Instant> watchedTimes() {
+    NavigableMap<Long, Instant> times = run.ticks().times();
+    feed.ifPresent(own -> times.putAll(own.journal().times().times()));
+    return times;
+  }
+
+  /// Lets ticks go on from the head, which this member has been found to have.
+  void joinWatch() throws IOException {
+    if (feed.isPresent() && !writer.isHolding()) {
+      Lasting lasting = run.findLasting().orElseThrow();
+      NavigableMap<Long, Instant> times = watchedTimes();
+      firstHead.ifPresent(head -> times.put(head.revision(), head.reached()));
+      times.putIfAbsent(now.revision(), now.answered());
+      lasting.join(feed.get(), writer.head(), run.ticks());
+      lasting.deletions().judge(run.workspace(), writer.head(), times, now.answered());
+    }
   }
 
   /// One damaged member is no new history: the others are asked first.
-  void readsDifferently() {
-    String cause = "revision " + writer.head().revision() + " read differently";
+  void readsDifferently(long revision) {
+    String cause = "revision " + revision + " read differently";
     run.doubt(cluster, now.member(), cause + " at " + now.member());
     beginning = Optional.of(cause);
   }
@@ -200,7 +259,9 @@ final class Present {
 
   void reached() {
     writer.change(
-        head -> head.reaching(now.asked(), run.clock().instant(), run.job().schedule().every()));
+        head ->
+            head.reaching(now.asked(), run.clock().instant(), run.job().schedule().every())
+                .withTick(run.findLasting().flatMap(Lasting::tick)));
   }
 
   /// A clock that jumps back must not put anything off.

@@ -3,6 +3,7 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.tick.OwnTicks;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.host.Progress;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +25,8 @@ final class Run {
   private final BackupJob job;
   private final Workspace workspace;
   private final HistoryWriter writer;
+  private final OwnTicks ticks;
+  private final Optional<Lasting> lasting;
   private final InstantSource clock;
   private final Progress progress;
   private final List<String> notes = new ArrayList<>();
@@ -35,10 +39,27 @@ final class Run {
   private boolean hasTriedBase;
   private int presentCount;
 
-  Run(BackupJob job, Workspace workspace, InstantSource clock, Progress progress) {
+  /// @param ticks of the place that it saves to: the job's repository, or the spool
+  Run(
+      BackupJob job,
+      Workspace workspace,
+      OwnTicks ticks,
+      Optional<Lasting> lasting,
+      InstantSource clock,
+      Progress progress) {
     this.job = job;
     this.workspace = workspace;
-    this.writer = new HistoryWriter(job.repository(), job.machinePath(), workspace, clock);
+    this.ticks = ticks;
+    this.lasting = lasting;
+    this.writer =
+        new HistoryWriter(
+            ticks,
+            job.machinePath(),
+            workspace,
+            clock,
+            ticks.repository().equals(job.repository())
+                ? HistoryWriter.Place.STORE
+                : HistoryWriter.Place.SPOOL);
     this.clock = clock;
     this.progress = progress;
   }
@@ -57,6 +78,22 @@ final class Run {
 
   HistoryWriter writer() {
     return writer;
+  }
+
+  OwnTicks ticks() {
+    return ticks;
+  }
+
+  /// {@return what an agent keeps between its steps}
+  Optional<Lasting> findLasting() {
+    return lasting;
+  }
+
+  /// {@return whom to ask first: the member that is watched, else as the cluster says}
+  List<AnsweringMember> voters(LiveCluster cluster) {
+    return cluster.voters().stream()
+        .sorted(Comparator.comparing(one -> lasting.filter(own -> own.isWatching(one)).isEmpty()))
+        .toList();
   }
 
   InstantSource clock() {

@@ -118,6 +118,9 @@ final class Snapshotting {
         present.takeLeases();
       }
       Optional<String> hole = present.goesOn() ? bridge(taken) : Optional.empty();
+      if (hole.isEmpty() && present.goesOn()) {
+        present.joinWatch();
+      }
       reason =
           present.findBeginning().or(() -> hole).isPresent()
               ? present.findBeginning().or(() -> hole)
@@ -152,7 +155,7 @@ final class Snapshotting {
     try {
       if (!hasSavedRows(taken)) {
         present.unsee();
-        present.readsDifferently();
+        present.readsDifferently(saved);
         return Optional.empty();
       }
       if (taken.compactRevision() > saved) {
@@ -166,7 +169,8 @@ final class Snapshotting {
                 now.revision(),
                 now.answered(),
                 _ -> present.surroundings(),
-                taken::compactRevision));
+                taken::compactRevision,
+                present.notes()));
       }
       if (writer.head().revision() < taken.revision()) {
         writer.saveSegments(
@@ -176,13 +180,18 @@ final class Snapshotting {
                 taken.revision(),
                 Instant.EPOCH,
                 _ -> taken.surroundings(),
-                taken::compactRevision));
+                taken::compactRevision,
+                present.notes()));
       }
       return Optional.empty();
     } catch (Overtaken overtaken) {
       writer.saveHole(
           Math.max(writer.head().revision(), taken.compactRevision()), overtaken.told());
       return Optional.of(overtaken.told());
+    } catch (HistoryWriter.Untrue untrue) {
+      present.unsee();
+      present.readsDifferently(untrue.revision);
+      return Optional.empty();
     }
   }
 
@@ -201,7 +210,10 @@ final class Snapshotting {
             && !present.accountsNow().equals(present.staleness().accounts());
     Optional<HistoryRecord> begun = Optional.empty();
     if (!present.goesOn()) {
-      Ends others = new Ends(run.readCatalog(), run.workspace());
+      Ends others =
+          new Ends(
+              OtherRestore.adopt(run, run.readCatalog(), now.member().clusterId()),
+              run.workspace());
       Lineage lineage =
           new Lineage(
               others,

@@ -2,12 +2,14 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.retention.Renewal;
+import io.fireweed.archive.tick.OwnTicks;
 import io.fireweed.format.fault.ConflictException;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -15,6 +17,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -60,9 +63,15 @@ final class Step implements SlowWork {
     this.dialer = dialer;
   }
 
-  BackupReport carryOut() throws IOException {
+  /// @param spooled the ticks in the spool
+  BackupReport carryOut(Spool spool, OwnTicks spooled) throws IOException {
     requireRepository();
+    if (spool.drain(run)) {
+      run.ticks().forget();
+      spooled.forget();
+    }
     run.writer().resume(run::note);
+    findTicks();
     try {
       attempts();
     } catch (Fault failure) {
@@ -74,6 +83,8 @@ final class Step implements SlowWork {
     run.writer()
         .publish(
             run.report().problems().stream().map(Problem::text).collect(Collectors.joining("; ")));
+    sweep(
+        run.findLasting().isPresent() ? OwnTicks.Haste.AT_THE_NEXT_SWEEP : OwnTicks.Haste.AT_ONCE);
     new Renewal(
             run.job().repository(), run.job().workspace().resolve("records"), run.clock().instant())
         .run(run.job().machinePath() + run.report().history() + "/")
@@ -82,6 +93,60 @@ final class Step implements SlowWork {
       expire(run.job().keep().get());
     }
     return run.report();
+  }
+
+  /// Saves from a head what a watch gives, and a witness that is due. It asks the store nothing.
+  ///
+  /// @return false if it takes a snapshot, or a new history
+  boolean carryOutBriefly(Head from, OwnTicks.Haste haste) throws IOException {
+    run.writer().takeUp(from);
+    findTicks();
+    for (int attempt = 0; ; attempt++) {
+      try {
+        LiveCluster cluster = reach();
+        List<AnsweringMember> voters = run.voters(cluster);
+        Present present = new Present(run, cluster, voters.get(attempt % voters.size()));
+        if (!new Following(run, present).keepUp()) {
+          return false;
+        }
+        Witnessing witnessing = new Witnessing(run, present);
+        if (haste == OwnTicks.Haste.AT_THE_NEXT_SWEEP && witnessing.isDue()) {
+          witnessing.hear();
+          run.writer().publish("");
+        }
+        present.keepSurroundings();
+        sweep(haste);
+        return true;
+      } catch (MemberFailure failure) {
+        dialer.retireAll();
+        if (attempt == 1) {
+          throw failure.fault();
+        }
+      }
+    }
+  }
+
+  /// A timer looks for ticks only where an agent has been at work.
+  private void findTicks() throws IOException {
+    if (run.writer().findHead().isPresent()
+        && run.workspace()
+            .find(LastingCapture.TICKED)
+            .filter(mark -> !mark.isEmpty())
+            .isPresent()) {
+      run.ticks().turnTo(run.writer().head().history());
+    }
+  }
+
+  private void sweep(OwnTicks.Haste haste) {
+    try {
+      if (run.ticks().sweep(haste)
+          && run.findLasting().isEmpty()
+          && run.workspace().find(LastingCapture.TICKED).isPresent()) {
+        run.workspace().keep(LastingCapture.TICKED, Bytes.EMPTY);
+      }
+    } catch (Fault | IOException kept) {
+      run.note("ticks that a segment has replaced were not deleted: " + kept.getMessage());
+    }
   }
 
   private void requireRepository() throws IOException {
@@ -111,7 +176,7 @@ final class Step implements SlowWork {
         LiveCluster cluster = reach();
         AnsweringMember member =
             Collections.min(
-                cluster.voters(), Comparator.comparing(one -> tries.getOrDefault(one.id(), 0)));
+                run.voters(cluster), Comparator.comparing(one -> tries.getOrDefault(one.id(), 0)));
         tries.merge(member.id(), 1, Integer::sum);
         hasUntried = cluster.voters().stream().anyMatch(one -> !tries.containsKey(one.id()));
         save(new Present(run, cluster, member), earlier);
@@ -153,7 +218,7 @@ final class Step implements SlowWork {
       Optional<Head> before = run.writer().findHead();
       run.writer().publish("");
       LiveCluster cluster = reach();
-      Present present = new Present(run, cluster, cluster.voters().getFirst());
+      Present present = new Present(run, cluster, run.voters(cluster).getFirst());
       present.beginAnew(cause.get());
       save(present, before);
     }
@@ -178,7 +243,10 @@ final class Step implements SlowWork {
   private void keepUp() {
     try {
       LiveCluster cluster = reach();
-      new Following(run, new Present(run, cluster, cluster.voters().getFirst())).keepUp();
+      if (new Following(run, new Present(run, cluster, run.voters(cluster).getFirst())).keepUp()
+          && !run.writer().isHolding()) {
+        sweep(OwnTicks.Haste.AT_THE_NEXT_SWEEP);
+      }
     } catch (MemberFailure | Fault | IOException failure) {
       // The slow work is worth finishing, and the next step meets what is wrong.
       dialer.retireAll();
@@ -258,6 +326,9 @@ final class Step implements SlowWork {
 
   private void expire(Keep keep) throws IOException {
     try {
+      new Pins(run.job().repository())
+          .removeExpired(run.clock().instant())
+          .forEach(pin -> run.note("the pin " + pin.name() + " has ended"));
       Catalog all = run.readCatalog();
       Expiry expiry = new Expiry(all, run.clock().instant());
       for (Folder folder :

@@ -99,7 +99,7 @@ final class WatchRows implements RowSource, AutoCloseable {
     }
   }
 
-  private static Row row(Event event, Revision revision) {
+  static Row row(Event event, Revision revision) {
     return event.getType() == Event.EventType.DELETE
         ? Row.of(
             RevisionKey.tombstone(revision),

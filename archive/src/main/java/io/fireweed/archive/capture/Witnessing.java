@@ -65,6 +65,10 @@ final class Witnessing {
     if (hearing.isPresent()) {
       writer.saveWitness(hearing.get(), of, link);
       writer.change(head -> head.witnessedAt(now.asked()));
+      Optional<Lasting> lasting = run.findLasting();
+      if (lasting.isPresent()) {
+        lasting.get().compareMembers(present.cluster(), hearing.get().witness());
+      }
       hearing
           .get()
           .dissenters()

@@ -29,6 +29,9 @@ import java.util.Optional;
 /// | `lease-turn` | the last of the [Leases] that was asked for again |
 /// | `last-row` | a [LastRow] |
 /// | `ledger/` | a [RowLedger]: `start`, then a piece a segment, named by the link before it |
+/// | `ticked` | empty, unless ticks of this machine may be in the store |
+/// | `spool/` | the [Spool], which alone is forced |
+/// | `ticks/` | the tick that is on its way |
 /// | `scratch/` | the snapshot and the objects of this run |
 ///
 /// All of it can be done without. So nothing is forced, and what fails its checksum is not there.
@@ -161,7 +164,7 @@ final class Workspace implements AutoCloseable {
     empty(scratch());
   }
 
-  private void empty(Path directory) throws IOException {
+  void empty(Path directory) throws IOException {
     for (Path left : disk.list(directory)) {
       disk.deleteTree(left);
     }

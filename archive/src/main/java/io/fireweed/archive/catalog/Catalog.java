@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -92,6 +93,12 @@ public record Catalog(
     }
     for (Map.Entry<String, Head> head : heads.entrySet()) {
       catchUp(opened.store(), head.getKey(), head.getValue(), objects);
+    }
+    for (String path : List.copyOf(objects.keySet())) {
+      // A list takes time, and may show a new tick without the one before it.
+      if (TickRun.hasGap(path, Objects.requireNonNull(objects.get(path)))) {
+        sort(opened.store().list(path), objects);
+      }
     }
     Set<String> archived =
         entries.stream()
@@ -280,6 +287,19 @@ public record Catalog(
     return this;
   }
 
+  /// {@return this, with keys that can seal what is added to it}
+  public Catalog requireSealable() {
+    if (!repository.keys().hasLinkKey()
+        && folders.stream()
+            .flatMap(folder -> folder.findNewest().stream())
+            .anyMatch(ObjectName::isEncrypted)) {
+      throw new RefusedException(
+          repository.store().location() + " is encrypted; expected its keys, found none",
+          "name the recovery kit: --identity FILE");
+    }
+    return this;
+  }
+
   /// {@return whether a later history began by contradicting that one, which so had a base}
   public boolean isContradicted(Folder folder) {
     return folders.stream()
@@ -347,6 +367,14 @@ public record Catalog(
       }
     }
     return restores;
+  }
+
+  public long nextRestoreSerial() {
+    return folders.stream()
+        .flatMap(one -> one.all(ObjectKind.RESTORE).stream())
+        .mapToLong(name -> name.serial() + 1)
+        .max()
+        .orElse(0);
   }
 
   /// {@return the label of an object that a command can do without, if it can be read}

@@ -2,6 +2,7 @@ package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.RevisionTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -71,6 +72,7 @@ public final class Clocks {
           }
         }
       }
+      folder.all(ObjectKind.TICK).forEach(tick -> seen.add(new Stamp(tick.to(), tick.time())));
       folder
           .record()
           .ifPresent(record -> notBeyond.merge(record.revision(), record.time(), Clocks::later));
@@ -143,6 +145,23 @@ public final class Clocks {
       }
     }
     return sure;
+  }
+
+  /// {@return the highest of a folder's sightings that existed at a time, whichever clock is right;
+  /// or 0}
+  public long sureRevision(Folder folder, RevisionTimes sightings, Instant time) {
+    Diary own = Diary.of(folder);
+    List<NavigableMap<Long, Duration>> lags =
+        diaries.stream().map(other -> lags(own, other)).toList();
+    return sightings.times().reversed().entrySet().stream()
+        .map(seen -> new Stamp(seen.getKey(), seen.getValue()))
+        .filter(
+            seen ->
+                IntStream.range(0, diaries.size())
+                    .allMatch(i -> wasBy(time, seen, diaries.get(i), lags.get(i))))
+        .mapToLong(Stamp::revision)
+        .findFirst()
+        .orElse(0);
   }
 
   /// {@return whether a sighting was made by a time on another clock too}

@@ -166,11 +166,24 @@ public record Folder(
     return archived.isEmpty() ? this : without(archived::contains);
   }
 
-  /// {@return the highest revision that its cluster is known to have had}
+  /// {@return the same as [#knownRevision], or that of a tick beyond it}
+  public long lastRevision() {
+    return Math.max(
+        knownRevision(), all(ObjectKind.TICK).stream().mapToLong(ObjectName::to).max().orElse(0));
+  }
+
+  /// {@return the highest revision that its cluster is known to have had, ticks aside}
+  ///
+  /// Ticks do not decide which line a folder is of, or whether it has ended: so one that arrives
+  /// after a restore brings no old history back.
   public long knownRevision() {
     long named =
         objects.keySet().stream()
-            .mapToLong(name -> name.kind() == ObjectKind.RESTORE ? 0 : name.to())
+            .mapToLong(
+                name ->
+                    name.kind() == ObjectKind.RESTORE || name.kind() == ObjectKind.TICK
+                        ? 0
+                        : name.to())
             .max()
             .orElse(0);
     return Math.max(named, head.map(Head::seenRevision).orElse(0L));

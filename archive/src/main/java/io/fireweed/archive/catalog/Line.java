@@ -1,6 +1,7 @@
 package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import java.time.Instant;
 import java.util.Comparator;
@@ -24,6 +25,15 @@ public record Line(List<Folder> folders, long knownRevision) {
   /// {@return the moment up to which some machine has saved every write}
   public Instant reached() {
     return folders.stream().map(Folder::reached).max(Comparator.naturalOrder()).orElseThrow();
+  }
+
+  /// {@return the highest revision that its cluster is known to have had, by ticks too}
+  public long lastRevision() {
+    return folders.stream().mapToLong(Folder::lastRevision).reduce(knownRevision, Math::max);
+  }
+
+  public Stream<ObjectName> ticks() {
+    return folders.stream().flatMap(folder -> folder.all(ObjectKind.TICK).stream());
   }
 
   /// {@return the bases and segments of all its folders}

@@ -263,8 +263,8 @@ public final class Lines {
 
   private static boolean couldHold(Line line, Moment moment) {
     return switch (moment) {
-      case Moment.Latest _, Moment.Proven _ -> true;
-      case Moment.AtRevision(long revision) -> revision <= line.knownRevision();
+      case Moment.Latest _, Moment.Proven _, Moment.Pinned _ -> true;
+      case Moment.AtRevision(long revision) -> revision <= line.lastRevision();
       case Moment.AtTime(Instant time) ->
           line.data().anyMatch(name -> name.timeMillis() != 0 && !name.time().isAfter(time))
               || line.folders().stream()
@@ -410,7 +410,7 @@ public final class Lines {
               .formatted(
                   line.id(),
                   keys(first),
-                  line.knownRevision(),
+                  line.lastRevision(),
                   line.reached().truncatedTo(ChronoUnit.SECONDS),
                   Math.ceilDiv(first.sizeBytes(), 1000)));
       first

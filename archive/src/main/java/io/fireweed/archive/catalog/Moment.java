@@ -28,6 +28,9 @@ public sealed interface Moment {
 
   record AtRevision(long revision) implements Moment {}
 
+  /// The revision of a [Pin], which must be looked up before a line is chosen.
+  record Pinned(String name) implements Moment {}
+
   /// The newest revision that was known to exist by then.
   record AtTime(Instant time) implements Moment {}
 
@@ -46,6 +49,9 @@ public sealed interface Moment {
     try {
       if (word.matches("latest|rev:0+")) {
         return Optional.of(new Latest());
+      }
+      if (word.matches("pin:" + Pin.NAMES)) {
+        return Optional.of(new Pinned(word.substring("pin:".length())));
       }
       if (word.matches("rev:\\d+")) {
         return Optional.of(new AtRevision(Long.parseLong(word.substring("rev:".length()))));

@@ -2,6 +2,7 @@ package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Tips;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
@@ -32,13 +33,16 @@ public record Overview(
     List<Clocks.Skew> skews,
     List<Alarms.Told> alarms,
     List<String> problems) {
+  /// How the problem begins which says that there is more than one line.
+  public static final String SEVERAL_HISTORIES = "expected one history, found ";
+
   private static final Duration TIMER_ACCURACY = Duration.ofSeconds(1);
 
   /// A time further in the future than this says nothing of an age.
   private static final Duration CLOCK_SLACK = Duration.ofMinutes(1);
 
   /// No label fits into less, so a file that is smaller is worth a look.
-  private static final long SMALLEST_OBJECT_BYTES = 200;
+  static final long SMALLEST_OBJECT_BYTES = 200;
 
   /// Whether a folder still grows.
   public enum State {
@@ -59,7 +63,8 @@ public record Overview(
   /// How much of the newest writes a loss of the cluster would take, by the best machine.
   ///
   /// @param measured zero before a second run
-  public record Lag(Duration every, Duration run, Duration measured) {
+  /// @param tick how often an agent stores what is new between its runs
+  public record Lag(Duration every, Duration run, Duration measured, Optional<Duration> tick) {
     public Duration promised() {
       return Collections.max(List.of(every, run)).plus(TIMER_ACCURACY).plus(run);
     }
@@ -73,7 +78,19 @@ public record Overview(
     problems = List.copyOf(problems);
   }
 
+  /// {@return it with all that monitoring checks, except the age}
+  public static Overview ofAnyAge(Catalog catalog, Instant now) throws IOException {
+    return of(catalog, now, Optional.of(Duration.ZERO), Optional.empty());
+  }
+
+  /// @param maxAge if monitoring asks
   public static Overview of(Catalog catalog, Instant now, Optional<Duration> maxAge)
+      throws IOException {
+    return of(catalog, now, maxAge, maxAge);
+  }
+
+  private static Overview of(
+      Catalog catalog, Instant now, Optional<Duration> maxAge, Optional<Duration> ageLimit)
       throws IOException {
     Lines all = new Lines(catalog);
     List<Line> lines = all.current();
@@ -94,7 +111,13 @@ public record Overview(
         findWhole(catalog, folder).ifPresent(routes::add);
       }
       long furthest = routes.stream().mapToLong(Route::revision).max().orElse(0);
-      routes.forEach(route -> points.add(new Newest(furthest, timeOf(route))));
+      Optional<ObjectName> tick =
+          TickRun.findAfter(line.folders(), furthest)
+              .filter(_ -> !routes.isEmpty())
+              .map(TickRun::last);
+      long last = tick.map(ObjectName::to).orElse(furthest);
+      routes.forEach(route -> points.add(new Newest(last, timeOf(route))));
+      tick.ifPresent(name -> points.add(new Newest(last, name.time())));
       Optional<String> problem = findProblem(line, routes);
       problem.ifPresent(problems::add);
       if (problem.isEmpty() && maxAge.isPresent()) {
@@ -109,7 +132,7 @@ public record Overview(
     if (maxAge.isPresent() && lines.size() > 1) {
       List<String> reasons = all.reasons(lines);
       problems.add(
-          "expected one history, found "
+          SEVERAL_HISTORIES
               + lines.size()
               + (reasons.isEmpty()
                   ? " that contradict each other: the cluster was wiped or replaced, or a copy of it backs up under its name"
@@ -126,7 +149,7 @@ public record Overview(
     newest
         .flatMap(
             point ->
-                maxAge.flatMap(limit -> findTooOld(Duration.between(point.time(), now), limit)))
+                ageLimit.flatMap(limit -> findTooOld(Duration.between(point.time(), now), limit)))
         .ifPresent(problems::add);
     Optional<Lag> lag =
         entries.stream()
@@ -140,8 +163,9 @@ public record Overview(
                         head.lag().isZero()
                             ? Duration.ZERO
                             : Collections.max(
-                                List.of(head.lag(), Duration.between(head.reached(), now)))))
-            .min(Comparator.comparing(Lag::promised));
+                                List.of(head.lag(), Duration.between(head.reached(), now))),
+                        head.findTick()))
+            .min(Comparator.comparing(one -> one.tick().orElse(one.promised())));
     return new Overview(entries, lines, newest, lag, skews, alarms, problems);
   }
 
@@ -176,9 +200,17 @@ public record Overview(
       return List.of();
     }
     Route route = best.get();
-    Shortfall shortfall = new Shortfall(catalog, line, route);
+    Shortfall shortfall =
+        new Shortfall(
+            catalog,
+            line,
+            route,
+            TickRun.findAfter(line.folders(), route.revision())
+                .map(run -> run.last().to())
+                .orElse(route.revision()));
     List<String> losses = new ArrayList<>(shortfall.losses());
     losses.addAll(Alarms.unheard(catalog, line));
+    losses.addAll(disputedTicks(catalog, line));
     Optional<Head> head = route.folder().head();
     Optional<String> accounts =
         head.filter(own -> own.base().equals(route.base())).map(Head::accounts);
@@ -196,6 +228,29 @@ public record Overview(
                     catalog.repository().where(route.folder().path() + own.base())
                         + ": expected the newest base, found it gone, cut or archived"));
     return losses;
+  }
+
+  /// {@return the ticks whose last revision a head knows with other rows}
+  private static List<String> disputedTicks(Catalog catalog, Line line) {
+    List<Tips> saved =
+        line.folders().stream().flatMap(folder -> folder.head().stream()).map(Head::tips).toList();
+    return line.folders().stream()
+        .flatMap(
+            folder ->
+                TickRun.ends(folder).stream()
+                    .filter(
+                        tick ->
+                            saved.stream()
+                                .anyMatch(
+                                    tips ->
+                                        tips.find(tick.to()).filter(tick::contradicts).isPresent()))
+                    .map(
+                        tick ->
+                            catalog.repository().where(folder.path() + tick)
+                                + ": expected the rows that a segment has for revision "
+                                + tick.to()
+                                + ", found others"))
+        .toList();
   }
 
   private static State state(Folder folder, Catalog catalog, Lines lines, Instant now) {
@@ -264,7 +319,8 @@ public record Overview(
         .anyMatch(name -> name.has(Witness.Verdict.DIFFERS));
   }
 
-  private static Optional<String> findTooOld(Duration age, Duration limit) {
+  /// {@return what is wrong with the age of the newest point}
+  public static Optional<String> findTooOld(Duration age, Duration limit) {
     if (age.plus(CLOCK_SLACK).isNegative()) {
       return Optional.of(
           "the newest point expected in the past, found "

@@ -20,9 +20,12 @@ public final class Shortfall {
   private final Catalog catalog;
   private final Line line;
   private final Route route;
+  private final long revision;
 
   /// @param route the furthest that holds
-  public Shortfall(Catalog catalog, Line line, Route route) {
+  /// @param revision its own, or that to which ticks lead on from it
+  public Shortfall(Catalog catalog, Line line, Route route, long revision) {
+    this.revision = revision;
     this.catalog = catalog;
     this.line = line;
     this.route = route;
@@ -30,18 +33,18 @@ public final class Shortfall {
 
   /// {@return the revisions, leases and members that are missing}
   public List<String> losses() {
-    long revision = route.revision();
+
     List<String> losses = new ArrayList<>();
-    if (line.knownRevision() > revision) {
+    if (line.lastRevision() > revision) {
       losses.add(
           "the cluster reached revision "
-              + line.knownRevision()
+              + line.lastRevision()
               + ", but only "
               + revision
               + " can be restored");
     }
     for (Folder folder : line.folders()) {
-      if (folder.knownRevision() >= revision) {
+      if (folder.knownRevision() >= route.revision()) {
         folder.gone().stream()
             .filter(name -> name.kind() == ObjectKind.SEGMENT)
             .forEach(name -> losses.add(catalog.toldGone(folder, name)));

@@ -34,7 +34,7 @@ public record Windows(List<Span> complete, List<Span> proven, List<Hole> holes) 
 
   public static Windows of(Catalog catalog, Folder folder) throws IOException {
     Reach reach = new Reach(folder.online());
-    List<Span> complete = spans(reach);
+    List<Span> complete = withTicks(spans(reach), folder);
     List<Hole> known = new ArrayList<>();
     if (!folder.archived().isEmpty()) {
       spans(new Reach(folder))
@@ -58,7 +58,7 @@ public record Windows(List<Span> complete, List<Span> proven, List<Hole> holes) 
       next = Math.max(next, span.last() + 1);
     }
     if (folder.head().isPresent() || !folder.data().isEmpty() || catalog.isContradicted(folder)) {
-      explain(new Span(next, folder.knownRevision()), known, holes);
+      explain(new Span(next, folder.lastRevision()), known, holes);
     }
     return new Windows(complete, proven(folder.online(), reach), holes);
   }
@@ -66,6 +66,15 @@ public record Windows(List<Span> complete, List<Span> proven, List<Hole> holes) 
   private static List<Span> spans(Reach reach) {
     return Span.joined(
         reach.objects().stream().map(name -> new Span(name.from(), name.to())).toList());
+  }
+
+  private static List<Span> withTicks(List<Span> saved, Folder folder) {
+    List<Span> all = new ArrayList<>(saved);
+    for (Span span : saved) {
+      TickRun.findAfter(List.of(folder), span.last())
+          .ifPresent(run -> all.add(new Span(span.last(), run.last().to())));
+    }
+    return Span.joined(all);
   }
 
   private static List<Span> proven(Folder folder, Reach reach) {

@@ -413,6 +413,20 @@ public final class Head {
     return Duration.ofMillis(label.number("every"));
   }
 
+  /// {@return how often an agent stores ticks between its runs, if the last run was one of these}
+  public Optional<Duration> findTick() {
+    return label
+        .find("tick")
+        .filter(text -> text.matches("\\d{1,15}"))
+        .map(text -> Duration.ofMillis(Long.parseLong(text)));
+  }
+
+  public Head withTick(Optional<Duration> tick) {
+    return new Head(
+        label.withAll(
+            "tick", tick.map(every -> Long.toString(every.toMillis())).stream().toList()));
+  }
+
   /// {@return how long the last run took from reading the revision to having saved it}
   public Duration run() {
     return Duration.ofMillis(label.number("run"));

@@ -6,6 +6,8 @@ import java.util.Locale;
 public enum ObjectKind {
   BASE,
   SEGMENT,
+  /// The revisions since the last segment or tick, until a segment holds them.
+  TICK,
   WITNESS,
   HISTORY,
   HOLE,
@@ -19,6 +21,6 @@ public enum ObjectKind {
 
   /// {@return whether it is a label in plain text, which a machine without an identity can read}
   public boolean isRecord() {
-    return this != BASE && this != SEGMENT && this != WITNESS;
+    return this != BASE && this != SEGMENT && this != TICK && this != WITNESS;
   }
 }

@@ -26,7 +26,7 @@ public record ObjectName(
   /// Finds names in any text.
   public static final Pattern PATTERN =
       Pattern.compile(
-          "(base|segment|witness|history|hole|restore|expiry)-(\\d{12,19})-(\\d{12,19})-(\\d{1,18})"
+          "(base|segment|tick|witness|history|hole|restore|expiry)-(\\d{12,19})-(\\d{12,19})-(\\d{1,18})"
               + "-(0|\\d{8}t\\d{6}\\.\\d{3}z)-[a-z0-9.]{1,32}-[0-9a-f]{32}\\.(?:zst\\.age|zst|txt)");
 
   /// Older first, by revision and then in the order of writing.
@@ -87,7 +87,10 @@ public record ObjectName(
 
   private static String stem(Label label) {
     String tag =
-        Stream.of("link-before", "link", "verdict")
+        Stream.of(
+                "link-before",
+                "link",
+                label.kind().equals(ObjectKind.TICK.word()) ? "tip" : "verdict")
             .flatMap(field -> label.find(field).stream())
             .map(text -> text.substring(0, Math.min(text.length(), LINK_DIGITS)))
             .collect(Collectors.joining("."));
@@ -132,14 +135,26 @@ public record ObjectName(
     return hasDigest(Sha256Trailer.of(stored.segment()));
   }
 
-  /// {@return where a segment goes on from}
+  /// {@return where a segment or tick goes on from}
   public Joint start() {
     return new Joint(from, tags().getFirst());
   }
 
-  /// {@return where a segment ends, or a base or witness stands}
+  /// {@return where a segment or tick ends, or a base or witness stands}
   public Joint end() {
-    return new Joint(to, kind == ObjectKind.SEGMENT ? tags().getLast() : tags().getFirst());
+    List<String> tags = tags();
+    return new Joint(
+        to,
+        kind == ObjectKind.TICK && tags.size() > 1
+            ? tags.get(1)
+            : kind == ObjectKind.SEGMENT ? tags.getLast() : tags.getFirst());
+  }
+
+  /// {@return whether this is a tick whose last revision wrote other rows than those with that tip}
+  ///
+  /// @param tip or its first four bytes; empty if it is not known
+  public boolean contradicts(Bytes tip) {
+    return kind == ObjectKind.TICK && !tip.isEmpty() && !tip.toHex().startsWith(tags().getLast());
   }
 
   /// {@return whether this is a witness that was taken with that result}

@@ -74,7 +74,8 @@ public final class Tips {
         .isPresent();
   }
 
-  private Optional<Bytes> find(long revision) {
+  /// {@return the first bytes of the tip of a revision}
+  public Optional<Bytes> find(long revision) {
     return Optional.ofNullable(byRevision.get(revision));
   }
 

@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.catalog.Windows;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
@@ -63,6 +64,7 @@ public final class Audit {
 
   public Result whole(Folder folder) throws IOException {
     Tally tally = new Tally();
+    readTicks(folder, tally);
     tally.read.addAll(folder.archived());
     for (Optional<Route> route = findUnread(folder, tally);
         route.isPresent();
@@ -77,7 +79,51 @@ public final class Audit {
   public Result sample(Folder folder, double share, RandomGenerator random) throws IOException {
     List<ObjectName> names = new ArrayList<>(folder.online().objects().keySet());
     Collections.shuffle(names, random);
-    return finish(folder, names.subList(0, (int) Math.ceil(names.size() * share)), new Tally());
+    Tally tally = new Tally();
+    readTicks(folder, tally);
+    return finish(folder, names.subList(0, (int) Math.ceil(names.size() * share)), tally);
+  }
+
+  /// Ticks come first, and all of them: an agent deletes them while older objects are read.
+  private void readTicks(Folder folder, Tally tally) throws IOException {
+    for (ObjectName name : folder.online().all(ObjectKind.TICK)) {
+      tally.read.add(name);
+      try {
+        read(folder, name);
+      } catch (CorruptException damaged) {
+        tally.damaged.add(name);
+        tally.findings.add(String.valueOf(damaged.getMessage()));
+      } catch (NotFoundException replaced) {
+        // By a segment that is newer than the list.
+      }
+    }
+    Optional<Route> route = new Reach(folder.online()).findFurthest();
+    Optional<TickRun> run =
+        route.flatMap(
+            end ->
+                TickRun.findAfter(
+                    List.of(folder.without(tally.damaged::contains)), end.revision()));
+    if (run.isPresent()) {
+      try {
+        Optional<TickRows> _ =
+            TickRows.find(
+                catalog.repository(),
+                new Way(route.orElseThrow(), run, run.get().last().to()),
+                scratch);
+      } catch (TickRows.Foreign other) {
+        tally.damaged.addAll(run.get().ticks());
+        tally.findings.add(
+            where(folder, run.get().ticks().getFirst())
+                + ": expected to go on from the newest segment, found other rows");
+      } catch (Unusable unusable) {
+        for (ObjectName name : run.get().ticks()) {
+          if (unusable.isAbout(name) && catalog.repository().store().exists(folder.path() + name)) {
+            tally.damaged.add(name);
+            tally.findings.add(unusable.told());
+          }
+        }
+      }
+    }
   }
 
   /// {@return a chain with a base or a witness that was not read yet, the newest first}
@@ -96,7 +142,7 @@ public final class Audit {
   }
 
   private void replay(Route route, Tally tally) throws IOException {
-    try (Replay replay = new Replay(catalog.repository(), route, scratch, progress)) {
+    try (Replay replay = new Replay(catalog.repository(), Way.of(route), scratch, progress)) {
       Examination base = Examination.of(replay.base());
       if (!base.isSound()) {
         throw new Unusable(
@@ -213,7 +259,7 @@ public final class Audit {
       scratch.disk().delete(UnpackedBase.of(repository, folder, name, scratch, 0, progress).file());
     } else {
       try (OpenObject object = repository.open(folder.path(), name)) {
-        if (name.kind() == ObjectKind.SEGMENT) {
+        if (name.kind() != ObjectKind.WITNESS) {
           new SegmentReader(object, repository.keys()).finish(_ -> {});
         } else {
           object.finish();

@@ -2,13 +2,17 @@ package io.fireweed.archive.point;
 
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.host.verify.Examination;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// A point as a snapshot file, and what it is worth.
 ///
+/// @param ticks the revisions beyond the route, for as long as the scratch is not used again
 /// @param provenRevision the newest proven one up to this point; 0 if there is none
 /// @param agreedRevision the same if the member of the base counts as a witness too
 /// @param version of the member that the base came from
@@ -18,7 +22,8 @@ import java.util.List;
 public record BuiltPoint(
     Path file,
     Line line,
-    Route route,
+    Way way,
+    Optional<TickRows> ticks,
     Examination examination,
     Surroundings surroundings,
     String version,
@@ -38,7 +43,21 @@ public record BuiltPoint(
   }
 
   public long revision() {
-    return route.revision();
+    return way.revision();
+  }
+
+  /// {@return the base and the segments; ticks may lead on from there}
+  public Route route() {
+    return way.route();
+  }
+
+  /// Stores what it has from ticks as an ordinary segment. {@return that, if it has any}
+  ///
+  /// @param prefix what stands before the segment's name in the store
+  public Optional<ObjectName> storeTicks(String prefix, Scratch scratch) throws IOException {
+    return ticks.isEmpty()
+        ? Optional.empty()
+        : Optional.of(ticks.get().store(prefix, surroundings, scratch));
   }
 
   /// {@return whether it is all that was asked for}

@@ -11,9 +11,11 @@ import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.catalog.Shortfall;
 import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.catalog.Windows;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
@@ -60,7 +62,8 @@ final class Choice {
     boolean isAfterAll =
         moment instanceof Moment.AtTime(Instant time)
             && time.isAfter(line.reached())
-            && line.data().noneMatch(name -> name.time().isAfter(time));
+            && Stream.concat(line.data(), line.ticks())
+                .noneMatch(name -> name.time().isAfter(time));
     this.moment = isAfterAll ? new Moment.Latest() : moment;
   }
 
@@ -69,13 +72,18 @@ final class Choice {
     findings.addAll(why);
   }
 
+  /// {@return those of the line, without what was left aside}
+  List<Folder> folders() {
+    return List.copyOf(folders);
+  }
+
   /// {@return why objects were left aside}
   List<String> findings() {
     return List.copyOf(findings);
   }
 
-  /// {@return the best route that is left}
-  Route route() throws IOException {
+  /// {@return the best way that is left}
+  Way way() throws IOException {
     return switch (moment) {
       case Moment.Latest _ -> {
         Route route =
@@ -83,15 +91,18 @@ final class Choice {
                 .flatMap(folder -> new Reach(folder).findFurthest().stream())
                 .max(Shortfall.FURTHER)
                 .orElseThrow(() -> damaged("expected a base that holds, found none"));
+        Optional<TickRun> ticks = TickRun.findAfter(folders, route.revision());
+        long revision = ticks.map(run -> run.last().to()).orElse(route.revision());
         if (asked instanceof Moment.AtTime(Instant time)) {
-          requireReached(route.revision(), time);
+          requireReached(revision, time);
         }
-        yield route;
+        yield new Way(route, ticks, revision);
       }
       case Moment.Proven _ ->
           folders.stream()
               .flatMap(Choice::toLastWitness)
               .max(Shortfall.FURTHER)
+              .map(Way::of)
               .orElseThrow(
                   () ->
                       findings.isEmpty()
@@ -101,6 +112,7 @@ final class Choice {
                               "the newest complete point is REPO@latest")
                           : damaged("expected a proven point, found none"));
       case Moment.AtRevision(long revision) -> to(revision, folders);
+      case Moment.Pinned _ -> throw new IllegalStateException("a pin is looked up first");
       case Moment.AtTime(Instant time) -> {
         long revision = revisionAt(time);
         // Users and leases change without a revision.
@@ -116,7 +128,7 @@ final class Choice {
                                     && (name.to() == revision || name.kind() == ObjectKind.BASE)))
                 .toList();
         Optional<Route> route = findBest(revision, then);
-        yield route.isPresent() ? route.get() : to(revision, folders);
+        yield route.isPresent() ? Way.of(route.get()) : to(revision, folders);
       }
     };
   }
@@ -135,10 +147,30 @@ final class Choice {
         among.stream().flatMap(folder -> new Reach(folder).routes(revision).stream()).toList());
   }
 
-  private Route to(long revision, List<Folder> among) throws IOException {
-    Optional<Route> route = findBest(revision, among);
-    if (route.isPresent()) {
-      return route.get();
+  private static Optional<Way> findByTicks(long revision, List<Folder> among) {
+    return among.stream()
+        .map(Reach::new)
+        .flatMap(
+            reach ->
+                reach.objects().reversed().stream()
+                    .filter(name -> name.to() < revision)
+                    .limit(1)
+                    .map(reach::routeTo))
+        .sorted(Shortfall.FURTHER.reversed())
+        .flatMap(
+            route ->
+                TickRun.findAfter(among, route.revision())
+                    .flatMap(run -> run.findUpTo(revision))
+                    .map(run -> new Way(route, Optional.of(run), revision))
+                    .stream())
+        .findFirst();
+  }
+
+  private Way to(long revision, List<Folder> among) throws IOException {
+    Optional<Way> way =
+        findBest(revision, among).map(Way::of).or(() -> findByTicks(revision, among));
+    if (way.isPresent()) {
+      return way.get();
     }
     List<Span> complete = new ArrayList<>();
     List<Windows.Hole> holes = new ArrayList<>();
@@ -163,8 +195,9 @@ final class Choice {
     throw damaged(text);
   }
 
-  private long revisionAt(Instant time) {
-    List<ObjectName> marks = line.data().filter(name -> name.timeMillis() != 0).toList();
+  private long revisionAt(Instant time) throws IOException {
+    List<ObjectName> marks =
+        Stream.concat(line.data(), line.ticks()).filter(name -> name.timeMillis() != 0).toList();
     long revision =
         marks.stream()
             .filter(name -> !name.time().isAfter(time))
@@ -183,14 +216,38 @@ final class Choice {
                             + time,
                         "older revisions may be in the first base, without a time: fireweed points REPO"));
     requireReached(revision, time);
-    return revision;
+    Clocks clocks = new Clocks(line);
+    long nearest = revision;
+    for (Folder folder : folders) {
+      for (RevisionTimes times : timesAfter(folder, revision, time)) {
+        nearest = Math.max(nearest, clocks.sureRevision(folder, times, time));
+      }
+    }
+    return nearest;
+  }
+
+  /// {@return what the labels of a folder's segments tell, from a revision up to a time}
+  private List<RevisionTimes> timesAfter(Folder folder, long revision, Instant time)
+      throws IOException {
+    List<RevisionTimes> all = new ArrayList<>();
+    for (ObjectName name : folder.all(ObjectKind.SEGMENT)) {
+      if (name.to() > revision && name.from() < name.to()) {
+        RevisionTimes times =
+            catalog.findLabel(folder, name).map(RevisionTimes::of).orElse(RevisionTimes.NONE);
+        all.add(times);
+        if (name.time().isAfter(time) || times.times().isEmpty()) {
+          break;
+        }
+      }
+    }
+    return all;
   }
 
   /// Refuses a revision that existed at a time only by a clock that another one refutes.
   private void requireReached(long revision, Instant time) {
     // A segment without a time, such as a disk adds to a recovery, is not dated by any clock.
     long dated =
-        line.data()
+        Stream.concat(line.data(), line.ticks())
             .filter(name -> name.timeMillis() != 0 && name.to() <= revision)
             .mapToLong(ObjectName::to)
             .max()
@@ -219,18 +276,18 @@ final class Choice {
 
   /// {@return how a replayed route falls short of what was asked for}
   List<String> losses(Replay replay) throws IOException {
-    return losses(replay.route(), replay.baseAccounts(), replay.lacksAccounts());
+    return losses(replay.way(), replay.baseAccounts(), replay.lacksAccounts());
   }
 
   /// @param hasOtherAccounts whether its last segment followed a base with other users or roles
-  List<String> losses(Route route, String baseAccounts, boolean hasOtherAccounts)
-      throws IOException {
-    long revision = route.revision();
+  List<String> losses(Way way, String baseAccounts, boolean hasOtherAccounts) throws IOException {
+    Route route = way.route();
+    long revision = way.revision();
     List<String> losses = new ArrayList<>(splits(revision));
     boolean lacksAccounts = hasOtherAccounts;
     switch (moment) {
       case Moment.Latest _ -> {
-        Shortfall shortfall = new Shortfall(catalog, line, route);
+        Shortfall shortfall = new Shortfall(catalog, line, route, revision);
         losses.addAll(shortfall.losses());
         lacksAccounts |= shortfall.lacksAccounts(baseAccounts);
       }
@@ -251,7 +308,7 @@ final class Choice {
                               + revision
                               + " is now"));
       case Moment.AtTime(Instant time) -> {
-        if (line.knownRevision() > revision && findNext(revision, time).isEmpty()) {
+        if (line.lastRevision() > revision && findNext(revision, time).isEmpty()) {
           losses.add(
               "the revisions after "
                   + revision
@@ -260,7 +317,7 @@ final class Choice {
                   + " may lie among them");
         }
       }
-      case Moment.AtRevision _ -> {}
+      case Moment.AtRevision _, Moment.Pinned _ -> {}
     }
     if (!(moment instanceof Moment.Latest)) {
       lines.findUncompared(line, route).ifPresent(losses::add);
@@ -291,7 +348,7 @@ final class Choice {
         switch (moment) {
           case Moment.Latest _, Moment.Proven _ -> true;
           case Moment.AtTime _ -> revision >= line.knownRevision();
-          case Moment.AtRevision _ -> false;
+          case Moment.AtRevision _, Moment.Pinned _ -> false;
         };
     Stream<String> seen =
         Alarms.splits(line).stream()
@@ -306,12 +363,13 @@ final class Choice {
     return "the cluster was split, and what its other part wrote is not here: " + split.text();
   }
 
-  /// {@return the first object after a time, if segments lead there from a revision}
+  /// {@return the first object after a time, if segments or ticks lead there from a revision}
   private Optional<ObjectName> findNext(long revision, Instant time) {
     long reached = revision;
-    for (ObjectName name : line.data().sorted(ObjectName.ORDER).toList()) {
+    for (ObjectName name :
+        Stream.concat(line.data(), line.ticks()).sorted(ObjectName.ORDER).toList()) {
       if (name.to() >= revision
-          && (name.kind() == ObjectKind.SEGMENT ? name.from() : name.to()) <= reached) {
+          && (name.kind() == ObjectKind.BASE ? name.to() : name.from()) <= reached) {
         if (name.time().isAfter(time)) {
           return Optional.of(name);
         }
@@ -322,19 +380,29 @@ final class Choice {
   }
 
   /// {@return why the cluster may have been well past a revision at the time that was asked for}
-  Optional<String> findVagueness(long revision) {
+  Optional<String> findVagueness(long revision) throws IOException {
     if (!(asked instanceof Moment.AtTime(Instant time))) {
       return Optional.empty();
     }
     Instant recently = time.minus(USUAL_GAP);
     if (moment instanceof Moment.Latest) {
       return Optional.of("the backups end at " + line.reached() + ", before that time")
-          .filter(_ -> line.reached().isBefore(recently));
+          .filter(
+              _ ->
+                  line.reached().isBefore(recently)
+                      && line.ticks().allMatch(tick -> tick.time().isBefore(recently)));
+    }
+    // An agent notes a revision when it is written.
+    for (Folder folder : folders) {
+      if (timesAfter(folder, revision, time).stream().anyMatch(times -> !times.times().isEmpty())) {
+        return Optional.empty();
+      }
     }
     return findNext(revision, time)
         .filter(
             next ->
                 next.to() > revision
+                    && next.kind() != ObjectKind.TICK
                     && line.data()
                         .noneMatch(name -> name.to() == revision && name.time().isAfter(recently)))
         .map(

@@ -7,6 +7,7 @@ import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
@@ -30,17 +31,23 @@ import java.util.stream.Gatherers;
 public final class PointBuilder {
   private static final int LEASES_A_LINE = 100;
 
+  /// How often the repository is listed, while ticks give way to segments before they are read.
+  private static final int MAX_LISTS = 3;
+
   private final Catalog catalog;
   private final PointRequest request;
   private final Scratch scratch;
   private final Progress progress;
   private final Lines lines;
 
+  /// Why ticks were left aside that speak against their own folder.
+  private final List<String> disputes = new ArrayList<>();
+
   /// @param catalog of one cluster
   public PointBuilder(Catalog catalog, PointRequest request, Scratch scratch, Progress progress)
       throws IOException {
     this.catalog = catalog;
-    this.request = request;
+    this.request = request.withoutPin(catalog);
     this.scratch = scratch;
     this.progress = progress;
     this.lines = new Lines(catalog);
@@ -51,20 +58,37 @@ public final class PointBuilder {
   /// @throws RefusedException if histories contradict each other and none was named
   /// @throws CorruptException if nothing that was asked for holds
   public BuiltPoint build() throws IOException {
+    return build(1);
+  }
+
+  /// {@return the way that [#build] tries first, which names alone tell}
+  public static Way locate(Catalog catalog, PointRequest request) throws IOException {
+    PointRequest plain = request.withoutPin(catalog);
+    Lines lines = new Lines(catalog);
+    return new Choice(catalog, lines, lines.choose(plain.moment(), plain.history()), plain.moment())
+        .way();
+  }
+
+  private BuiltPoint build(int listCount) throws IOException {
     Line line = lines.choose(request.moment(), request.history());
     Choice choice = new Choice(catalog, lines, line, request.moment());
     // Each round that fails leaves an object or a folder aside.
     while (true) {
-      Route route = choice.route();
-      try (Replay replay = new Replay(catalog.repository(), route, scratch, progress)) {
+      Way way = choice.way();
+      Route route = way.route();
+      try (Replay replay = new Replay(catalog.repository(), way, scratch, progress)) {
+        line.folders()
+            .forEach(folder -> TickRun.ends(folder).forEach(tick -> replay.noteTip(tick.to())));
         replay.run(request.shape(), progress);
         Optional<String> dissent = judge(replay);
         if (dissent.isEmpty() && request.history().isEmpty()) {
           requireDescent(line, replay);
         }
         Optional<Folder> stranger =
-            dissent.isPresent() ? Optional.empty() : findStranger(line, replay);
-        if (stranger.isPresent()) {
+            dissent.isPresent() ? Optional.empty() : findStranger(line, choice, replay);
+        if (stranger.filter(other -> other.path().equals(route.folder().path())).isPresent()) {
+          leaveTicksAside(choice, route.folder());
+        } else if (stranger.isPresent()) {
           line = apart(line, route.folder(), stranger.get());
           choice = new Choice(catalog, lines, line, request.moment());
         } else if (request.moment() instanceof Moment.Proven
@@ -78,10 +102,51 @@ public final class PointBuilder {
         } else {
           return write(line, choice, replay, dissent);
         }
+      } catch (TickRows.Foreign foreign) {
+        Folder other = way.ticks().orElseThrow().folder();
+        if (other.path().equals(route.folder().path())) {
+          leaveTicksAside(choice, other);
+        } else {
+          line = apart(line, route.folder(), other);
+          choice = new Choice(catalog, lines, line, request.moment());
+        }
       } catch (Unusable unusable) {
+        if (listCount < MAX_LISTS && hasGivenWay(way, unusable)) {
+          Catalog fresh =
+              Catalog.read(catalog.repository(), "")
+                  .ofCluster(catalog.clusters().stream().findFirst());
+          return new PointBuilder(fresh, request, scratch, progress).build(listCount + 1);
+        }
         choice.leaveAside(route.folder(), unusable::isAbout, List.of(unusable.told()));
+        if (way.ticks().isPresent()) {
+          choice.leaveAside(
+              way.ticks().get().folder(),
+              name -> name.kind() == ObjectKind.TICK && unusable.isAbout(name),
+              List.of());
+        }
       }
     }
+  }
+
+  /// {@return whether it is a tick that was deleted after the list was made}
+  private boolean hasGivenWay(Way way, Unusable unusable) throws IOException {
+    Optional<String> path =
+        way.ticks()
+            .flatMap(
+                run ->
+                    run.ticks().stream()
+                        .filter(unusable::isAbout)
+                        .findFirst()
+                        .map(name -> run.folder().path() + name));
+    return path.isPresent() && !catalog.repository().store().exists(path.get());
+  }
+
+  private void leaveTicksAside(Choice choice, Folder folder) {
+    choice.leaveAside(folder, name -> name.kind() == ObjectKind.TICK, List.of());
+    disputes.add(
+        "the ticks of "
+            + folder.told()
+            + " are left out: they hold other rows than its segments or than each other, as those of a clone do");
   }
 
   /// {@return a dissent that the request accepts}
@@ -116,15 +181,24 @@ public final class PointBuilder {
   }
 
   /// Two clusters can have one row in common. The hashes that other machines took cover all keys.
-  private Optional<Folder> findStranger(Line line, Replay replay) throws IOException {
+  private Optional<Folder> findStranger(Line line, Choice choice, Replay replay)
+      throws IOException {
     Route route = replay.route();
     for (Folder other : line.folders()) {
       if (!other.path().equals(route.folder().path())
-          && sawOtherKeys(other, route.revision(), replay.ledger())) {
+          && sawOtherKeys(other, replay.revision(), replay.ledger())) {
         return Optional.of(other);
       }
     }
-    return Optional.empty();
+    return choice.folders().stream()
+        .filter(
+            folder ->
+                TickRun.ends(folder).stream()
+                    .anyMatch(
+                        tick ->
+                            tick.to() <= replay.revision()
+                                && tick.contradicts(replay.tip(tick.to()))))
+        .findFirst();
   }
 
   private boolean sawOtherKeys(Folder folder, long upTo, RowLedger ledger) throws IOException {
@@ -175,15 +249,16 @@ public final class PointBuilder {
       throws IOException {
     Route route = replay.route();
     PointDb db = new PointDb(replay, request.shape());
-    Path file = scratch.fresh("revision-" + route.revision() + ".db");
+    Path file = scratch.fresh("revision-" + replay.revision() + ".db");
     Examination written = db.write(scratch, file);
     List<String> losses = new ArrayList<>(choice.losses(replay));
     dissent.ifPresent(losses::add);
+    losses.addAll(disputes);
     if (!written.isSound()
         && (request.dissent() == PointRequest.Dissent.REFUSED || written.contents().isEmpty())) {
       throw new CorruptException(
           "revision "
-              + route.revision()
+              + replay.revision()
               + " of "
               + catalog.repository().where(route.folder().path())
               + ": "
@@ -192,7 +267,7 @@ public final class PointBuilder {
     }
     HashKv hash = written.contents().orElseThrow().hashKv();
     // The witnesses were compared with the ledger: so the file must be what the ledger is.
-    if (hash.hashRevision() != route.revision()
+    if (hash.hashRevision() != replay.revision()
         || !replay
             .ledger()
             .agreesWith(
@@ -200,7 +275,7 @@ public final class PointBuilder {
                     0, hash.hashRevision(), Math.max(0, hash.compactRevision()), hash.hash()))
             .orElse(true)) {
       throw new CorruptException(
-          file + ": expected revision " + route.revision() + " as it was replayed, found " + hash,
+          file + ": expected revision " + replay.revision() + " as it was replayed, found " + hash,
           "that disk may be failing; " + Scratch.ROOM_HINT);
     }
     List<String> warnings = warnings(line, choice, replay, db);
@@ -208,13 +283,14 @@ public final class PointBuilder {
     return new BuiltPoint(
         file,
         line,
-        route,
+        replay.way(),
+        replay.ticks(),
         written,
         replay.surroundings(),
         replay.baseVersion(),
         replay.testimony().provenUpTo(route.revision()),
         replay.testimony().agreedUpTo(route.revision()),
-        choice.splits(route.revision()),
+        choice.splits(replay.revision()),
         losses,
         warnings);
   }
@@ -225,7 +301,7 @@ public final class PointBuilder {
     if (request.history().isEmpty()) {
       warnings.addAll(lines.doubts(line));
     }
-    choice.findVagueness(replay.route().revision()).ifPresent(warnings::add);
+    choice.findVagueness(replay.revision()).ifPresent(warnings::add);
     warnings.addAll(choice.findings());
     Alarms.splits(line).forEach(split -> warnings.add(Choice.told(split)));
     warnings.addAll(replay.damagedWitnesses());

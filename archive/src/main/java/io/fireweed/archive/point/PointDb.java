@@ -47,7 +47,7 @@ final class PointDb {
 
   PointDb(Replay replay, PointRequest.Shape shape) {
     this.replay = replay;
-    this.revision = replay.route().revision();
+    this.revision = replay.revision();
     this.compactRevision =
         switch (shape) {
           case WITH_HISTORY -> 0;

@@ -3,6 +3,7 @@ package io.fireweed.archive.point;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.OpenObject;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
@@ -22,6 +23,9 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Reads one route from its base on, checking every object and link, and hears its witnesses.
@@ -32,7 +36,13 @@ final class Replay implements AutoCloseable {
   private static final int SURROUNDINGS_KEPT = 3;
 
   private final Repository repository;
+  private final Way way;
   private final Route route;
+  private final Optional<TickRows> ticks;
+
+  /// The revisions whose tips are asked for, and those tips once they are passed.
+  private final NavigableMap<Long, Bytes> tips = new TreeMap<>();
+
   private final Scratch scratch;
   private final UnpackedBase base;
   private final SnapshotImage image;
@@ -50,11 +60,17 @@ final class Replay implements AutoCloseable {
   /// Those that the cluster had at the end of the last segment that lies before the point.
   private String accountsSeen;
 
-  /// @throws Unusable if the base is
-  Replay(Repository repository, Route route, Scratch scratch, Progress progress)
-      throws IOException {
+  /// @throws Unusable if the base or a tick is
+  Replay(Repository repository, Way way, Scratch scratch, Progress progress) throws IOException {
     this.repository = repository;
-    this.route = route;
+    this.way = way;
+    this.route = way.route();
+    try {
+      this.ticks = TickRows.find(repository, way, scratch);
+    } catch (IOException | RuntimeException failure) {
+      ledger.close();
+      throw failure;
+    }
     this.scratch = scratch;
     this.witnesses = new ArrayDeque<>(route.witnesses());
     List<ObjectName> small =
@@ -89,6 +105,16 @@ final class Replay implements AutoCloseable {
     fetcher.begin(small);
   }
 
+  /// Has [#run] note the tip of a revision.
+  void noteTip(long revision) {
+    tips.put(revision, revision == route.base().to() ? base.label().bytes("tip") : Bytes.EMPTY);
+  }
+
+  /// {@return a tip that was noted; empty if no segment or tick on the way has that revision}
+  Bytes tip(long revision) {
+    return tips.getOrDefault(revision, Bytes.EMPTY);
+  }
+
   /// @throws Unusable if a segment is
   void run(PointRequest.Shape shape, Progress progress) throws IOException {
     ledger.addAll(tx);
@@ -113,11 +139,24 @@ final class Replay implements AutoCloseable {
           route.revision() - route.base().to(),
           Progress.Unit.REVISIONS);
     }
+    if (ticks.isPresent()) {
+      Position _ =
+          ticks
+              .get()
+              .replay(
+                  ledger::add,
+                  chain ->
+                      tips.computeIfPresent(chain.revision(), (_, _) -> chain.position().tip()));
+    }
   }
 
   private void read(ObjectName name, OpenObject object) throws IOException {
     requireLink(object, "link-before");
     SegmentReader reader = new SegmentReader(object, repository.keys());
+    for (Map.Entry<Long, Bytes> noted :
+        tips.subMap(name.from(), false, name.to(), true).entrySet()) {
+      tips.put(noted.getKey(), reader.readUpTo(noted.getKey(), ledger::add).tip());
+    }
     reader.finish(ledger::add);
     link = object.label().bytes("link");
     if (name.from() < route.revision() || name.to() == route.revision()) {
@@ -173,6 +212,22 @@ final class Replay implements AutoCloseable {
         new SegmentReader(object, repository.keys()).readAgain(sink);
       }
     }
+    if (ticks.isPresent()) {
+      Position _ = ticks.get().replay(sink, _ -> {});
+    }
+  }
+
+  Way way() {
+    return way;
+  }
+
+  /// {@return that of the route, or the one that ticks lead to}
+  long revision() {
+    return way.revision();
+  }
+
+  Optional<TickRows> ticks() {
+    return ticks;
   }
 
   Route route() {
@@ -204,6 +259,7 @@ final class Replay implements AutoCloseable {
   Map<Long, Long> knownLeases() {
     Map<Long, Long> known = new HashMap<>(Surroundings.of(tx).leases());
     recent.forEach(around -> known.putAll(around.leases()));
+    ticks.ifPresent(rows -> known.putAll(rows.leases()));
     return known;
   }
 

@@ -181,7 +181,7 @@ public final class Tail implements AutoCloseable {
       throws IOException {
     ObjectName last = point.route().needed().getLast();
     Path folder = Files.createDirectory(scratch.fresh("tail"));
-    if (compactRevision > point.revision() || !accounts(tx).equals(accounts(pointTx))) {
+    if (compactRevision > last.to() || !accounts(tx).equals(accounts(pointTx))) {
       return Optional.of(
           storeBase(
               repository,

@@ -290,7 +290,7 @@ public final class Expiry {
               + folder.id()
               + " expected to be in no plan, found it named under "
               + repository.where(PLANS),
-          "remove that plan first, if its recovery is over");
+          "remove that plan first, if its recovery is over; or that pin, which fireweed points lists");
     }
     List<ObjectName> all =
         folder.objects().descendingKeySet().stream()

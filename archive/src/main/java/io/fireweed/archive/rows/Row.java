@@ -3,6 +3,7 @@ package io.fireweed.archive.rows;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
@@ -104,12 +105,22 @@ public final class Row {
     return KeyValue.decode(value(), new Origin("revision " + main, 0)).key();
   }
 
+  /// {@return the lease that its key hangs on; 0 for none}
+  public long lease(KeyValueView view) {
+    MemorySegment value = value();
+    return view.parse(value, 0, value.byteSize()) ? view.lease() : 0;
+  }
+
   public int sizeBytes() {
     return frame.length;
   }
 
   public void writeTo(OutputStream out) throws IOException {
     out.write(frame);
+  }
+
+  public void writeTo(ByteBuffer out) {
+    out.put(frame);
   }
 
   void feed(MessageDigest digest) {

@@ -9,6 +9,7 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.schema.MetaRows;
+import io.fireweed.format.schema.Revision;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
@@ -200,6 +202,21 @@ public final class RowLedger implements AutoCloseable {
         .mapToObj(i -> longAt(i, LEASE))
         .filter(id -> id != 0)
         .collect(Collectors.toSet());
+  }
+
+  /// Hands over each deletion after a revision whose key hung on a lease.
+  public void forEachLeasedDeletion(long after, Consumer<Revision> sink) {
+    try (NewestPlaces places = new NewestPlaces()) {
+      for (int i = 0; i < count; i++) {
+        int before = places.put(longAt(i, KEY_HASH), intAt(i, KEY_CRC), i);
+        if (longAt(i, MAIN) > after
+            && intAt(i, LENGTH) < 0
+            && before >= 0
+            && longAt(before, LEASE) != 0) {
+          sink.accept(new Revision(longAt(i, MAIN), intAt(i, SUB)));
+        }
+      }
+    }
   }
 
   /// Forgets the rows that a compaction removes.

@@ -108,6 +108,11 @@ public record Surroundings(
     return new Surroundings(others, alarms, members, versions, compactRevision);
   }
 
+  /// {@return these as they may stand beside the rows up to a revision}
+  public Surroundings upTo(long revision) {
+    return new Surroundings(leases, alarms, members, versions, Math.min(compactRevision, revision));
+  }
+
   public Bytes encode() {
     ProtoWriter out = new ProtoWriter();
     leases.forEach((id, seconds) -> out.bytes(1, new LeaseRow(id, seconds, 0).value()));

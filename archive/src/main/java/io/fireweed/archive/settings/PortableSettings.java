@@ -67,7 +67,11 @@ public final class PortableSettings {
   }
 
   public boolean needsRclone() {
-    return settings.repository().matches("(?is)rclone:.*");
+    return hasPlace("(?is)rclone:.*");
+  }
+
+  private boolean hasPlace(String pattern) {
+    return settings.repositories().stream().anyMatch(place -> place.matches(pattern));
   }
 
   private void gather(Section top, Optional<Path> rcloneConf) throws IOException {
@@ -77,7 +81,9 @@ public final class PortableSettings {
     }
     Map<String, Object> yaml = new LinkedHashMap<>();
     for (Setting part : top.values().values()) {
-      if (!part.name().equals(RCLONE)) {
+      if (part.name().equals("drill") && settings.keys().hasIdentity()) {
+        notes.add("drill: is left out, since it needs the identity");
+      } else if (!part.name().equals(RCLONE)) {
         yaml.put(
             part.name(),
             part.name().equals("encryption")
@@ -90,17 +96,16 @@ public final class PortableSettings {
     } else if (needsRclone()) {
       notes.add(
           "each machine needs the remote in its own rclone.conf; --rclone-conf FILE packs one");
-    } else if (settings.repository().matches("(?is)(s3|azblob):.*")
-        && !yaml.containsKey("environment")) {
+    } else if (hasPlace("(?is)(s3|azblob):.*") && !yaml.containsKey("environment")) {
       notes.add(
           "each machine needs credentials for the store; those under 'environment:' would be packed");
     }
-    if (!settings.repository().matches("(?is)(s3|azblob|rclone):.*")) {
-      notes.add(
-          "each machine must mount "
-              + settings.repository()
-              + " first, or it backs up to its own disk");
-    }
+    settings.repositories().stream()
+        .filter(place -> !place.matches("(?is)(s3|azblob|rclone):.*"))
+        .forEach(
+            place ->
+                notes.add(
+                    "each machine must mount " + place + " first, or it backs up to its own disk"));
     DumpSettings style =
         DumpSettings.builder()
             .setSchema(new CoreSchema())
@@ -112,7 +117,10 @@ public final class PortableSettings {
 
   /// A relative path would mean another place beside the installed file.
   private void fixPlaces(Section top) {
-    replace(top.require("repository"), settings.repository());
+    List<Setting> places = SettingsFile.repositoriesOf(top);
+    for (int i = 0; i < places.size(); i++) {
+      replace(places.get(i), settings.repositories().get(i));
+    }
     Optional<Section> member = top.find("member").map(SettingsFile::memberOf);
     Stream.of(
             top.find("backup").flatMap(part -> SettingsFile.backupOf(part).find("work-dir")),

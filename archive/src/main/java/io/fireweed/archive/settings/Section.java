@@ -54,6 +54,11 @@ record Section(Setting whole, Map<String, Setting> values) {
         });
   }
 
+  /// {@return a section whose names are the user's, such as prefixes of keys}
+  static Section ofAnyNames(Setting whole) {
+    return read(whole, pair -> whole.at(whole.name(), pair.getKeyNode()).literal());
+  }
+
   Optional<Setting> find(String name) {
     return Optional.ofNullable(values.get(name));
   }

@@ -12,9 +12,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
@@ -111,6 +114,25 @@ record Setting(Path file, Map<String, String> environment, String name, Node nod
       throw mistake("at least one", "an empty list");
     }
     return list.getValue().stream().map(item -> at(name, item)).toList();
+  }
+
+  /// {@return every value that is a text, at any depth}
+  Stream<Setting> texts() {
+    return switch (node) {
+      case MappingNode mapping ->
+          mapping.getValue().stream().flatMap(pair -> at(name, pair.getValueNode()).texts());
+      case SequenceNode list -> list.getValue().stream().flatMap(item -> at(name, item).texts());
+      default -> isAbsent() ? Stream.empty() : Stream.of(this);
+    };
+  }
+
+  /// {@return the file of that name, if this is one}
+  Optional<Path> findFile() {
+    try {
+      return Optional.of(path()).filter(Files::isRegularFile);
+    } catch (RefusedException noPath) {
+      return Optional.empty();
+    }
   }
 
   /// {@return the parts between commas or blanks, so that one variable can hold a list}

@@ -13,15 +13,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// What `fireweed.yaml` says, checked.
 ///
 /// @param repository a location, as [io.fireweed.archive.store.Stores] takes it
+/// @param second another place that gets the same backups
 /// @param environment for the store: that of the process, and what the file adds
 /// @param machineId absent for that of systemd
 /// @param workDir absent for the usual place
 public record Settings(
     String repository,
+    Optional<String> second,
     Map<String, String> environment,
     Keys keys,
     List<Cluster> clusters,
@@ -29,10 +32,34 @@ public record Settings(
     Optional<Path> workDir,
     Schedule schedule,
     Optional<Keep> keep,
-    Optional<Member> member) {
+    Optional<Member> member,
+    AgentSettings agent) {
   public Settings {
     environment = Map.copyOf(environment);
     clusters = List.copyOf(clusters);
+  }
+
+  /// {@return the one or two locations; plans are in the first}
+  public List<String> repositories() {
+    return Stream.concat(Stream.of(repository), second.stream()).toList();
+  }
+
+  /// {@return these settings with the second repository first, if there is one}
+  public Optional<Settings> findSwapped() {
+    return second.map(
+        other ->
+            new Settings(
+                other,
+                Optional.of(repository),
+                environment,
+                keys,
+                clusters,
+                machineId,
+                workDir,
+                schedule,
+                keep,
+                member,
+                agent));
   }
 
   /// A cluster to back up.

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reads `fireweed.yaml`. A setting that cannot be honoured is refused with its line.
 public final class SettingsFile {
@@ -40,6 +41,7 @@ public final class SettingsFile {
     return Section.of(
         whole,
         "repository",
+        "repositories",
         "cluster",
         "clusters",
         "member",
@@ -48,14 +50,21 @@ public final class SettingsFile {
         "keep",
         "encryption",
         "rclone-conf|rclone-config",
-        "environment|env");
+        "environment|env",
+        "capture",
+        "listen",
+        "notify",
+        "drill",
+        "pins");
   }
 
   static Settings read(Section top) throws IOException {
     Optional<Section> backup = top.find("backup").map(SettingsFile::backupOf);
     Optional<Setting> encryption = top.find("encryption");
+    List<String> places = locations(top);
     return new Settings(
-        location(top.require("repository")),
+        places.getFirst(),
+        places.stream().skip(1).findFirst(),
         environment(top),
         encryption.isPresent() ? keys(encryptionOf(encryption.get())) : Keys.NONE,
         clusters(top),
@@ -63,11 +72,41 @@ public final class SettingsFile {
         backup.flatMap(part -> part.find("work-dir")).map(Setting::path),
         backup.map(SettingsFile::schedule).orElse(Settings.Schedule.USUAL),
         top.find("keep").map(SettingsFile::keep),
-        top.find("member").map(SettingsFile::member));
+        top.find("member").map(SettingsFile::member),
+        AgentSections.read(top, backup));
+  }
+
+  /// {@return the file itself, and each file that a value in it names}
+  public static List<Path> namedFiles(Path file, Map<String, String> environment)
+      throws IOException {
+    Setting whole = top(file, environment).whole();
+    return Stream.concat(Stream.of(file), whole.texts().flatMap(text -> text.findFile().stream()))
+        .toList();
+  }
+
+  static List<Setting> repositoriesOf(Section top) {
+    top.refuseBoth("repository", "repositories");
+    return top.find("repositories")
+        .map(Setting::items)
+        .orElseGet(() -> List.of(top.require("repository")));
+  }
+
+  private static List<String> locations(Section top) {
+    List<Setting> items = repositoriesOf(top);
+    if (items.size() > 2) {
+      throw items.get(2).mistake("one or two places", Integer.toString(items.size()));
+    }
+    List<String> places = items.stream().map(SettingsFile::location).toList();
+    List<String> bare =
+        places.stream().map(place -> place.replaceFirst("/*$", "/")).sorted().toList();
+    if (places.size() == 2 && bare.getLast().startsWith(bare.getFirst())) {
+      throw items.getLast().mistake("two places", "one twice, or one within the other");
+    }
+    return places;
   }
 
   static Section backupOf(Setting backup) {
-    return Section.of(backup, "every", "full", "witness", "work-dir");
+    return Section.of(backup, "every", "full", "witness", "work-dir", "tick", "spool");
   }
 
   static Section memberOf(Setting member) {

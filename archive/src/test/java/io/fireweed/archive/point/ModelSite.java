@@ -185,7 +185,8 @@ final class ModelSite {
       Line line = lines.choose(moment, history);
       Choice choice = new Choice(catalog, lines, line, moment);
       while (true) {
-        Route route = choice.route();
+        Way way = choice.way();
+        Route route = way.route();
         try {
           read(route);
           String accounts = savedAccounts.get(route.base());
@@ -194,7 +195,7 @@ final class ModelSite {
                   .filter(name -> name.to() <= route.revision())
                   .limit(1)
                   .anyMatch(name -> !accounts.equals(savedAccounts.get(name)));
-          return new Answer.Point(line, route, choice.losses(route, accounts, differ));
+          return new Answer.Point(line, route, choice.losses(way, accounts, differ));
         } catch (Unusable unusable) {
           choice.leaveAside(route.folder(), unusable::isAbout, List.of(unusable.told()));
         }

@@ -6,6 +6,7 @@ import io.fireweed.cli.command.ReaderGoneException;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.etcd.log.MemberLog;
 import io.fireweed.cli.etcdutl.VersionCommand;
+import io.fireweed.cli.system.Platform;
 import io.fireweed.server.config.CommandLine;
 import io.fireweed.server.config.FlagHelp;
 import io.fireweed.server.config.Invocation;

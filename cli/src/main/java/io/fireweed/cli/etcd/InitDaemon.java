@@ -1,5 +1,7 @@
 package io.fireweed.cli.etcd;
 
+import io.fireweed.cli.system.Platform;
+import io.fireweed.cli.system.Posix;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;

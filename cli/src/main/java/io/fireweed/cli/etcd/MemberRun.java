@@ -3,6 +3,7 @@ package io.fireweed.cli.etcd;
 import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.etcd.log.MemberLog;
 import io.fireweed.cli.etcdutl.VersionCommand;
+import io.fireweed.cli.system.Platform;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.server.boot.RunningMember;

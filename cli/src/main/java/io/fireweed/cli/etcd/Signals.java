@@ -1,10 +1,9 @@
 package io.fireweed.cli.etcd;
 
+import io.fireweed.cli.system.Platform;
+import io.fireweed.cli.system.Posix;
+import io.fireweed.cli.system.SignalHandler;
 import io.fireweed.host.Waiting;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -16,9 +15,7 @@ import org.slf4j.LoggerFactory;
 /// Whoever waits for the process must see that the signal ended it, as without a handler: the
 /// signal's default is restored and the signal sent again. Process 1 of a container cannot be ended
 /// so; it exits with 0, as etcd does.
-///
-/// The JDK's signal handling has no public API but `sun.misc.Signal`, of which compilers warn;
-/// so it is called by name. Where it is missing the JVM ends as it always does.
+
 final class Signals {
   private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
 
@@ -73,44 +70,14 @@ final class Signals {
   }
 
   private static void on(Kind kind, Runnable action) {
-    // A script's shell has what it starts in the background ignore SIGINT, and the JVM leaves an
-    // ignored signal alone; etcd ends by it all the same.
-    if (Platform.isLinux() && Posix.isIgnored(kind.number)) {
-      Posix.restore(kind.number);
-    }
     try {
-      Class<?> signal = Class.forName("sun.misc.Signal");
-      Class<?> handler = Class.forName("sun.misc.SignalHandler");
-      InvocationHandler calls =
-          (proxy, method, arguments) -> {
-            return switch (method.getName()) {
-              case "handle" -> {
-                action.run();
-                yield null;
-              }
-              case "hashCode" -> System.identityHashCode(proxy);
-              case "equals" -> arguments != null && isSame(proxy, arguments[0]);
-              default -> "the handler of " + kind;
-            };
-          };
-      Object ours =
-          Proxy.newProxyInstance(Signals.class.getClassLoader(), new Class<?>[] {handler}, calls);
-      Method handle = signal.getMethod("handle", signal, handler);
-      handle.invoke(null, signal.getConstructor(String.class).newInstance(kind.handle), ours);
-    } catch (ClassNotFoundException
-        | NoSuchMethodException
-        | InstantiationException
-        | IllegalAccessException
-        | InvocationTargetException e) {
+      SignalHandler.install(kind.handle, kind.number, action);
+    } catch (ReflectiveOperationException e) {
       LOG.atWarn()
           .addKeyValue("signal", kind.words())
           .setCause(e)
           .log("this JVM lets nobody wait for a signal; it will end without a good-bye");
     }
-  }
-
-  private static boolean isSame(Object proxy, Object other) {
-    return System.identityHashCode(proxy) == System.identityHashCode(other);
   }
 
   private static void stopAndEnd(Kind kind, Consumer<Kind> stop) {

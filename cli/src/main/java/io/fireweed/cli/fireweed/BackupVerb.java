@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.agent.request.AgentCalls;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.Problem;
@@ -63,24 +64,28 @@ final class BackupVerb {
     Settings settings = Configuration.read(call);
     ExitCode worst = ExitCode.DONE;
     for (Settings.Cluster cluster : clusters(call, settings)) {
-      long began = System.nanoTime();
-      ExitCode code;
-      try {
-        BackupReport report =
-            run(call, settings, settings.repository(), cluster, BackupJob.Scope.WHAT_IS_DUE);
-        print(
-            cluster.name(),
-            report,
-            (System.nanoTime() - began) / 1e9,
-            format,
-            call.terminal().out());
-        code = exitCode(report.problems());
-      } catch (Fault | IOException failure) {
-        // The other clusters are saved all the same.
-        call.terminal().err().println(cluster.name() + ": the backup failed");
-        code = Failures.tell(failure, Dialect.FIREWEED, Hints.about(cluster.name(), call));
+      for (String location : settings.repositories()) {
+        boolean isSecond = !location.equals(settings.repository());
+        String name = cluster.name() + (isSecond ? " (second repository)" : "");
+        long began = System.nanoTime();
+        ExitCode code;
+        try {
+          BackupReport report = run(call, settings, location, cluster, BackupJob.Scope.WHAT_IS_DUE);
+          print(
+              format == WriteOut.TABLE ? name : cluster.name(),
+              isSecond,
+              report,
+              (System.nanoTime() - began) / 1e9,
+              format,
+              call.terminal().out());
+          code = exitCode(report.problems());
+        } catch (Fault | IOException failure) {
+          // The other clusters are saved all the same.
+          call.terminal().err().println(name + ": the backup failed");
+          code = Failures.tell(failure, Dialect.FIREWEED, Hints.about(cluster.name(), call));
+        }
+        worst = worst == ExitCode.DONE ? code : worst;
       }
-      worst = worst == ExitCode.DONE ? code : worst;
     }
     return worst;
   }
@@ -125,7 +130,7 @@ final class BackupVerb {
                         + "; a recovery would stumble over that, see: fireweed doctor -c FILE"));
     BackupReport report;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      report = backup.run(location, scope, progress, err::println);
+      report = new AgentCalls(backup, location).backUp(scope, progress, err::println);
     }
     report.notes().forEach(text -> err.println("note: " + text));
     tell(report.problems(), err);
@@ -147,7 +152,12 @@ final class BackupVerb {
   }
 
   private static void print(
-      String cluster, BackupReport report, double seconds, WriteOut format, PrintStream out) {
+      String cluster,
+      boolean isSecond,
+      BackupReport report,
+      double seconds,
+      WriteOut format,
+      PrintStream out) {
     long bytes = report.stored().stream().mapToLong(StoredObject::sizeBytes).sum();
     List<ObjectName> names = report.stored().stream().map(StoredObject::name).toList();
     long revisions =
@@ -180,6 +190,7 @@ final class BackupVerb {
                 .value(report.revision())
                 .name("proven")
                 .value(report.isProven());
+        json.name("second_repository").value(isSecond);
         json.name("objects")
             .values(names.stream().map(ObjectName::text).toList())
             .name("size")

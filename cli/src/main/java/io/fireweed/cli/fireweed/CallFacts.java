@@ -65,7 +65,7 @@ record CallFacts(Invocation call) {
   private List<String> namedRepositories() {
     List<String> words = call.arguments();
     return switch (call.path().getLast().name()) {
-      case "init", "points", "expire" -> words.stream().limit(1).toList();
+      case "init", "points", "expire", "status" -> words.stream().limit(1).toList();
       case "recover" ->
           words.stream().dropWhile(List.of("status", "cancel")::contains).limit(1).toList();
       case "diff" -> Stream.of(0, 1).flatMap(at -> findPlace(at).stream()).distinct().toList();

@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 final class Configuration {
   static final String FLAG = "config";
 
+  static final String SECOND = "second-repository";
+
   /// One way to read the file.
   interface Reading<T> {
     T of(Path file, Map<String, String> environment) throws IOException;
@@ -33,7 +35,24 @@ final class Configuration {
 
   /// {@return what the file says; a mistake in it counts as wrong usage}
   static Settings read(Invocation call) throws IOException {
-    return read(call, SettingsFile::read);
+    Settings settings = read(call, SettingsFile::read);
+    return !call.isGiven(SECOND) || !call.isOn(SECOND)
+        ? settings
+        : settings
+            .findSwapped()
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.USAGE,
+                        "--"
+                            + SECOND
+                            + " expected two places under repositories: in "
+                            + call.text(FLAG)
+                            + ", found one"));
+  }
+
+  static Flag secondFlag() {
+    return Flag.onOff(SECOND, "use the second of the configuration's repositories");
   }
 
   static <T> T read(Invocation call, Reading<T> reading) throws IOException {

@@ -140,7 +140,8 @@ final class DrillVerb implements Action {
         call.isOn("keep") ? DrillPlan.Remains.KEPT : DrillPlan.Remains.REMOVED,
         etcd(call),
         login(call),
-        call.duration("wait"));
+        call.duration("wait"),
+        new DrillPlan.Trial.ThreeMembers());
   }
 
   private static DrillPlan.Source source(Invocation call) {
@@ -161,11 +162,15 @@ final class DrillVerb implements Action {
       return new DrillPlan.EtcdChoice.Given(
           onPath(call.text("etcd"), path).orElse(call.pathFlag("etcd")));
     }
-    Optional<Path> own =
-        Optional.ofNullable(System.getProperty(PROGRAMS)).map(folder -> Path.of(folder, "etcd"));
+    Optional<Path> own = ownEtcd();
     return call.arguments().isEmpty()
         ? new DrillPlan.EtcdChoice.Own(own, path)
         : new DrillPlan.EtcdChoice.OnPath(path, own);
+  }
+
+  /// {@return the program that comes with this one}
+  static Optional<Path> ownEtcd() {
+    return Optional.ofNullable(System.getProperty(PROGRAMS)).map(folder -> Path.of(folder, "etcd"));
   }
 
   /// A word without a slash is looked for as shells do it.

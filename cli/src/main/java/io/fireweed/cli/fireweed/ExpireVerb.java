@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
@@ -81,6 +82,14 @@ final class ExpireVerb {
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog catalog = access.catalog();
       List<Folder> folders = chosen(call, catalog);
+      if (call.isOn("confirm")) {
+        new Pins(catalog.repository())
+            .removeExpired(Instant.now())
+            .forEach(
+                pin ->
+                    RemarkPrinter.note(
+                        call, "the pin " + PointsPrinter.shown(pin.name()) + " has ended"));
+      }
       Expiry expiry = new Expiry(catalog, Instant.now());
       List<Expiry.Change> changes = new ArrayList<>();
       for (Folder folder : folders) {

@@ -1,9 +1,6 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.ObjectStore;
-import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
@@ -13,21 +10,15 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.node.Guard;
 import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.plan.Plan;
-import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /// `fireweed node guard`, which `fireweed-guard.service` runs before etcd.
 final class GuardVerb {
-  private static final Duration STORE_LIMIT = Duration.ofSeconds(5);
+
   private static final String DETAILS =
       """
       Ends with 4 if etcd must not start here: a recovery has replaced its cluster or counts on its
@@ -72,28 +63,27 @@ final class GuardVerb {
     return ExitCode.DONE;
   }
 
-  /// {@return none if the store does not tell}
+  /// {@return those of both repositories, the oldest first; none of a store that does not tell}
   private static List<Plan> plans(Invocation call, Settings settings, String cluster) {
-    FutureTask<List<Plan>> reading =
-        new FutureTask<>(
-            () -> {
-              try (ObjectStore store = Stores.open(settings.repository(), settings.environment())) {
-                return Guard.read(new Plans(new Repository(store, settings.keys()), cluster));
-              }
-            });
-    Thread.ofPlatform().daemon().start(reading);
-    String unless = "etcd may start, unless its directory says otherwise: ";
-    try {
-      return reading.get(STORE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException silent) {
-      RemarkPrinter.note(
-          call, unless + "the store did not answer within " + STORE_LIMIT.toSeconds() + " s");
-    } catch (ExecutionException failure) {
-      RemarkPrinter.note(
-          call, unless + Failures.message(Objects.requireNonNullElse(failure.getCause(), failure)));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    return List.of();
+    List<PlanReading> readings =
+        settings.repositories().stream()
+            .map(location -> new PlanReading(settings, location, cluster))
+            .toList();
+    List<List<Plan>> read =
+        readings.stream()
+            .map(
+                reading ->
+                    reading.await(
+                        why ->
+                            RemarkPrinter.note(
+                                call,
+                                "etcd may start, unless its directory says otherwise: " + why)))
+            .filter(plans -> !plans.isEmpty())
+            .toList();
+    // Within one repository numbers give the order, whatever the clocks were.
+    return read.stream()
+        .sorted(Comparator.comparing(plans -> plans.getLast().opening().time()))
+        .flatMap(List::stream)
+        .toList();
   }
 }

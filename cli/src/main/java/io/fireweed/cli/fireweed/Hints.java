@@ -1,10 +1,12 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Failures;
+import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.RewordingStream;
 import io.fireweed.cli.command.Terminal;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// Runs a verb so that the commands which it advises can be typed as they are printed.
@@ -22,7 +25,7 @@ import java.util.Set;
 record Hints(Action verb) implements Action {
   /// These print no keys or values. Of every other verb, results and errors stay as they are.
   private static final Set<String> WITHOUT_DATA =
-      Set.of("backup", "doctor", "expire", "node", "points", "recover", "save", "verify");
+      Set.of("backup", "doctor", "expire", "node", "pin", "points", "recover", "save", "verify");
 
   @Override
   public ExitCode run(Invocation call) {
@@ -42,15 +45,38 @@ record Hints(Action verb) implements Action {
 
   /// {@return where a call that goes through several clusters tells what concerns one of them}
   static Terminal about(String cluster, Invocation call) {
+    return advising(with(Map.of(RepositoryFlags.CLUSTER, cluster), call));
+  }
+
+  /// {@return a text whose hints are whole for one of the configured clusters and repositories}
+  static String about(
+      Settings settings, String cluster, String location, Invocation call, String text) {
+    Map<String, String> flags = new HashMap<>();
+    if (settings.clusters().size() > 1) {
+      flags.put(RepositoryFlags.CLUSTER, cluster);
+    }
+    if (settings.second().equals(Optional.of(location))) {
+      flags.put(Configuration.SECOND, "true");
+    }
+    return filled(with(flags, call), text);
+  }
+
+  /// {@return a text whose hints are whole, for a verb that prints its results as they are}
+  static String filled(Invocation call, String text) {
+    return new Advice(new CallFacts(call), Advice.Lines.REMARKS).apply(text);
+  }
+
+  private static Invocation with(Map<String, String> more, Invocation call) {
     Map<String, String> given = new HashMap<>(call.flags().given());
-    given.put(RepositoryFlags.CLUSTER, cluster);
-    return advising(
-        new Invocation(
-            call.path(),
-            call.arguments(),
-            call.afterDash(),
-            new Invocation.FlagValues(call.flags().known(), given),
-            call.terminal()));
+    given.putAll(more);
+    Map<String, Flag> known = new HashMap<>(call.flags().known());
+    known.putIfAbsent(Configuration.SECOND, Configuration.secondFlag());
+    return new Invocation(
+        call.path(),
+        call.arguments(),
+        call.afterDash(),
+        new Invocation.FlagValues(known, given),
+        call.terminal());
   }
 
   private static Terminal advising(Invocation call) {

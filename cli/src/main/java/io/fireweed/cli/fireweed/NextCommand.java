@@ -39,6 +39,12 @@ record NextCommand(PrintedCommand printed, CallFacts facts, Machine machine) {
               : isCopy ? facts.findCopy().map(ShellWord::of).orElse(word) : repository(word));
     }
     words.addAll(inherited());
+    if (facts.findGiven(Configuration.SECOND).isPresent()
+        && printed.takes(Configuration.SECOND)
+        && !printed.has(Configuration.SECOND)
+        && printed.arguments().stream().noneMatch(NextCommand::isRepository)) {
+      words.add("--" + Configuration.SECOND);
+    }
     return String.join(" ", words);
   }
 

@@ -198,6 +198,9 @@ final class NodeVerbs {
       throw incomplete(call);
     }
     Optional<String> copy = RecoverVerb.given(call, "from");
+    if (role != Orders.Role.JOIN) {
+      PlanReading.requireNoneInOther(call, Configuration.read(call), machine.cluster().name());
+    }
     Orders orders =
         new Orders(
             role,

@@ -80,7 +80,9 @@ final class PastFlags {
           "--rev expected " + named + " as in POINT@rev, or no --rev, found " + flag);
     }
     if (name instanceof PointName.InRepository(_, Moment moment)
-        && (moment instanceof Moment.Proven || moment instanceof Moment.AtTime)) {
+        && (moment instanceof Moment.Proven
+            || moment instanceof Moment.Pinned
+            || moment instanceof Moment.AtTime)) {
       throw new CommandFailure(
           ExitCode.USAGE, "--rev expected REPO@latest, found a point that names another revision");
     }

@@ -167,8 +167,9 @@ record PlanPrinter(PrintStream out, WriteOut format) {
                     _ ->
                         " up to "
                             + offer.last().to()
-                            + " and the disk of "
-                            + PointsPrinter.shown(verdict.source()))
+                            + (offer.end().index() == 0
+                                ? " and their ticks"
+                                : " and the disk of " + PointsPrinter.shown(verdict.source())))
                 .orElse("")
             + "; moved up to "
             + verdict.startRevision());

@@ -20,9 +20,10 @@ import java.util.stream.Stream;
 final class PointFlags {
   static final String DETAILS =
       """
-      POINT may be a moment of a backup: REPO@latest, REPO@proven, REPO@rev:N, or REPO@TIME such as
-      2026-12-24T03:00:00Z or "5 minutes ago". Standard error says how far it is proven. The exit code
-      is 3 if something is known to be missing, and 4 if histories contradict each other.
+      POINT may be a moment of a backup: REPO@latest, REPO@proven, REPO@rev:N, REPO@pin:NAME, or
+      REPO@TIME such as 2026-12-24T03:00:00Z or "5 minutes ago". Standard error says how far it is
+      proven. The exit code is 3 if something is known to be missing, and 4 if histories contradict
+      each other.
       """;
 
   private static final String HISTORY = "history";

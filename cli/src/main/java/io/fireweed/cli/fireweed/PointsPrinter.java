@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Clocks;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.catalog.Pin;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.catalog.Windows;
 import io.fireweed.archive.object.Head;
@@ -13,6 +14,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Table;
+import io.fireweed.format.text.DurationText;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
@@ -29,11 +31,46 @@ import java.util.stream.Collectors;
 record PointsPrinter(PrintStream out, WriteOut format) {
   private static final int MAX_SPANS = 6;
 
-  void print(String cluster, Overview overview) {
+  void print(String cluster, Overview overview, List<Pin> pins) {
     switch (format) {
-      case TABLE -> table(cluster, overview);
-      case JSON -> out.println(json(cluster, overview));
+      case TABLE -> {
+        table(cluster, overview);
+        pins.forEach(pin -> out.println("pin       " + told(pin)));
+      }
+      case JSON -> out.println(json(cluster, overview, pins));
     }
+  }
+
+  static String told(Pin pin) {
+    return shown(pin.name())
+        + ": revision "
+        + pin.revision()
+        + " of history "
+        + shown(pin.history())
+        + (pin.maker() == Pin.Maker.AGENT ? ", before the deletes at " + time(pin.time()) : "")
+        + pin.until()
+            .map(
+                end ->
+                    (pin.isExpired(Instant.now()) ? ", due to end since " : ", until ") + time(end))
+            .orElse(", until it is removed");
+  }
+
+  /// Adds a pin as an object.
+  static Json describe(Json json, Pin pin) {
+    return json.beginObject()
+        .name("name")
+        .value(pin.name())
+        .name("revision")
+        .value(pin.revision())
+        .name("history")
+        .value(pin.history())
+        .name("automatic")
+        .value(pin.maker() == Pin.Maker.AGENT)
+        .name("time")
+        .value(time(pin.time()))
+        .name("until")
+        .value(pin.until().map(PointsPrinter::time).orElse(""))
+        .end();
   }
 
   private void table(String cluster, Overview overview) {
@@ -120,17 +157,20 @@ record PointsPrinter(PrintStream out, WriteOut format) {
         .ifPresent(
             lag ->
                 out.println(
-                    "lag       at most %d seconds behind by the settings (a run every %d s, 1 s for the timer, %d s for the last run); measured: %s"
-                        .formatted(
-                            seconds(lag.promised()),
-                            seconds(lag.every()),
-                            seconds(lag.run()),
-                            lag.measured().isZero()
-                                ? "not yet"
-                                : "at most " + seconds(lag.measured()) + " seconds")));
+                    lag.tick().isPresent()
+                        ? "lag       an agent stores new revisions every %s, and leases, members and users every %d s"
+                            .formatted(DurationText.printGo(lag.tick().get()), seconds(lag.every()))
+                        : "lag       at most %d seconds behind by the settings (a run every %d s, 1 s for the timer, %d s for the last run); measured: %s"
+                            .formatted(
+                                seconds(lag.promised()),
+                                seconds(lag.every()),
+                                seconds(lag.run()),
+                                lag.measured().isZero()
+                                    ? "not yet"
+                                    : "at most " + seconds(lag.measured()) + " seconds")));
   }
 
-  private static Json json(String cluster, Overview overview) {
+  private static Json json(String cluster, Overview overview, List<Pin> pins) {
     Json json = new Json().beginObject().name("cluster").value(cluster);
     overview
         .newest()
@@ -148,6 +188,10 @@ record PointsPrinter(PrintStream out, WriteOut format) {
                     .value(seconds(lag.promised()))
                     .name("measured_behind_seconds")
                     .value(seconds(lag.measured())));
+    overview
+        .lag()
+        .flatMap(Overview.Lag::tick)
+        .ifPresent(tick -> json.name("tick_seconds").value(tick.toMillis() / 1e3));
     json.name("lines")
         .values(overview.lines().stream().map(Line::id).toList())
         .name("problems")
@@ -170,6 +214,8 @@ record PointsPrinter(PrintStream out, WriteOut format) {
           .value(alarm.standing() == Alarms.Standing.RAISED)
           .end();
     }
+    json.end().name("pins").beginArray();
+    pins.forEach(pin -> describe(json, pin));
     json.end().name("histories").beginArray();
     for (Overview.Entry entry : overview.entries()) {
       Folder folder = entry.folder();
@@ -235,7 +281,13 @@ record PointsPrinter(PrintStream out, WriteOut format) {
 
   private static Instant last(Folder folder) {
     return Collections.max(
-        List.of(folder.reached(), folder.findNewest().map(ObjectName::time).orElse(Instant.EPOCH)));
+        List.of(
+            folder.reached(),
+            folder.findNewest().map(ObjectName::time).orElse(Instant.EPOCH),
+            folder.all(ObjectKind.TICK).reversed().stream()
+                .findFirst()
+                .map(ObjectName::time)
+                .orElse(Instant.EPOCH)));
   }
 
   /// Rounded up, so that it can be typed as a point.

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.catalog.Pins;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// `fireweed points REPO [--max-age D]`.
 final class PointsVerb {
@@ -61,7 +63,9 @@ final class PointsVerb {
     List<String> hints = new ArrayList<>();
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog all = access.catalog();
-      all.damage().forEach(text -> call.terminal().err().println("warning: " + text));
+      Pins.Listing pins = new Pins(all.repository()).list();
+      Stream.concat(all.damage().stream(), pins.damage().stream())
+          .forEach(text -> call.terminal().err().println("warning: " + text));
       if (call.arguments().isEmpty() && access.cluster().isEmpty()) {
         Configuration.read(call).clusters().stream()
             .filter(cluster -> !all.clusters().contains(cluster.name()))
@@ -69,7 +73,10 @@ final class PointsVerb {
       }
       for (String cluster : all.clusters()) {
         Overview overview = Overview.of(all.ofCluster(Optional.of(cluster)), Instant.now(), maxAge);
-        printer.print(cluster, overview);
+        printer.print(
+            cluster,
+            overview,
+            pins.pins().stream().filter(pin -> pin.cluster().equals(cluster)).toList());
         if (maxAge.isPresent() && overview.lines().size() > 1) {
           overview.lines().stream()
               .filter(line -> hasOwnFolders(line, overview))

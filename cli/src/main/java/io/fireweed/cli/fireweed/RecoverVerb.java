@@ -2,7 +2,6 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -181,16 +180,7 @@ final class RecoverVerb {
 
   /// The machines would refuse a step without the seal of an encrypted repository.
   private static Catalog sealable(OpenRepository access) throws IOException {
-    Catalog catalog = access.catalogOfOne();
-    if (!catalog.repository().keys().hasLinkKey()
-        && catalog.folders().stream()
-            .flatMap(folder -> folder.findNewest().stream())
-            .anyMatch(ObjectName::isEncrypted)) {
-      throw new RefusedException(
-          access.repository().store().location() + " is encrypted; expected its keys, found none",
-          "name the recovery kit: --identity FILE");
-    }
-    return catalog;
+    return access.catalogOfOne().requireSealable();
   }
 
   private static ExitCode write(Invocation call) throws IOException {

@@ -103,6 +103,11 @@ final class RemarkPrinter implements PointListener {
         + Humanize.count(point.contents().status().userKeyCount(), "key")
         + ", from a base and "
         + Humanize.count(point.route().segments().size(), "segment")
+        + point
+            .way()
+            .ticks()
+            .map(run -> " with " + Humanize.count(run.ticks().size(), "tick"))
+            .orElse("")
         + "; "
         + PointWorth.words(point);
   }

@@ -33,6 +33,7 @@ final class RepositoryFlags {
             Stream.of(own),
             Stream.of(
                 Configuration.flag(),
+                Configuration.secondFlag(),
                 Flag.string(
                         IDENTITY,
                         "",
@@ -113,10 +114,12 @@ final class RepositoryFlags {
       return Optional.of(Configuration.read(call))
           .filter(
               settings ->
-                  settings
-                      .repository()
-                      .replaceFirst("/+$", "")
-                      .equals(location.replaceFirst("/+$", "")));
+                  settings.repositories().stream()
+                      .anyMatch(
+                          place ->
+                              place
+                                  .replaceFirst("/+$", "")
+                                  .equals(location.replaceFirst("/+$", ""))));
     } catch (IOException | Fault | CommandFailure unusable) {
       return Optional.empty();
     }

@@ -5,6 +5,7 @@ import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.GuardedSnapshot;
 import io.fireweed.archive.capture.Problem;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.settings.AgentSettings;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -183,6 +184,7 @@ final class SaveVerb {
                       .or(() -> Optional.of("127.0.0.1:2379").filter(_ -> flag.equals(ENDPOINTS))));
       return new Settings(
           target,
+          Optional.empty(),
           call.terminal().environment(),
           Keys.NONE,
           List.of(
@@ -192,7 +194,8 @@ final class SaveVerb {
           Optional.empty(),
           Settings.Schedule.USUAL,
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          AgentSettings.USUAL);
     } catch (RefusedException mistake) {
       throw Configuration.usage(mistake);
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.capture.Inspection;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
@@ -94,7 +95,8 @@ final class BackedUp {
                   due == Due.WITNESS ? Duration.ofSeconds(1) : NEVER),
               keep,
               due == Due.BASE ? BackupJob.Scope.WITH_BASE : BackupJob.Scope.WHAT_IS_DUE,
-              Inspection.NONE);
+              Inspection.NONE,
+              Elsewhere.NOTHING);
       return Backup.run(job, InstantSource.fixed(now), Progress.NONE).history();
     }
   }

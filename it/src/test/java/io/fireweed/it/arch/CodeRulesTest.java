@@ -32,7 +32,16 @@ class CodeRulesTest {
 
   /// What is shipped and has a clock.
   private static final String[] WAITING =
-      Stream.of("host", "net", "server", "client", "archive", "recovery", "cli", "testkit.embedded")
+      Stream.of(
+              "host",
+              "net",
+              "server",
+              "client",
+              "archive",
+              "recovery",
+              "agent",
+              "cli",
+              "testkit.embedded")
           .map(name -> ROOT + name + "..")
           .toArray(String[]::new);
 
@@ -49,6 +58,7 @@ class CodeRulesTest {
             ROOT + "host..",
             ROOT + "net..",
             ROOT + "recovery..",
+            ROOT + "agent..",
             ROOT + "testkit..")
         .should()
         .accessField(System.class, "out")

@@ -48,10 +48,12 @@ class ModulesTest {
         new Arrows("archive", List.of("net", "host", "format", "client", "api")),
         new Arrows(
             "recovery", List.of("net", "archive", "host", "storage", "format", "client", "api")),
+        new Arrows("agent", List.of("net", "recovery", "archive", "host", "format", "client")),
         new Arrows(
             "cli",
             List.of(
                 "net",
+                "agent",
                 "recovery",
                 "archive",
                 "host",

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.capture.Inspection;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
@@ -79,7 +80,8 @@ final class Saver {
         schedule,
         Optional.empty(),
         BackupJob.Scope.WHAT_IS_DUE,
-        Inspection.NONE);
+        Inspection.NONE,
+        Elsewhere.NOTHING);
   }
 
   /// Runs `fireweed backup`, which takes only the settings of [#configuration].

@@ -99,8 +99,11 @@ class JsonFieldsIT {
         head,
         Label.decode(Bytes.of(Files.readAllBytes(head)), "head", Keys.NONE, "head")
             .with("alarm", "setting to show the fields of an alarm")
+            .with("tick", 500)
             .encode(Keys.NONE)
             .toArray());
+    aVerbPrintsItsFields(
+        "pin", "~/fresh@latest --name one; ~/fresh@latest --name two; ~/fresh --remove two");
     aVerbPrintsItsFields("points", "~/fresh; ~/backups");
   }
 

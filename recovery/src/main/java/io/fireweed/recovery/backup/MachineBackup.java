@@ -1,8 +1,6 @@
 package io.fireweed.recovery.backup;
 
-import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
-import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.Inspection;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
@@ -11,12 +9,12 @@ import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
-import io.fireweed.host.Progress;
 import io.fireweed.recovery.node.Checkup;
 import io.fireweed.recovery.node.Machine;
 import java.io.IOException;
-import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// The backups that one machine takes of one cluster.
@@ -35,31 +33,37 @@ public record MachineBackup(
     environment = Map.copyOf(environment);
   }
 
-  /// Saves once. Old backups expire only where `location` is the configured repository.
-  ///
-  /// @param waits hears when a base waits for the store
-  public BackupReport run(
-      String location, BackupJob.Scope scope, Progress progress, Consumer<String> waits)
-      throws IOException {
-    try (ObjectStore store =
-        Stores.open(
-            location,
-            settings.environment(),
-            new Persistence(Persistence.Scope.LARGE_OBJECTS, waits))) {
-      Repository repository = new Repository(store, settings.keys());
-      return Backup.run(
-          new BackupJob(
-              repository,
-              cluster,
-              id,
-              ThisMachine.workDir(settings),
-              settings.schedule(),
-              settings.keep().filter(_ -> location.equals(settings.repository())),
-              scope,
-              inspection(repository)),
-          InstantSource.system(),
-          progress);
-    }
+  /// {@return a store that waits for what would begin again at its first byte}
+  public ObjectStore open(String location, Consumer<String> waits) throws IOException {
+    return Stores.open(
+        location, settings.environment(), new Persistence(Persistence.Scope.LARGE_OBJECTS, waits));
+  }
+
+  /// {@return the job for the store at a location} Old backups expire only in a configured one.
+  public BackupJob job(String location, ObjectStore store, BackupJob.Scope scope) {
+    Repository repository = new Repository(store, settings.keys());
+    boolean isConfigured = settings.repositories().contains(location);
+    Inspection inspection = inspection(repository);
+    return new BackupJob(
+        repository,
+        cluster,
+        id,
+        ThisMachine.workDir(settings),
+        settings.schedule(),
+        settings.keep().filter(_ -> isConfigured),
+        scope,
+        // Only the place of the plans must be the same on every machine.
+        settings.second().equals(Optional.of(location))
+            ? (head, seen) ->
+                inspection.inspect(head, seen).withAlarms(Alarm.Kind.UNSHARED, List.of())
+            : inspection,
+        new OtherPlaces(
+            settings,
+            cluster.name(),
+            repository,
+            settings.repositories().stream()
+                .filter(place -> isConfigured && !place.equals(location))
+                .findFirst()));
   }
 
   private Inspection inspection(Repository repository) {

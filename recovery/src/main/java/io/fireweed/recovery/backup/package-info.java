@@ -1,7 +1,8 @@
 /// A backup as a machine's configuration asks for it: [ThisMachine] knows the machine's id and work
-/// directory, [MachineBackup] runs `archive.capture` with them, and checks the settings on the way.
+/// directory, [MachineBackup] makes the job of `archive.capture` from them, with the check of the
+/// settings and with [OtherPlaces].
 ///
-/// Callers: the command line. Invariant: nothing is printed.
+/// Callers: the command line and the agent. Invariant: nothing is printed.
 @NullMarked
 package io.fireweed.recovery.backup;
 

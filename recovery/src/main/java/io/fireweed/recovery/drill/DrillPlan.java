@@ -3,6 +3,7 @@ package io.fireweed.recovery.drill;
 import io.fireweed.client.UserLogin;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /// What a drill does, and where.
@@ -16,7 +17,19 @@ public record DrillPlan(
     Remains remains,
     EtcdChoice etcd,
     Optional<UserLogin> login,
-    Duration healthLimit) {
+    Duration healthLimit,
+    Trial trial) {
+
+  /// Which members are restored, and what else is asked of them.
+  public sealed interface Trial {
+    record ThreeMembers() implements Trial {}
+
+    /// @param command for a shell, run while the member serves; it has as long as the member had to
+    ///     start
+    /// @param variables for that command
+    record OneMember(Optional<String> command, Map<String, String> variables) implements Trial {}
+  }
+
   /// What is brought back.
   public sealed interface Source {
     /// A snapshot file, a copied db, or the data directory of a member that does not run.

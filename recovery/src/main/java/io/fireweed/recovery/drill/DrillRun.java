@@ -240,7 +240,10 @@ final class DrillRun {
       throws IOException {
     int before = steps.size();
     for (int attempt = 1; ; attempt++) {
-      TrialPorts ports = TrialPorts.free();
+      TrialPorts ports =
+          plan.trial() instanceof DrillPlan.Trial.OneMember
+              ? TrialPorts.free().first()
+              : TrialPorts.free();
       RestorePlan restore = planFor(source, proof, ports, attempt);
       if (!restoreAndCompare(restore, tx, told)) {
         skipStart();
@@ -293,6 +296,18 @@ final class DrillRun {
         watch.begin("reading " + member.name() + " back through the API");
         long start = System.nanoTime();
         add(DrillStep.Kind.READ_API, member.name(), readBack(api, member), start);
+      }
+      if (plan.trial() instanceof DrillPlan.Trial.OneMember(var command, var variables)
+          && command.isPresent()) {
+        long start = System.nanoTime();
+        add(
+            DrillStep.Kind.COMMAND,
+            "",
+            OperatorsCommand.run(
+                command.get(), variables, ports.members().getFirst(), area, plan.healthLimit()),
+            start);
+        // It may have written.
+        return;
       }
     } finally {
       watch.begin("stopping etcd");

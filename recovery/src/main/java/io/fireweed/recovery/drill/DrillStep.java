@@ -18,6 +18,7 @@ public record DrillStep(Kind kind, String member, StepResult result, Duration to
     READ_LOG("compare the log"),
     START("start etcd"),
     READ_API("read back by API"),
+    COMMAND("run the operator's command"),
     STOP("stop etcd"),
     READ_AGAIN("compare files again");
 

@@ -48,9 +48,13 @@ final class EtcdProcess {
     return new EtcdProcess(name, log, builder.start());
   }
 
-  /// etcd takes flags from its environment too, and must not take the user's.
+  /// etcd takes flags from its environment too, and must not take the user's. Nor is it the
+  /// service that systemd waits for.
   static void clearEtcdVariables(ProcessBuilder builder) {
-    builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD"));
+    builder
+        .environment()
+        .keySet()
+        .removeIf(variable -> variable.startsWith("ETCD") || variable.equals("NOTIFY_SOCKET"));
   }
 
   /// A member of ours may take half of a machine's memory, and up to three of them run here. What
@@ -91,6 +95,13 @@ final class EtcdProcess {
   /// Ends the process without asking.
   void kill() {
     process.destroyForcibly();
+  }
+
+  /// Ends it and what it has started, without asking.
+  void killWithChildren() {
+    List<ProcessHandle> children = process.descendants().toList();
+    kill();
+    children.forEach(ProcessHandle::destroyForcibly);
   }
 
   /// Ends the process and waits until it is gone.

@@ -53,6 +53,11 @@ record TrialPorts(List<Member> members) {
     return new TrialPorts(members);
   }
 
+  /// {@return those of the first member alone}
+  TrialPorts first() {
+    return new TrialPorts(List.of(members.getFirst()));
+  }
+
   /// None is named twice before all the others.
   private static synchronized int freePort() throws IOException {
     for (int tried = 0; tried < COUNT; tried++) {

@@ -113,7 +113,7 @@ public final class Backups implements BackupView {
     Optional<BuiltPoint> kept =
         built.filter(
             point ->
-                point.revision() == opening.at().orElse(line.knownRevision())
+                point.revision() == opening.at().orElse(line.lastRevision())
                     && point
                         .line()
                         .data()

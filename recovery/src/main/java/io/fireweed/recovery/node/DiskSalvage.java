@@ -64,6 +64,7 @@ final class DiskSalvage {
   private final Salvage salvage;
   private final List<String> doubts = new ArrayList<>();
   private String told = "no data directory";
+  private final Offer saved;
   private Offer committed;
   private Offer whole;
   private Optional<String> witness = Optional.empty();
@@ -86,7 +87,8 @@ final class DiskSalvage {
     this.rewound = back.isPresent() ? back.get().findClusterId() : Optional.empty();
     this.disk = backups.scratch().disk();
     this.salvage = salvage(backups);
-    this.committed = Offer.of(point);
+    this.saved = Offer.of(point, point.storeTicks(plan.tailPrefix(), backups.scratch()));
+    this.committed = saved;
     this.whole = committed;
   }
 
@@ -220,7 +222,7 @@ final class DiskSalvage {
     try (Tail tail = new Tail(disk, point, file)) {
       highestRevision = Math.max(highestRevision, tail.revision());
       Tail.Relation relation = trusted(tail);
-      Offer offer = Offer.of(point);
+      Offer offer = saved;
       long savedIndex = point.route().folder().head().map(Head::appliedIndex).orElse(0L);
       if (relation == Tail.Relation.CONTINUES) {
         // At one revision, a member that is behind has older leases and users than the backups.
@@ -235,9 +237,9 @@ final class DiskSalvage {
                 tail.revision(),
                 offer.base(),
                 offer.last(),
-                stored,
+                stored.or(saved::tail),
                 end(inquest, how),
-                isNewer && tail.revision() >= point.line().knownRevision()
+                isNewer && tail.revision() >= point.line().lastRevision()
                     ? List.of()
                     : offer.losses());
         long first = Math.min(listedAfter, tail.revision());

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.archive.capture.Spool;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.rows.Surroundings;
@@ -54,6 +55,17 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   @Override
   public void requireRoom(long dbBytes) throws IOException {
     directories.requireRoom(dbBytes, backups.scratch().fresh("room"));
+  }
+
+  @Override
+  public void uploadSpool() throws IOException {
+    Machine machine = node.machine();
+    int count =
+        Spool.of(machine.workDir(), machine.cluster().name(), machine.id(), backups.repository())
+            .copy();
+    if (count > 0) {
+      node.patience().say("stored " + count + " objects that waited in this machine's spool");
+    }
   }
 
   @Override

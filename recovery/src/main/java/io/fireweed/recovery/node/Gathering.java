@@ -177,6 +177,7 @@ final class Gathering {
     if (!awaitNoQuorum()) {
       return;
     }
+    node.workshop().uploadSpool();
     node.backups().refresh();
     BackupView.Saved saved = node.backups().read(plan.opening());
     node.workshop().requireRoom(saved.dbBytes());

@@ -31,6 +31,9 @@ interface Workshop {
   /// Refuses disks on which a new member does not fit beside the old one.
   void requireRoom(long dbBytes) throws IOException;
 
+  /// Copies into the store what this machine's agent has spooled.
+  default void uploadSpool() throws IOException {}
+
   /// Salvages a stopped member's directory, and stores what it has beyond the repository.
   ///
   /// @param stopped the old voter that this machine had

@@ -11,7 +11,7 @@ import java.util.Optional;
 ///
 /// @param base in the repository
 /// @param last the last object of the repository on the way from there
-/// @param tail what a surviving disk adds to that
+/// @param tail what a surviving disk or ticks add to that
 /// @param end of the log that gave it; the start if none did
 /// @param losses what it is known to lack
 public record Offer(
@@ -26,12 +26,14 @@ public record Offer(
   }
 
   /// {@return the offer of the repository alone}
-  public static Offer of(BuiltPoint point) {
+  ///
+  /// @param ticked the segment that was made of the point's ticks, since no plan names a tick
+  public static Offer of(BuiltPoint point, Optional<ObjectName> ticked) {
     return new Offer(
         point.revision(),
         point.route().base(),
         point.route().needed().getLast(),
-        Optional.empty(),
+        ticked,
         LogPosition.START,
         point.losses());
   }

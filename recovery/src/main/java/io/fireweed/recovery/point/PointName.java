@@ -148,7 +148,7 @@ public sealed interface PointName {
     }
     if (moment.isEmpty()) {
       throw new BadRequestException(
-          "POINT expected REPO@latest, REPO@proven, REPO@rev:N or REPO@TIME (2026-12-24T03:00:00Z, \"5 minutes ago\"), found "
+          "POINT expected REPO@latest, REPO@proven, REPO@rev:N, REPO@pin:NAME or REPO@TIME (2026-12-24T03:00:00Z, \"5 minutes ago\"), found "
               + (mark < 0 ? "no @" : Printable.text(Bytes.ofUtf8(word.substring(mark))))
               + Moment.findMistake(word.substring(mark + 1)).map("; "::concat).orElse(""));
     }

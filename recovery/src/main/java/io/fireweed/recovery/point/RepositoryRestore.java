@@ -2,7 +2,6 @@ package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.RestoreRecord;
@@ -48,7 +47,7 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
   AutoBump bump(RestorePlan members, long surviving, Instant now) throws IOException {
     long highest =
         Math.max(
-            surviving, catalog.folders().stream().mapToLong(Folder::knownRevision).max().orElse(0));
+            surviving, catalog.folders().stream().mapToLong(Folder::lastRevision).max().orElse(0));
     return catalog.restores().sequencedValues().reversed().stream()
         .limit(1)
         .filter(
@@ -112,15 +111,10 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
             cluster.value(),
             now,
             catalog.folders().stream().map(Folder::id).distinct().toList(),
-            Math.max(point.revision(), point.line().knownRevision()),
+            Math.max(point.revision(), point.line().lastRevision()),
             last());
-    long serial =
-        catalog.folders().stream()
-            .flatMap(one -> one.all(ObjectKind.RESTORE).stream())
-            .mapToLong(name -> name.serial() + 1)
-            .max()
-            .orElse(0);
-    ObjectName _ = catalog.repository().put(folder.path(), record.label(serial));
+    ObjectName _ =
+        catalog.repository().put(folder.path(), record.label(catalog.nextRestoreSerial()));
   }
 
   private Position last() throws IOException {

@@ -65,7 +65,8 @@ class DrillIT {
                     DrillPlan.Remains.REMOVED,
                     new DrillPlan.EtcdChoice.Given(etcd),
                     login,
-                    HEALTH_LIMIT));
+                    HEALTH_LIMIT,
+                    new DrillPlan.Trial.ThreeMembers()));
     try (Stream<Path> left = Files.list(parent)) {
       assertThat(left).isEmpty();
     }

@@ -3,13 +3,16 @@ package io.fireweed.recovery.point;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.settings.AgentSettings;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
@@ -33,6 +36,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -167,6 +171,7 @@ class LibraryRoundTripIT {
     Settings settings =
         new Settings(
             repository(),
+            Optional.empty(),
             Map.of(),
             Keys.NONE,
             List.of(cluster),
@@ -174,9 +179,15 @@ class LibraryRoundTripIT {
             Optional.of(folder.resolve("work")),
             Settings.Schedule.USUAL,
             Optional.empty(),
-            Optional.empty());
-    return new MachineBackup(settings, cluster, "a", Map.of(), _ -> {})
-        .run(repository(), BackupJob.Scope.WHAT_IS_DUE, Progress.NONE, _ -> {});
+            Optional.empty(),
+            AgentSettings.USUAL);
+    MachineBackup backup = new MachineBackup(settings, cluster, "a", Map.of(), _ -> {});
+    try (ObjectStore store = backup.open(repository(), _ -> {})) {
+      return Backup.run(
+          backup.job(repository(), store, BackupJob.Scope.WHAT_IS_DUE),
+          InstantSource.system(),
+          Progress.NONE);
+    }
   }
 
   private String repository() {

@@ -1,4 +1,4 @@
-package io.fireweed.cli.etcd;
+package io.fireweed.cli.system;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
@@ -24,7 +24,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 /// The few calls of Linux that the JDK has no method for.
-final class Posix {
+public final class Posix {
   private static final int AF_UNIX = 1;
   private static final int SOCK_DGRAM = 2;
   private static final int SOCK_CLOEXEC = 0x80000;
@@ -42,7 +42,7 @@ final class Posix {
   private Posix() {}
 
   /// {@return whether this process was started with a signal ignored}
-  static boolean isIgnored(int number) {
+  public static boolean isIgnored(int number) {
     try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
       return lines
           .filter(line -> line.startsWith(IGNORED))
@@ -54,7 +54,7 @@ final class Posix {
   }
 
   /// Restores what a signal does by itself.
-  static void restore(int number) {
+  public static void restore(int number) {
     MethodHandle signal = call("signal", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG));
     try {
       long _ = (long) signal.invokeExact(number, SIG_DFL);
@@ -64,7 +64,7 @@ final class Posix {
   }
 
   /// Restores what a signal does by itself, and sends it to this process. Returns if that fails.
-  static void endBySignal(int number) {
+  public static void endBySignal(int number) {
     MethodHandle signal = call("signal", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG));
     MethodHandle kill = call("kill", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
     try {
@@ -80,7 +80,7 @@ final class Posix {
   }
 
   /// Sends one datagram to a unix socket. {@return what failed, empty if nothing did}
-  static String send(String socket, byte[] message) {
+  public static String send(String socket, byte[] message) {
     byte[] path = socket.getBytes(StandardCharsets.UTF_8);
     if (path.length >= PATH_BYTES) {
       return "the socket's path has " + path.length + " bytes, at most " + (PATH_BYTES - 1);

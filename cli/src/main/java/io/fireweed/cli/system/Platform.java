@@ -1,22 +1,22 @@
-package io.fireweed.cli.etcd;
+package io.fireweed.cli.system;
 
 import java.util.Locale;
 
 /// The machine, by the names that etcd has for such.
-final class Platform {
+public final class Platform {
   private Platform() {}
 
   /// {@return the system, then the processor: `linux/amd64`}
-  static String goName() {
+  public static String goName() {
     return system() + "/" + processor();
   }
 
-  static String system() {
+  public static String system() {
     String name = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
     return name.startsWith("mac") ? "darwin" : name;
   }
 
-  static String processor() {
+  public static String processor() {
     String name = System.getProperty("os.arch", "");
     return switch (name) {
       case "x86_64" -> "amd64";
@@ -26,7 +26,7 @@ final class Platform {
   }
 
   /// {@return whether calls of Linux can be made}
-  static boolean isLinux() {
+  public static boolean isLinux() {
     return system().equals("linux");
   }
 }

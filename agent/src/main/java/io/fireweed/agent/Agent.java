@@ -1,0 +1,310 @@
+package io.fireweed.agent;
+
+import io.fireweed.agent.monitor.Event;
+import io.fireweed.agent.monitor.Metrics;
+import io.fireweed.agent.monitor.Notifier;
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.Trouble;
+import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.Persistence;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.port.ListeningPorts;
+import io.fireweed.recovery.backup.ThisMachine;
+import io.fireweed.recovery.repository.OpenRepository;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.BindException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+
+/// The service: backs up every configured cluster all the time, and says when it does not.
+public final class Agent {
+  private static final Duration MAIL = Duration.ofMillis(250);
+  private static final int MAILS_A_SECOND = 4;
+
+  /// For the last tick and segment. A base that is under way is given up.
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
+
+  private final Host host;
+  private final Reloading reloading;
+  private final List<Post> posts = new CopyOnWriteArrayList<>();
+  private final Notifier notifier;
+  private final Metrics metrics;
+  private final AtomicBoolean mustReload = new AtomicBoolean();
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private volatile Setup setup;
+  private volatile List<Trouble> unloaded = List.of();
+
+  /// The machine and process around it.
+  ///
+  /// @param machine its id
+  /// @param ownEtcd the program that comes with this one
+  /// @param log takes lines from any thread, with the cluster that each is about; empty for none
+  /// @param advice makes the commands in a cluster's hint whole
+  public record Host(
+      String machine,
+      Map<String, String> environment,
+      Optional<Path> ownEtcd,
+      InstantSource clock,
+      BiConsumer<String, String> log,
+      Advice advice) {
+    public Host {
+      environment = Map.copyOf(environment);
+    }
+  }
+
+  /// Fills in `REPO` and `-c FILE`.
+  @FunctionalInterface
+  public interface Advice {
+    String of(String cluster, String location, String hint);
+  }
+
+  /// Hears how the agent is, as a service manager does.
+  public interface Supervisor {
+    void ready();
+
+    /// Called every second, while all of its threads live.
+    ///
+    /// @param status in one line
+    void alive(String status);
+
+    void stopping();
+  }
+
+  /// @param file the configuration, which said `settings`
+  /// @throws RefusedException if an agent cannot do as they say
+  public Agent(Path file, Settings settings, Host host) {
+    this.host = host;
+    this.reloading = new Reloading(file, host.environment());
+    this.setup = new Setup(settings, host, this::watchEnded);
+    this.notifier =
+        new Notifier(host.machine(), () -> setup.settings(), text -> host.log().accept("", text));
+    this.metrics = new Metrics(this::coverages, notifier, host.clock());
+  }
+
+  /// Works until it is told to [#stop], and then stores what it has.
+  ///
+  /// @throws RefusedException if another agent is at work, or a store cannot be used as it is named
+  public void run(Supervisor supervisor) throws IOException {
+    openPosts();
+    Optional<PortUrl> address = setup.settings().agent().listen();
+    try (notifier;
+        Closeable _ = this::closePosts) {
+      Optional<ListeningPorts> port =
+          address.isPresent() ? Optional.of(listen(address.get())) : Optional.empty();
+      try {
+        posts.forEach(Post::start);
+        host.log()
+            .accept(
+                "",
+                "started as machine "
+                    + host.machine()
+                    + address.map(url -> "; metrics at " + url + "/metrics").orElse(""));
+        if (setup.settings().agent().drill().isPresent() && !setup.canRead()) {
+          host.log().accept("", "note: no drills, since there is no encryption.identity-file");
+        }
+        supervisor.ready();
+        supervise(supervisor);
+      } finally {
+        supervisor.stopping();
+        port.ifPresent(ListeningPorts::close);
+      }
+    }
+  }
+
+  private ListeningPorts listen(PortUrl address) throws IOException {
+    try {
+      return metrics.serve(address);
+    } catch (BindException taken) {
+      throw new RefusedException(
+          String.valueOf(taken.getMessage()),
+          "name another address as listen: in the configuration");
+    }
+  }
+
+  private void openPosts() throws IOException {
+    Settings settings = setup.settings();
+    Semaphore drillTurn = new Semaphore(1);
+    try {
+      for (Settings.Cluster cluster : settings.clusters()) {
+        for (String location : settings.repositories()) {
+          try (OpenRepository open = setup.open(location, cluster.name(), Persistence.NONE)) {
+            String shown = open.repository().store().location();
+            String lead = settings.second().isPresent() ? shown + ": " : "";
+            Path workspace =
+                BackupJob.workspace(
+                    ThisMachine.workDir(settings),
+                    cluster.name(),
+                    host.machine(),
+                    open.repository());
+            Place place =
+                new Place(
+                    cluster.name(),
+                    location,
+                    workspace,
+                    () -> setup,
+                    host,
+                    text ->
+                        host.log()
+                            .accept(
+                                cluster.name(),
+                                lead + host.advice().of(cluster.name(), location, text)));
+            posts.add(new Post(place, shown, drillTurn, event -> tell(place, event)));
+          }
+        }
+      }
+    } catch (IOException | RuntimeException failure) {
+      for (Post post : posts) {
+        post.abandon();
+      }
+      throw failure;
+    }
+  }
+
+  private void supervise(Supervisor supervisor) throws IOException {
+    try {
+      for (int round = 0;
+          !stopping.await(MAIL.toMillis(), TimeUnit.MILLISECONDS);
+          round = (round + 1) % MAILS_A_SECOND) {
+        posts.forEach(post -> post.answerMail(() -> coverage(post)));
+        if (mustReload.getAndSet(false) || (round == 0 && reloading.hasChanged())) {
+          load();
+        }
+        if (round == 0) {
+          supervisor.alive(review());
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Tells of the alarms that have begun or ended. {@return how all stands, in one line}
+  private String review() throws IOException {
+    List<String> raised = new ArrayList<>();
+    for (Post post : posts) {
+      if (!post.isAlive()) {
+        throw new IOException("a thread of the agent has died; see the lines above");
+      }
+      Coverage coverage = coverage(post);
+      post.alarms()
+          .changes(coverage, host.clock().instant())
+          .forEach(event -> tell(post.place(), event));
+      coverage
+          .troubles()
+          .forEach(trouble -> raised.add(coverage.cluster() + ": " + trouble.kind().word()));
+    }
+    boolean isWell = raised.isEmpty() && posts.stream().allMatch(Post::isInformed);
+    if (isWell) {
+      notifier.beat();
+    }
+    return isWell
+        ? "all is well"
+        : raised.isEmpty()
+            ? "connecting"
+            : "alarms: " + String.join(", ", raised.stream().distinct().toList());
+  }
+
+  private void tell(Place place, Event event) {
+    place.log().accept(event.told() + (event.hint().isEmpty() ? "" : "\nhint: " + event.hint()));
+    if (event.change() == Event.Change.PINNED) {
+      metrics.countBurst(event.cluster(), event.repository());
+    }
+    notifier.send(
+        new Event(
+            event.change(),
+            event.kind(),
+            event.cluster(),
+            event.repository(),
+            event.text(),
+            event.hint().isEmpty()
+                ? ""
+                : host.advice()
+                    .of(place.cluster(), place.location(), "hint: " + event.hint())
+                    .substring("hint: ".length()),
+            event.time()));
+  }
+
+  private Coverage coverage(Post post) {
+    return post.coverage().with(unloaded);
+  }
+
+  private List<Coverage> coverages() {
+    return posts.stream().map(this::coverage).toList();
+  }
+
+  private void watchEnded(String cluster, String why) {
+    host.log().accept(cluster, "note: " + why);
+    posts.stream().filter(post -> post.place().cluster().equals(cluster)).forEach(Post::stepNow);
+  }
+
+  /// Settings with a mistake change nothing: the old ones go on.
+  private void load() {
+    try {
+      Setup next = new Setup(reloading.read(), host, this::watchEnded);
+      List<String> fixed =
+          next.fixed().entrySet().stream()
+              .filter(setting -> !setting.getValue().equals(setup.fixed().get(setting.getKey())))
+              .map(Map.Entry::getKey)
+              .toList();
+      if (!fixed.isEmpty()) {
+        throw new RefusedException(
+            "expected the same "
+                + String.join(", ", fixed).replace("the ", "")
+                + " as at the start, found others",
+            "start the agent again: systemctl restart fireweed-agent");
+      }
+      for (String location : next.settings().repositories()) {
+        next.open(location, "", Persistence.NONE).close();
+      }
+      setup = next;
+      unloaded = List.of();
+      host.log().accept("", "the configuration, certificates and credentials are read again");
+      posts.forEach(Post::renew);
+    } catch (Fault | IOException mistake) {
+      Trouble told =
+          Trouble.of(
+              Trouble.Kind.SETTINGS,
+              mistake,
+              "correct the file; the agent reads it again by itself");
+      unloaded =
+          List.of(
+              new Trouble(
+                  told.kind(),
+                  "the old settings go on, since the new ones cannot be used: " + told.text(),
+                  told.hint()));
+    }
+  }
+
+  /// Has it read the configuration and the files that this names again. For any thread.
+  public void reload() {
+    mustReload.set(true);
+  }
+
+  /// Ends [#run]. For any thread.
+  public void stop() {
+    stopping.countDown();
+  }
+
+  private void closePosts() throws IOException {
+    long deadline = System.nanoTime() + STOP_LIMIT.toNanos();
+    posts.forEach(Post::stop);
+    for (Post post : posts) {
+      post.awaitEnd(() -> Duration.ofNanos(deadline - System.nanoTime()));
+    }
+  }
+}

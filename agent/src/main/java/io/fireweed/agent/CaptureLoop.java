@@ -1,0 +1,322 @@
+package io.fireweed.agent;
+
+import io.fireweed.agent.request.Answers;
+import io.fireweed.agent.request.Mailbox;
+import io.fireweed.agent.status.CaptureFacts;
+import io.fireweed.agent.status.Trouble;
+import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.capture.LastingCapture;
+import io.fireweed.archive.capture.Problem;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
+import io.fireweed.recovery.backup.MachineBackup;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+
+/// Keeps one [LastingCapture] going: a step every `backup.every`, at once when the watch has ended
+/// or somebody asks, and ticks between them.
+final class CaptureLoop {
+  /// After a failure that may pass. A step waits for the cluster by itself.
+  private static final Duration FIRST_RETRY = Duration.ofMillis(100);
+
+  private static final Duration LONGEST_RETRY = Duration.ofSeconds(4);
+
+  /// Longer than an election, or than another agent takes to go on with the ticks.
+  private static final Duration GRACE = Duration.ofSeconds(20);
+
+  private static final Duration LAST_TICK_LIMIT = Duration.ofSeconds(8);
+  private static final String LOG_HINT = "read the agent's log: journalctl -u fireweed-agent";
+
+  private final Place place;
+  private final Lookout lookout;
+  private final Worker steps = new Worker("steps", this::step, this::finish);
+  private final Worker ticks = new Worker("ticks", this::tick, this::tickForTheLastTime);
+  private final Queue<Mailbox.Letter> letters = new ConcurrentLinkedQueue<>();
+  private final Instant began;
+  private final Failing stepping;
+  private final Failing ticking;
+  private volatile Optional<Open> open = Optional.empty();
+  private volatile List<Problem> problems = List.of();
+  private volatile List<Problem> asides = List.of();
+
+  /// As it stood before the capture was opened anew.
+  private volatile Optional<LastingCapture.Standing> earlier = Optional.empty();
+
+  private Retry retry = Retry.doubling(FIRST_RETRY, LONGEST_RETRY);
+  private long calmNanos = System.nanoTime();
+  private long wokenNanos = System.nanoTime() - LONGEST_RETRY.toNanos();
+
+  private record Open(Setup setup, ObjectStore store, LastingCapture capture) {}
+
+  CaptureLoop(Place place, Lookout lookout) {
+    this.place = place;
+    this.lookout = lookout;
+    this.began = place.now();
+    this.stepping = new Failing(place.log(), "the backup");
+    this.ticking = new Failing(place.log(), "a tick");
+  }
+
+  void start() {
+    steps.start();
+    ticks.start();
+  }
+
+  void wake() {
+    steps.wake();
+  }
+
+  void answer(Mailbox.Letter letter) {
+    letters.add(letter);
+    wake();
+  }
+
+  private Duration step() {
+    long start = System.nanoTime();
+    List<Mailbox.Letter> asked =
+        Stream.generate(letters::poll).takeWhile(Objects::nonNull).toList();
+    Duration every = place.settings().schedule().every();
+    boolean mayPass = true;
+    try {
+      LastingCapture capture = opened();
+      LastingCapture.Standing before = capture.standing();
+      // A watch that ends again and again must not turn this into a loop of whole backups.
+      if (before.isWatching() || start - calmNanos > GRACE.toNanos()) {
+        retry = Retry.doubling(FIRST_RETRY, LONGEST_RETRY);
+      } else if (before.head().isPresent() && asked.isEmpty()) {
+        Waiting.pause(retry.nextPause());
+      }
+      calmNanos = start;
+      BackupReport report =
+          capture.step(
+              asked.stream().anyMatch(letter -> letter.request() == Mailbox.Request.SAVE)
+                  ? BackupJob.Scope.WITH_BASE
+                  : BackupJob.Scope.WHAT_IS_DUE);
+      take(report, before, capture.standing());
+      asides = capture.asides();
+      asked.forEach(letter -> letter.answer().accept(Answers.of(report)));
+    } catch (IOException | RuntimeException failure) {
+      stepping.failed(failure);
+      asked.forEach(letter -> letter.answer().accept(Answers.of(failure)));
+      mayPass = failure instanceof UnavailableException;
+    }
+    open.ifPresent(one -> one.capture().takeBursts().forEach(lookout::pin));
+    Optional<LastingCapture.Standing> now = standing();
+    boolean isAway = now.filter(one -> one.store() != LastingCapture.Store.THERE).isPresent();
+    boolean isBlind = now.filter(LastingCapture.Standing::isWatching).isEmpty();
+    Duration pause = every.minusNanos(System.nanoTime() - start);
+    return isAway || (isBlind && mayPass)
+        ? Collections.min(List.of(every, isAway ? LONGEST_RETRY : Duration.ofSeconds(1)))
+        : pause;
+  }
+
+  /// {@return the capture for the newest settings}
+  private LastingCapture opened() throws IOException {
+    Setup setup = place.setup();
+    if (open.filter(one -> one.setup().equals(setup)).isEmpty()) {
+      MachineBackup backup = setup.backup(place.cluster());
+      ObjectStore store = backup.open(place.location(), place.log());
+      try {
+        close();
+        open =
+            Optional.of(
+                new Open(
+                    setup,
+                    store,
+                    new LastingCapture(
+                        backup.job(place.location(), store, BackupJob.Scope.WHAT_IS_DUE),
+                        setup.settings().agent(),
+                        setup.watch(place.cluster()),
+                        place.host().clock())));
+      } catch (IOException | RuntimeException failure) {
+        store.close();
+        throw failure;
+      }
+    }
+    return open.orElseThrow().capture();
+  }
+
+  private void close() throws IOException {
+    Optional<Open> old = open;
+    earlier = standing();
+    open = Optional.empty();
+    if (old.isPresent()) {
+      try (ObjectStore _ = old.get().store()) {
+        old.get().capture().close();
+      }
+    }
+  }
+
+  private void take(
+      BackupReport report, LastingCapture.Standing before, LastingCapture.Standing after) {
+    boolean hadFailed = stepping.succeeded();
+    report.notes().forEach(text -> place.log().accept("note: " + text));
+    if (!before.isWatching() || report.base().isPresent()) {
+      place
+          .log()
+          .accept(
+              "saved up to revision "
+                  + report.revision()
+                  + (report.isProven() ? ", proven" : "")
+                  + (after.isWatching() ? "; watching" : ""));
+    }
+    // What a witness has found stands until the next.
+    boolean hasHeard =
+        !before.head().map(Head::witnessed).equals(after.head().map(Head::witnessed));
+    List<Problem> standing =
+        Stream.concat(
+                report.problems().stream(),
+                problems.stream()
+                    .filter(
+                        old ->
+                            !hasHeard
+                                && old.isOfMember()
+                                && report.problems().stream().noneMatch(Problem::isOfMember)))
+            .toList();
+    if (hadFailed
+        || report.base().isPresent()
+        || standing.isEmpty() != problems.isEmpty()
+        || !before.head().map(Head::alarms).equals(after.head().map(Head::alarms))) {
+      lookout.wake();
+    }
+    problems = standing;
+  }
+
+  private Duration tick() {
+    long start = System.nanoTime();
+    Optional<Duration> every = place.settings().agent().tick();
+    Optional<Open> now = open.filter(_ -> every.isPresent());
+    try {
+      if (now.isPresent()) {
+        now.get().capture().tick();
+      }
+      boolean _ = ticking.succeeded();
+    } catch (IOException | RuntimeException failure) {
+      if (now.equals(open)) {
+        ticking.failed(failure);
+      }
+      // A step finds out whether the store is away, and turns to the spool.
+      if (start - wokenNanos > LONGEST_RETRY.toNanos()
+          && !(failure instanceof RefusedException && ticking.findLasting(GRACE).isPresent())) {
+        wokenNanos = start;
+        steps.wake();
+      }
+    }
+    return every.orElse(LONGEST_RETRY).minusNanos(System.nanoTime() - start);
+  }
+
+  private void tickForTheLastTime() {
+    Optional<Open> now = open.filter(_ -> place.settings().agent().tick().isPresent());
+    try {
+      if (now.isPresent()) {
+        now.get().capture().tickForTheLastTime();
+      }
+    } catch (IOException | RuntimeException failure) {
+      ticking.failed(failure);
+    }
+  }
+
+  private void finish() {
+    boolean _ = ticks.endsWithin(LAST_TICK_LIMIT);
+    try (Closeable _ = this::close) {
+      if (open.isPresent()) {
+        open.get().capture().finish();
+      }
+    } catch (IOException | RuntimeException failure) {
+      stepping.failed(failure);
+    }
+  }
+
+  void stop() {
+    steps.stop();
+    ticks.stop();
+  }
+
+  /// Waits for the end, and tells how far the store is.
+  void awaitEnd(Duration limit) {
+    boolean hasEnded = steps.endsWithin(limit);
+    place
+        .log()
+        .accept(
+            (hasEnded ? "stopped; " : "stopped amid a step; ")
+                + standing()
+                    .filter(last -> last.revision() > 0)
+                    .map(
+                        last ->
+                            "stored up to revision "
+                                + last.revision()
+                                + (last.seenRevision() > last.revision()
+                                    ? " of " + last.seenRevision()
+                                    : "")
+                                + (last.spoolBytes() > 0 ? ", and more waits in the spool" : ""))
+                    .orElse("nothing was stored"));
+  }
+
+  boolean isAlive() {
+    return steps.isAlive() && ticks.isAlive();
+  }
+
+  private Optional<LastingCapture.Standing> standing() {
+    Optional<LastingCapture.Standing> own = open.map(one -> one.capture().standing());
+    return own.filter(one -> one.revision() > 0 || one.store() != LastingCapture.Store.THERE)
+        .or(() -> earlier)
+        .or(() -> own);
+  }
+
+  CaptureFacts facts() {
+    Settings settings = place.settings();
+    Optional<LastingCapture.Standing> standing = standing();
+    List<Trouble> troubles = new ArrayList<>();
+    Stream.of(stepping, ticking)
+        .flatMap(one -> one.findLasting(GRACE).stream())
+        .forEach(failure -> troubles.add(Trouble.of(Trouble.Kind.FAILING, failure, LOG_HINT)));
+    standing
+        .filter(
+            one ->
+                one.store() != LastingCapture.Store.THERE
+                    && stepping.findLasting(GRACE).isPresent())
+        .ifPresent(
+            one ->
+                troubles.add(
+                    new Trouble(
+                        Trouble.Kind.SPOOL,
+                        one.store() == LastingCapture.Store.SPOOLING
+                            ? "the store is away; new revisions wait on this machine"
+                            : "the store is away, and the spool takes no more: revisions that etcd compacts from now on will be a hole",
+                        "bring the store back; backup.spool says how much may wait")));
+    asides.forEach(
+        problem ->
+            troubles.add(new Trouble(Trouble.Kind.SPOOL_ASIDE, problem.text(), problem.hint())));
+    boolean isParted = standing.filter(one -> !one.partings().isEmpty()).isPresent();
+    problems.stream()
+        .filter(problem -> !asides.contains(problem) && !(isParted && problem.isOfMember()))
+        .forEach(
+            problem ->
+                troubles.add(
+                    new Trouble(
+                        problem.isOfMember() ? Trouble.Kind.MEMBERS_DIFFER : Trouble.Kind.CLUSTER,
+                        problem.text(),
+                        problem.hint())));
+    Duration every = settings.schedule().every();
+    return new CaptureFacts(
+        standing,
+        began,
+        GRACE.plus(settings.agent().tick().filter(tick -> tick.compareTo(every) < 0).orElse(every)),
+        troubles);
+  }
+}

@@ -1,0 +1,145 @@
+package io.fireweed.agent;
+
+import io.fireweed.agent.status.DrillRecord;
+import io.fireweed.agent.status.Drills;
+import io.fireweed.agent.status.Trouble;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.archive.store.Persistence;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.recovery.repository.OpenRepository;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// Restores the newest point and starts a member on it, when no agent has for `drill.every`.
+final class DrillLoop {
+  /// How often the records are read at most, and how soon a failed drill is repeated.
+  private static final Duration LOOK = Duration.ofHours(1);
+
+  private static final Duration FIRST_LOOK = Duration.ofMinutes(1);
+
+  private final Place place;
+  private final Lookout lookout;
+  private final Semaphore turn;
+  private final Worker worker = new Worker("drills", this::round, () -> {});
+  private final Failing failing;
+  private boolean hasWaited;
+
+  /// When this agent last drilled, should it be unable to record that.
+  private Instant tried = Instant.EPOCH;
+
+  /// @param turn of all drills of this process, of which one runs at a time
+  DrillLoop(Place place, Lookout lookout, Semaphore turn) {
+    this.place = place;
+    this.lookout = lookout;
+    this.turn = turn;
+    this.failing = new Failing(place.log(), "recording a drill");
+  }
+
+  void start() {
+    worker.start();
+  }
+
+  void wake() {
+    worker.wake();
+  }
+
+  void stop() {
+    worker.interrupt();
+  }
+
+  void awaitEnd(Duration limit) {
+    boolean _ = worker.endsWithin(limit);
+  }
+
+  boolean isAlive() {
+    return worker.isAlive();
+  }
+
+  List<Trouble> troubles() {
+    return failing
+        .findLasting(Duration.ZERO)
+        .map(
+            failure ->
+                Trouble.of(
+                    Trouble.Kind.DRILL_FAILED,
+                    failure,
+                    "allow this agent to write below the cluster's folder drills"))
+        .stream()
+        .toList();
+  }
+
+  private Duration round() {
+    Optional<AgentSettings.Drill> wanted =
+        place.settings().agent().drill().filter(_ -> place.setup().canRead());
+    if (wanted.isEmpty()) {
+      return LOOK;
+    }
+    Duration every = wanted.get().every();
+    Duration soon = Collections.min(List.of(FIRST_LOOK, every));
+    // Agents that start together look at different times, so that one drills and the others see it.
+    Duration scatter =
+        Duration.ofMillis(
+            ThreadLocalRandom.current()
+                .nextLong(1 + Collections.min(List.of(every, LOOK)).toMillis() / 20));
+    if (!hasWaited) {
+      hasWaited = true;
+      return scatter;
+    }
+    try (OpenRepository open =
+        place.open(new Persistence(Persistence.Scope.EVERYTHING, place.log()))) {
+      Drills drills = new Drills(open.repository(), place.cluster());
+      Duration again = Collections.min(List.of(every, LOOK));
+      Instant now = place.now();
+      Duration left =
+          drills
+              .findLast(now)
+              .map(
+                  last ->
+                      (last.failure().isPresent() ? again : every)
+                          .minus(Duration.between(last.time(), now).abs()))
+              .orElse(Duration.ZERO);
+      left = Collections.max(List.of(left, again.minus(Duration.between(tried, now).abs())));
+      if (left.isPositive()) {
+        return Collections.min(List.of(left, LOOK)).plus(scatter);
+      }
+      if (Catalog.read(open.repository(), place.cluster() + "/").folders().stream()
+          .allMatch(folder -> folder.head().isEmpty() && folder.findNewest().isEmpty())) {
+        return soon;
+      }
+      turn.acquire();
+      DrillRecord record;
+      try {
+        tried = place.now();
+        record = new ScheduledDrill(place, wanted.get(), open).run();
+      } finally {
+        turn.release();
+      }
+      if (!worker.isStopping()) {
+        store(drills, record);
+      }
+      return Duration.ZERO;
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | RuntimeException unread) {
+      // The lookout tells of a repository that cannot be read.
+    }
+    return soon;
+  }
+
+  private void store(Drills drills, DrillRecord record) {
+    try {
+      drills.add(record);
+      boolean _ = failing.succeeded();
+    } catch (Fault | IOException failure) {
+      failing.failed(failure);
+    }
+    lookout.wake();
+  }
+}

@@ -1,0 +1,122 @@
+package io.fireweed.agent;
+
+import io.fireweed.agent.monitor.AlarmWatch;
+import io.fireweed.agent.monitor.Event;
+import io.fireweed.agent.request.Answers;
+import io.fireweed.agent.request.Mailbox;
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.format.fault.Fault;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// All that an agent does for one cluster and one repository.
+final class Post {
+  private final Place place;
+  private final Mailbox mailbox;
+  private final Closeable presence;
+  private final Lookout lookout;
+  private final Optional<CaptureLoop> capture;
+  private final DrillLoop drills;
+  private final AlarmWatch alarms = new AlarmWatch();
+  private final Failing answering;
+
+  /// @param repository as it is shown
+  /// @throws RefusedException if another agent has this post
+  Post(Place place, String repository, Semaphore drillTurn, Consumer<Event> events)
+      throws IOException {
+    this.place = place;
+    this.mailbox = new Mailbox(place.workspace());
+    this.presence = mailbox.open();
+    this.lookout = new Lookout(place, repository, events);
+    this.capture =
+        place.setup().captures() ? Optional.of(new CaptureLoop(place, lookout)) : Optional.empty();
+    this.drills = new DrillLoop(place, lookout, drillTurn);
+    this.answering = new Failing(place.log(), "answering a command");
+  }
+
+  void start() {
+    capture.ifPresent(CaptureLoop::start);
+    lookout.start();
+    drills.start();
+  }
+
+  Place place() {
+    return place;
+  }
+
+  void stepNow() {
+    capture.ifPresent(CaptureLoop::wake);
+  }
+
+  void renew() {
+    stepNow();
+    lookout.wake();
+    drills.wake();
+  }
+
+  Coverage coverage() {
+    Coverage listed = lookout.coverage().with(drills.troubles());
+    return capture.map(loop -> loop.facts().over(listed, place.now())).orElse(listed);
+  }
+
+  /// {@return whether it knows enough to say that all is well}
+  boolean isInformed() {
+    return lookout.hasLooked()
+        && coverage().stored().isPresent()
+        && coverage().capture().filter(own -> !own.isWatching()).isEmpty();
+  }
+
+  AlarmWatch alarms() {
+    return alarms;
+  }
+
+  /// @param status gives the answer to that request
+  void answerMail(Supplier<Coverage> status) {
+    try {
+      for (Mailbox.Letter letter : mailbox.collect(answering::failed)) {
+        if (letter.request() == Mailbox.Request.STATUS) {
+          letter
+              .answer()
+              .accept(
+                  lookout.hasLooked() || capture.isPresent()
+                      ? Answers.of(status.get())
+                      : Answers.declined());
+        } else if (capture.isPresent()) {
+          capture.get().answer(letter);
+        } else {
+          letter.answer().accept(Answers.declined());
+        }
+      }
+    } catch (Fault | IOException failure) {
+      answering.failed(failure);
+    }
+  }
+
+  boolean isAlive() {
+    return lookout.isAlive() && drills.isAlive() && capture.map(CaptureLoop::isAlive).orElse(true);
+  }
+
+  void stop() {
+    capture.ifPresent(CaptureLoop::stop);
+    lookout.stop();
+    drills.stop();
+  }
+
+  /// @param left how long there is to wait, whenever it is asked
+  void awaitEnd(Supplier<Duration> left) throws IOException {
+    try (presence) {
+      capture.ifPresent(loop -> loop.awaitEnd(left.get()));
+      drills.awaitEnd(left.get());
+    }
+  }
+
+  /// Gives up a post that was never started.
+  void abandon() throws IOException {
+    presence.close();
+  }
+}

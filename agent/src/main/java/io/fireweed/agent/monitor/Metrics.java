@@ -1,0 +1,236 @@
+package io.fireweed.agent.monitor;
+
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.DrillRecord;
+import io.fireweed.agent.status.Trouble;
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.http.HttpAnswer;
+import io.fireweed.net.http.HttpBody;
+import io.fireweed.net.http.RouteTable;
+import io.fireweed.net.metrics.Counter;
+import io.fireweed.net.metrics.Gauge;
+import io.fireweed.net.metrics.MetricFamily;
+import io.fireweed.net.metrics.MetricRegistry;
+import io.fireweed.net.metrics.MetricsPage;
+import io.fireweed.net.metrics.ProcessMetrics;
+import io.fireweed.net.port.ConnectionLimits;
+import io.fireweed.net.port.ListeningPorts;
+import io.fireweed.net.port.PortOptions;
+import io.fireweed.net.port.WebRules;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Serves `/metrics` and `/healthz`. What is not known has no series: a zero would be a claim.
+public final class Metrics {
+  private static final String PREFIX = "fireweed_";
+
+  private final MetricRegistry registry = new MetricRegistry();
+  private final Supplier<List<Coverage>> source;
+  private final InstantSource clock;
+  private final Map<MetricFamily<Gauge>, Function<Coverage, Optional<? extends Number>>> plain =
+      new LinkedHashMap<>();
+  private final MetricFamily<Gauge> revisions =
+      registry.gauges(
+          PREFIX + "point_revision",
+          "The newest revision that is stored, complete or proven.",
+          "cluster",
+          "point",
+          "repository");
+  private final MetricFamily<Gauge> ages =
+      registry.gauges(
+          PREFIX + "point_age_seconds",
+          "Since when writes may be missing from that point.",
+          "cluster",
+          "point",
+          "repository");
+  private final MetricFamily<Gauge> alarms =
+      registry.gauges(
+          PREFIX + "alarm",
+          "1 while the alarm of that kind is raised.",
+          "cluster",
+          "kind",
+          "repository");
+  private final MetricFamily<Counter> bursts =
+      registry.counters(
+          PREFIX + "delete_bursts_total",
+          "Bursts of deletes that were pinned.",
+          "cluster",
+          "repository");
+
+  /// @param source must answer at once
+  public Metrics(Supplier<List<Coverage>> source, Notifier notifier, InstantSource clock) {
+    this.source = source;
+    this.clock = clock;
+    ofCapture(
+        "lag_seconds",
+        "How long the oldest write that the store lacks may have waited.",
+        capture -> seconds(capture.lag()));
+    ofCapture(
+        "lag_revisions",
+        "Revisions that the cluster has and the store lacks.",
+        Coverage.Capture::lagRevisions);
+    ofCapture(
+        "watching",
+        "1 while a watch goes on from the saved history.",
+        capture -> capture.isWatching() ? 1 : 0);
+    ofCapture(
+        "ticking",
+        "1 while this agent is the one that writes ticks.",
+        capture -> capture.isTicking() ? 1 : 0);
+    ofCapture(
+        "spool_bytes", "What waits on this machine for the store.", Coverage.Capture::spoolBytes);
+    ofCapture(
+        "differing_members",
+        "Members whose HashKV differed at the last witness.",
+        Coverage.Capture::differingCount);
+    add(
+        "holes",
+        "Stretches of revisions that no machine has saved.",
+        coverage -> Optional.of(coverage.holeCount()));
+    add(
+        "contradictions",
+        "Histories that contradict the first.",
+        coverage -> Optional.of(coverage.contradictionCount()));
+    add(
+        "pins",
+        "Points that are kept from retention.",
+        coverage -> Optional.of(coverage.pinCount()));
+    add(
+        "base_age_seconds",
+        "Since the last full snapshot.",
+        coverage -> coverage.base().map(this::age));
+    ofDrill("age_seconds", "Since the last drill began.", drill -> age(drill.time()));
+    ofDrill(
+        "success",
+        "1 if the last drill brought everything back.",
+        drill -> drill.failure().isEmpty() ? 1 : 0);
+    ofDrill("duration_seconds", "How long the last drill took.", drill -> seconds(drill.took()));
+    ofDrill(
+        "restore_seconds",
+        "How long the last drill took until its member served.",
+        drill -> seconds(drill.restoring()));
+    ofDrill(
+        "point_age_seconds",
+        "How old the point of the last drill was.",
+        drill -> seconds(drill.pointAge()));
+    registry
+        .followedCounter(
+            PREFIX + "notify_failures_total", "Calls of the webhook and the heartbeat that failed.")
+        .follow(notifier::failureCount);
+    ProcessMetrics.register(registry);
+    registry.beforeReading(this::fill);
+  }
+
+  private void add(String name, String help, Function<Coverage, Optional<? extends Number>> value) {
+    plain.put(registry.gauges(PREFIX + name, help, "cluster", "repository"), value);
+  }
+
+  private void ofCapture(String name, String help, Function<Coverage.Capture, Number> value) {
+    add(name, help, coverage -> coverage.capture().map(value));
+  }
+
+  private void ofDrill(String name, String help, Function<DrillRecord, Number> value) {
+    add("drill_" + name, help, coverage -> coverage.drill().map(value));
+  }
+
+  public void countBurst(String cluster, String repository) {
+    bursts.with(cluster, repository).increment();
+  }
+
+  private void fill() {
+    Stream.concat(plain.keySet().stream(), Stream.of(revisions, ages)).forEach(MetricFamily::clear);
+    for (Coverage coverage : source.get()) {
+      String cluster = coverage.cluster();
+      String repository = coverage.repository();
+      plain.forEach(
+          (family, value) ->
+              value
+                  .apply(coverage)
+                  .ifPresent(known -> family.with(cluster, repository).set(known.doubleValue())));
+      Map.of(
+              "stored",
+              coverage.stored(),
+              "complete",
+              coverage.complete(),
+              "proven",
+              coverage.proven())
+          .forEach(
+              (point, mark) ->
+                  mark.ifPresent(
+                      known -> {
+                        revisions.with(cluster, point, repository).set((double) known.revision());
+                        ages.with(cluster, point, repository).set(age(known.time()));
+                      }));
+      for (Trouble.Kind kind : Trouble.Kind.values()) {
+        alarms
+            .with(cluster, kind.word(), repository)
+            .set(coverage.troubles().stream().anyMatch(trouble -> trouble.kind() == kind) ? 1 : 0);
+      }
+      bursts.with(cluster, repository).add(0);
+    }
+  }
+
+  private double age(Instant time) {
+    return Math.max(0, seconds(Duration.between(time, clock.instant())));
+  }
+
+  private static double seconds(Duration time) {
+    return time.toMillis() / 1000.0;
+  }
+
+  /// {@return the port that serves them, on one thread}
+  public ListeningPorts serve(PortUrl address) throws IOException {
+    ListeningPorts port =
+        ListeningPorts.bind(
+            new PortOptions(
+                List.of(),
+                List.of(),
+                List.of(address),
+                Optional.empty(),
+                ConnectionLimits.defaults(),
+                WebRules.open(),
+                PortOptions.SocketReuse.NONE,
+                1),
+            List.of());
+    port.serveMonitoring(
+        new RouteTable()
+            .at("/metrics", new MetricsPage(registry))
+            .at(
+                "/healthz",
+                (_, reply) -> {
+                  reply.send(health());
+                  return HttpBody.ignored();
+                }));
+    return port;
+  }
+
+  /// The texts of alarms may name keys, so only their kinds are told.
+  private HttpAnswer health() {
+    List<String> lines =
+        source.get().stream()
+            .flatMap(
+                coverage ->
+                    coverage.troubles().stream()
+                        .map(
+                            trouble ->
+                                coverage.cluster()
+                                    + " "
+                                    + coverage.repository()
+                                    + " "
+                                    + trouble.kind().word()))
+            .distinct()
+            .toList();
+    return lines.isEmpty()
+        ? HttpAnswer.of(200, HttpAnswer.PLAIN, "ok\n")
+        : HttpAnswer.error(503, String.join("\n", lines));
+  }
+}

@@ -1,0 +1,136 @@
+package io.fireweed.agent.monitor;
+
+import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.WebAddress;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.host.Retry;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Sends events to the webhook, in order and until it takes them, and calls the heartbeat. Neither
+/// holds up the other, or the caller.
+public final class Notifier implements AutoCloseable {
+  /// While the webhook is away, the oldest beyond these are dropped.
+  private static final int MAX_WAITING = 1000;
+
+  /// A webhook may refuse one event and take the next. This is about an hour.
+  private static final int MAX_TRIES = 60;
+
+  private static final Duration LAST_CHANCE = Duration.ofSeconds(2);
+
+  private final String machine;
+  private final Supplier<Settings> settings;
+  private final Consumer<String> log;
+  private final ThreadPoolExecutor posting =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(MAX_WAITING),
+          Thread.ofPlatform().daemon().name("webhook").factory(),
+          new ThreadPoolExecutor.DiscardOldestPolicy());
+  private final AtomicBoolean isBeating = new AtomicBoolean();
+  private final LongAdder failureCount = new LongAdder();
+  private Optional<Long> beatNanos = Optional.empty();
+
+  /// @param settings those of now
+  public Notifier(String machine, Supplier<Settings> settings, Consumer<String> log) {
+    this.machine = machine;
+    this.settings = settings;
+    this.log = log;
+  }
+
+  public void send(Event event) {
+    if (settings.get().agent().notifications().webhook().isPresent()) {
+      posting.execute(() -> post(event));
+    }
+  }
+
+  private void post(Event event) {
+    Retry retry = Retry.doubling(Duration.ofMillis(500), Duration.ofMinutes(1)).atMost(MAX_TRIES);
+    boolean isSent =
+        call(
+            "webhook",
+            AgentSettings.Notify::webhook,
+            address -> address.postJson(event.json(machine)));
+    while (!isSent && retry.again()) {
+      isSent =
+          call(
+              "webhook",
+              AgentSettings.Notify::webhook,
+              address -> address.postJson(event.json(machine)));
+    }
+  }
+
+  /// Calls the heartbeat if that is due. For one thread, and only while all is well.
+  public void beat() {
+    AgentSettings.Notify notify = settings.get().agent().notifications();
+    long now = System.nanoTime();
+    if (notify.heartbeat().isPresent()
+        && beatNanos.filter(last -> now - last < notify.every().toNanos()).isEmpty()
+        && !isBeating.getAndSet(true)) {
+      beatNanos = Optional.of(now);
+      Thread.ofPlatform()
+          .daemon()
+          .name("heartbeat")
+          .start(
+              () -> {
+                try {
+                  boolean _ = call("heartbeat", AgentSettings.Notify::heartbeat, WebAddress::get);
+                } finally {
+                  isBeating.set(false);
+                }
+              });
+    }
+  }
+
+  /// {@return false if it failed}
+  private boolean call(
+      String what,
+      Function<AgentSettings.Notify, Optional<URI>> which,
+      Consumer<WebAddress> request) {
+    Settings now = settings.get();
+    try {
+      which
+          .apply(now.agent().notifications())
+          .map(url -> new WebAddress(url, now.environment()))
+          .ifPresent(request);
+      return true;
+    } catch (Fault | UncheckedIOException failure) {
+      failureCount.increment();
+      log.accept(
+          "warning: notify."
+              + what
+              + ": "
+              + (failure instanceof Fault ? failure.getMessage() : "it cannot be called"));
+      return false;
+    }
+  }
+
+  public long failureCount() {
+    return failureCount.sum();
+  }
+
+  @Override
+  public void close() {
+    posting.shutdown();
+    try {
+      boolean _ = posting.awaitTermination(LAST_CHANCE.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    posting.shutdownNow();
+  }
+}

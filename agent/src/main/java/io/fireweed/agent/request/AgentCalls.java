@@ -1,0 +1,64 @@
+package io.fireweed.agent.request;
+
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.archive.capture.Backup;
+import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.host.Progress;
+import io.fireweed.recovery.backup.MachineBackup;
+import io.fireweed.recovery.backup.ThisMachine;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// What a command has the agent of its machine do, if one runs for that cluster and repository.
+public record AgentCalls(MachineBackup backup, String location) {
+  /// Has the agent take a step, or else takes one.
+  ///
+  /// @param waits hears whom it waits for
+  public BackupReport backUp(BackupJob.Scope scope, Progress progress, Consumer<String> waits)
+      throws IOException {
+    try (ObjectStore store = backup.open(location, waits)) {
+      BackupJob job = backup.job(location, store, scope);
+      Optional<Label> answer =
+          mailbox(job.repository())
+              .ask(
+                  scope == BackupJob.Scope.WITH_BASE
+                      ? Mailbox.Request.SAVE
+                      : Mailbox.Request.BACKUP);
+      Optional<BackupReport> report =
+          answer.isPresent() ? Answers.report(answer.get()) : Optional.empty();
+      if (report.isEmpty()) {
+        return Backup.run(job, InstantSource.system(), progress);
+      }
+      waits.accept("note: the agent of this machine has done it");
+      return report.get();
+    }
+  }
+
+  /// {@return what the agent says; nothing if none runs, or if it knows nothing yet}
+  public Optional<Coverage> findCoverage(Repository repository) throws IOException {
+    return mailbox(repository)
+        .ask(Mailbox.Request.STATUS)
+        .filter(answer -> !Answers.isDeclined(answer))
+        .map(Answers::coverage);
+  }
+
+  /// Has an agent that runs make a segment of its ticks now.
+  public void hurry(Repository repository) throws IOException {
+    Optional<Label> _ = mailbox(repository).ask(Mailbox.Request.BACKUP);
+  }
+
+  private Mailbox mailbox(Repository repository) {
+    return new Mailbox(
+        BackupJob.workspace(
+            ThisMachine.workDir(backup.settings()),
+            backup.cluster().name(),
+            backup.id(),
+            repository));
+  }
+}

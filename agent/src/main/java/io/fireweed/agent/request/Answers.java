@@ -1,0 +1,244 @@
+package io.fireweed.agent.request;
+
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.DrillRecord;
+import io.fireweed.agent.status.Trouble;
+import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.capture.Problem;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.StoredObject;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.schema.hash.StatusHash;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// What an agent answers, written and read.
+public final class Answers {
+  static final String KIND = "answer";
+
+  private Answers() {}
+
+  /// {@return the answer of an agent that does not back up}
+  public static Label declined() {
+    return Label.of(KIND).with("declined", 1);
+  }
+
+  static boolean isDeclined(Label answer) {
+    return answer.find("declined").isPresent();
+  }
+
+  public static Label of(BackupReport report) {
+    Label label =
+        Label.of(KIND)
+            .with("history", report.history())
+            .with("revision", report.revision())
+            .withAll("object", texts(report.stored(), object -> object.name().text()))
+            .withAll("size", texts(report.stored(), object -> Long.toString(object.sizeBytes())))
+            .withAll("note", report.notes())
+            .withAll("problem", texts(report.problems(), Problem::text))
+            .withAll("hint", texts(report.problems(), Problem::hint));
+    return report
+        .base()
+        .map(
+            base ->
+                label
+                    .with("base-hash", base.unsignedHash())
+                    .with("base-revision", base.revision())
+                    .with("base-rows", base.rowCount())
+                    .with("base-keys", base.liveKeyCount())
+                    .with("base-bumped", base.hasBumpRecord() ? 1 : 0)
+                    .with("base-bytes", base.sizeBytes())
+                    .with("base-version", base.storageVersion()))
+        .orElse(label);
+  }
+
+  public static Label of(Exception failure) {
+    String kind =
+        switch (failure) {
+          case CorruptException _, UnsupportedException _ -> "damaged";
+          case RefusedException _ -> "refused";
+          case NotFoundException _ -> "not-found";
+          case Fault _ -> "unavailable";
+          default -> "failed";
+        };
+    Trouble told =
+        Trouble.of(
+            Trouble.Kind.FAILING, failure, "read the agent's log: journalctl -u fireweed-agent");
+    return Label.of(KIND)
+        .with("failure", kind)
+        .with("message", told.text())
+        .with("hint", told.hint());
+  }
+
+  /// {@return the report in an answer; nothing if the agent declined}
+  ///
+  /// @throws Fault or [IOException] as the agent's step did
+  static Optional<BackupReport> report(Label answer) throws IOException {
+    if (answer.find("failure").isPresent()) {
+      String message = answer.text("message");
+      String hint = answer.text("hint");
+      throw switch (answer.text("failure")) {
+        case "damaged" -> new CorruptException(message, hint);
+        case "refused" -> new RefusedException(message, hint);
+        case "not-found" -> new NotFoundException(message, hint);
+        case "unavailable" -> new UnavailableException(message, hint);
+        default -> throw new IOException(message);
+      };
+    }
+    return answer
+        .find("history")
+        .map(
+            history ->
+                new BackupReport(
+                    history,
+                    answer.number("revision"),
+                    each(
+                        answer,
+                        "object",
+                        i ->
+                            new StoredObject(
+                                ObjectName.parse(answer.all("object").get(i)).orElseThrow(),
+                                Long.parseLong(answer.all("size").get(i)))),
+                    answer
+                        .find("base-hash")
+                        .map(
+                            _ ->
+                                new StatusHash(
+                                    (int) answer.number("base-hash"),
+                                    answer.number("base-revision"),
+                                    answer.number("base-rows"),
+                                    answer.number("base-keys"),
+                                    answer.number("base-bumped") == 1,
+                                    answer.number("base-bytes"),
+                                    answer.text("base-version"))),
+                    answer.all("note"),
+                    each(
+                        answer,
+                        "problem",
+                        i ->
+                            new Problem(answer.all("problem").get(i), answer.all("hint").get(i)))));
+  }
+
+  public static Label of(Coverage coverage) {
+    Label label =
+        Label.of(KIND)
+            .with("cluster", coverage.cluster())
+            .with("repository", coverage.repository())
+            .withAll("stored", numbers(coverage.stored()))
+            .withAll("complete", numbers(coverage.complete()))
+            .withAll("proven", numbers(coverage.proven()))
+            .with("holes", coverage.holeCount())
+            .with("contradictions", coverage.contradictionCount())
+            .with("pins", coverage.pinCount())
+            .withAll(
+                "drill",
+                coverage.drill().map(drill -> drill.label().encode(Keys.NONE).toHex()).stream()
+                    .toList())
+            .withAll("trouble", texts(coverage.troubles(), trouble -> trouble.kind().name()))
+            .withAll("text", texts(coverage.troubles(), Trouble::text))
+            .withAll("hint", texts(coverage.troubles(), Trouble::hint));
+    Label dated = coverage.base().map(time -> label.with("base", time)).orElse(label);
+    return coverage
+        .capture()
+        .map(
+            capture ->
+                dated
+                    .with("lag", Math.max(0, capture.lag().toMillis()))
+                    .with("lag-revisions", capture.lagRevisions())
+                    .with("watching", capture.isWatching() ? 1 : 0)
+                    .with("ticking", capture.isTicking() ? 1 : 0)
+                    .with("spool", capture.spoolBytes())
+                    .with("differing", capture.differingCount()))
+        .orElse(dated);
+  }
+
+  static Coverage coverage(Label answer) {
+    return new Coverage(
+        answer.text("cluster"),
+        answer.text("repository"),
+        mark(answer, "stored"),
+        mark(answer, "complete"),
+        mark(answer, "proven"),
+        answer.find("base").map(_ -> answer.time("base")),
+        answer.number("holes"),
+        answer.number("contradictions"),
+        answer.number("pins"),
+        answer
+            .find("drill")
+            .map(
+                _ ->
+                    DrillRecord.of(
+                        Label.decode(
+                            answer.bytes("drill"),
+                            DrillRecord.KIND,
+                            Keys.NONE,
+                            "the agent's answer"))),
+        answer
+            .find("lag")
+            .map(
+                _ ->
+                    new Coverage.Capture(
+                        Duration.ofMillis(answer.number("lag")),
+                        answer.number("lag-revisions"),
+                        answer.number("watching") == 1,
+                        answer.number("ticking") == 1,
+                        answer.number("spool"),
+                        answer.number("differing"))),
+        each(
+            answer,
+            "trouble",
+            i ->
+                new Trouble(
+                    kind(answer.all("trouble").get(i)),
+                    answer.all("text").get(i),
+                    answer.all("hint").get(i))));
+  }
+
+  /// The agent may be of another release than the command.
+  private static Trouble.Kind kind(String name) {
+    return Stream.of(Trouble.Kind.values())
+        .filter(kind -> kind.name().equals(name))
+        .findFirst()
+        .orElse(Trouble.Kind.FAILING);
+  }
+
+  private static List<String> numbers(Optional<Coverage.Mark> mark) {
+    return mark.map(
+            known ->
+                List.of(
+                    Long.toString(known.revision()), Long.toString(known.time().toEpochMilli())))
+        .orElse(List.of());
+  }
+
+  private static Optional<Coverage.Mark> mark(Label answer, String field) {
+    return answer
+        .find(field)
+        .map(
+            _ ->
+                new Coverage.Mark(
+                    answer.number(field),
+                    Instant.ofEpochMilli(Long.parseLong(answer.all(field).getLast()))));
+  }
+
+  private static <T> List<String> texts(List<T> all, Function<T, String> text) {
+    return all.stream().map(text).toList();
+  }
+
+  private static <T> List<T> each(Label answer, String field, IntFunction<T> item) {
+    return IntStream.range(0, answer.all(field).size()).mapToObj(item).toList();
+  }
+}

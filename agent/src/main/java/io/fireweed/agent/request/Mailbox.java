@@ -1,0 +1,185 @@
+package io.fireweed.agent.request;
+
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.format.disk.AtomicFile;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The folder `agent` in the work directory of one cluster and repository.
+///
+/// | name | is |
+/// |---|---|
+/// | `lock` | locked while an agent runs |
+/// | `<id>.<request>` | empty; a command waits for it |
+/// | `<id>.answer` | what the agent says |
+///
+/// Files, since the path of a socket may have only 107 bytes, and their rights are those of the
+/// directory.
+public final class Mailbox {
+  private static final String ANSWER = ".answer";
+  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration LOCK_PATIENCE = Duration.ofSeconds(2);
+  private static final Duration STATUS_LIMIT = Duration.ofSeconds(20);
+
+  private final Disk disk = new LocalDisk();
+  private final Path folder;
+
+  /// What a command wants.
+  public enum Request {
+    BACKUP,
+    SAVE,
+    STATUS;
+
+    private String ending() {
+      return "." + name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// A request that the agent has taken.
+  ///
+  /// @param answer to be called once, by any thread
+  public record Letter(Request request, Consumer<Label> answer) {}
+
+  public Mailbox(Path workspace) {
+    this.folder = workspace.resolve("agent");
+  }
+
+  /// Makes this process the agent. {@return what ends that}
+  ///
+  /// @throws RefusedException if another is
+  public Closeable open() throws IOException {
+    disk.createDirectories(folder);
+    Path name = folder.resolve("lock");
+    DiskFile lock = disk.exists(name) ? disk.openWrite(name) : disk.create(name);
+    // A command holds it for a moment, to see whether it is free.
+    for (Retry retry = Retry.every(LOOK).within(LOCK_PATIENCE);
+        !tryLock(lock, LockMode.EXCLUSIVE); ) {
+      if (!retry.again()) {
+        lock.close();
+        throw new RefusedException(
+            folder + ": expected one agent for this cluster and repository, found another at work",
+            "see how it stands with: fireweed status -c FILE");
+      }
+    }
+    Files.setLastModifiedTime(name, FileTime.from(Instant.now()));
+    for (Path left : disk.list(folder)) {
+      if (left.toString().endsWith(ANSWER)) {
+        disk.delete(left);
+      }
+    }
+    return lock::close;
+  }
+
+  private static boolean tryLock(DiskFile lock, LockMode mode) throws IOException {
+    try {
+      lock.lock(mode);
+      return true;
+    } catch (RefusedException held) {
+      return false;
+    }
+  }
+
+  /// {@return the requests that have come since the last call}
+  ///
+  /// @param failures hears of an answer that could not be written
+  public List<Letter> collect(Consumer<Exception> failures) throws IOException {
+    List<Letter> letters = new ArrayList<>();
+    for (Path file : disk.list(folder)) {
+      for (Request request : Request.values()) {
+        String path = file.toString();
+        if (path.endsWith(request.ending())) {
+          disk.delete(file);
+          String name = String.valueOf(file.getFileName());
+          letters.add(
+              new Letter(
+                  request,
+                  answer ->
+                      write(
+                          folder.resolve(name.substring(0, name.lastIndexOf('.')) + ANSWER),
+                          answer,
+                          failures)));
+        }
+      }
+    }
+    return letters;
+  }
+
+  private void write(Path target, Label answer, Consumer<Exception> failures) {
+    try (AtomicFile file = AtomicFile.create(disk, target)) {
+      file.file().write(answer.encode(Keys.NONE).buffer(), 0);
+      file.publish();
+    } catch (Fault | IOException failure) {
+      failures.accept(failure);
+    }
+  }
+
+  /// {@return the agent's answer; nothing if none runs here, or if it ends before it has one}
+  Optional<Label> ask(Request request) throws IOException {
+    Optional<Long> agent = findAgent();
+    if (agent.isEmpty()) {
+      return Optional.empty();
+    }
+    String id = HistoryRecord.newId();
+    Path question = folder.resolve(id + request.ending());
+    Path answer = folder.resolve(id + ANSWER);
+    disk.create(question).close();
+    try {
+      for (Retry retry = Retry.every(LOOK).within(STATUS_LIMIT);
+          !disk.exists(answer);
+          Waiting.pause(retry.nextPause())) {
+        if (!findAgent().equals(agent) && !disk.exists(answer)) {
+          return Optional.empty();
+        }
+        if (retry.isOver() && (request == Request.STATUS || disk.exists(question))) {
+          throw new UnavailableException(
+              folder
+                  + ": expected the agent to answer within "
+                  + STATUS_LIMIT.toSeconds()
+                  + " s, found it silent",
+              "read its log: journalctl -u fireweed-agent");
+        }
+      }
+      return Optional.of(
+          Label.decode(
+              Bytes.of(Files.readAllBytes(answer)), Answers.KIND, Keys.NONE, answer.toString()));
+    } finally {
+      disk.delete(question);
+      disk.delete(answer);
+    }
+  }
+
+  /// {@return when the agent began, if one runs} One that has started anew knows no old request.
+  private Optional<Long> findAgent() throws IOException {
+    Path name = folder.resolve("lock");
+    if (!Files.isReadable(name)) {
+      return Optional.empty();
+    }
+    try (DiskFile lock = disk.openRead(name)) {
+      return tryLock(lock, LockMode.SHARED)
+          ? Optional.empty()
+          : Optional.of(Files.getLastModifiedTime(name).toMillis());
+    }
+  }
+}

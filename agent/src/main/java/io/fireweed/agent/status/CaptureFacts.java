@@ -1,0 +1,114 @@
+package io.fireweed.agent.status;
+
+import io.fireweed.archive.capture.LastingCapture;
+import io.fireweed.archive.capture.Parting;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.format.wire.Bytes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What a running capture knows, which is newer than the last list of the repository.
+///
+/// @param began when the agent did
+/// @param limit how old the newest stored point may be
+/// @param troubles of its steps and ticks
+public record CaptureFacts(
+    Optional<LastingCapture.Standing> standing,
+    Instant began,
+    Duration limit,
+    List<Trouble> troubles) {
+  /// {@return the repository's coverage, brought up to date}
+  public Coverage over(Coverage listed, Instant now) {
+    Optional<Coverage.Mark> own =
+        standing
+            .filter(one -> one.revision() > 0)
+            .flatMap(one -> one.until().map(time -> new Coverage.Mark(one.revision(), time)));
+    Optional<Coverage.Mark> stored = own.or(listed::stored);
+    // What is missing in the middle only a list shows.
+    boolean isWhole = listed.stored().equals(listed.complete());
+    Optional<Head> head = standing.flatMap(LastingCapture.Standing::head);
+    Optional<Coverage.Mark> proven =
+        Stream.concat(listed.proven().stream(), head.stream().flatMap(CaptureFacts::proven))
+            .filter(
+                mark -> stored.filter(newest -> newest.revision() >= mark.revision()).isPresent())
+            .max(
+                Comparator.comparingLong(Coverage.Mark::revision)
+                    .thenComparing(Coverage.Mark::time))
+            .map(
+                mark -> stored.filter(newest -> newest.revision() == mark.revision()).orElse(mark));
+    Duration age = Duration.between(own.map(Coverage.Mark::time).orElse(began), now);
+    List<Trouble> all = new ArrayList<>(troubles);
+    if (age.compareTo(limit) > 0) {
+      all.addFirst(
+          new Trouble(
+              Trouble.Kind.BEHIND,
+              own.isEmpty()
+                  ? "expected a backup, found that this agent has stored none in "
+                      + age.toSeconds()
+                      + " s"
+                  : "the newest point expected at most "
+                      + limit.toSeconds()
+                      + " s old, found "
+                      + age.toSeconds()
+                      + " s",
+              "read the agent's log: journalctl -u fireweed-agent"));
+    }
+    standing.ifPresent(one -> one.partings().forEach(parting -> all.add(trouble(parting))));
+    listed.troubles().stream()
+        .filter(trouble -> trouble.kind() != Trouble.Kind.BEHIND)
+        .forEach(all::add);
+    return new Coverage(
+        listed.cluster(),
+        listed.repository(),
+        stored,
+        isWhole ? stored : listed.complete(),
+        proven,
+        Stream.concat(listed.base().stream(), head.map(one -> one.base().time()).stream())
+            .max(Comparator.naturalOrder()),
+        listed.holeCount(),
+        listed.contradictionCount(),
+        listed.pinCount(),
+        listed.drill(),
+        Optional.of(capture(age)),
+        all);
+  }
+
+  private static Stream<Coverage.Mark> proven(Head head) {
+    return head.named().stream()
+        .filter(name -> name.has(Witness.Verdict.EQUAL))
+        .map(name -> new Coverage.Mark(name.to(), name.time()));
+  }
+
+  private Coverage.Capture capture(Duration age) {
+    return standing
+        .map(
+            one ->
+                new Coverage.Capture(
+                    one.isWatching() && one.seenRevision() <= one.revision() ? Duration.ZERO : age,
+                    Math.max(0, one.seenRevision() - one.revision()),
+                    one.isWatching(),
+                    one.isTicking(),
+                    one.spoolBytes(),
+                    one.partings().size()))
+        .orElse(new Coverage.Capture(age, 0, false, false, 0, 0));
+  }
+
+  private static Trouble trouble(Parting parting) {
+    return new Trouble(
+        Trouble.Kind.MEMBERS_DIFFER,
+        parting.told()
+            + (parting.keys().isEmpty()
+                ? ""
+                : parting.keys().stream()
+                    .map(Bytes::toString)
+                    .collect(Collectors.joining(", ", "; keys: ", ""))),
+        "compare them with: etcdctl endpoint hashkv --cluster");
+  }
+}

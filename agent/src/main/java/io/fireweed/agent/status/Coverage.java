@@ -1,0 +1,63 @@
+package io.fireweed.agent.status;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// How one cluster stands in one repository.
+///
+/// @param stored the newest revision that the store has
+/// @param complete the newest that can be restored
+/// @param base when the last was taken
+/// @param holeCount stretches of revisions that no machine has
+/// @param contradictionCount histories beyond the one that there should be
+/// @param capture if an agent that backs up has told this
+public record Coverage(
+    String cluster,
+    String repository,
+    Optional<Mark> stored,
+    Optional<Mark> complete,
+    Optional<Mark> proven,
+    Optional<Instant> base,
+    long holeCount,
+    long contradictionCount,
+    long pinCount,
+    Optional<DrillRecord> drill,
+    Optional<Capture> capture,
+    List<Trouble> troubles) {
+  public Coverage {
+    troubles = List.copyOf(troubles);
+  }
+
+  /// @param time up to which it has every write
+  public record Mark(long revision, Instant time) {}
+
+  /// @param lag how long the oldest write that the store lacks may have waited; zero if it lacks
+  ///     none
+  public record Capture(
+      Duration lag,
+      long lagRevisions,
+      boolean isWatching,
+      boolean isTicking,
+      long spoolBytes,
+      long differingCount) {}
+
+  /// {@return this with more alarms}
+  public Coverage with(List<Trouble> more) {
+    return new Coverage(
+        cluster,
+        repository,
+        stored,
+        complete,
+        proven,
+        base,
+        holeCount,
+        contradictionCount,
+        pinCount,
+        drill,
+        capture,
+        Stream.concat(troubles.stream(), more.stream()).toList());
+  }
+}

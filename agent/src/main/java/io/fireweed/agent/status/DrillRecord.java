@@ -1,0 +1,82 @@
+package io.fireweed.agent.status;
+
+import io.fireweed.archive.object.Label;
+import io.fireweed.format.text.DurationText;
+import io.fireweed.format.wire.Bytes;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/// What one drill has shown. It holds no keys, and no output of the operator's command.
+///
+/// @param time when it began
+/// @param every how often its agent drills
+/// @param pointAge how old the restored point was then
+/// @param restoring from the beginning until the member served
+/// @param failure nothing if all came back
+public record DrillRecord(
+    String machine,
+    Instant time,
+    Duration every,
+    long revision,
+    Duration pointAge,
+    Duration restoring,
+    Duration took,
+    Optional<String> failure) {
+  public static final String KIND = "drill";
+
+  public static DrillRecord of(Label label) {
+    return new DrillRecord(
+        label.text("machine"),
+        label.time("time"),
+        millis(label, "every"),
+        label.number("revision"),
+        millis(label, "point-age"),
+        millis(label, "restoring"),
+        millis(label, "took"),
+        label.find("failure"));
+  }
+
+  private static Duration millis(Label label, String field) {
+    return Duration.ofMillis(label.number(field));
+  }
+
+  public Label label() {
+    return Label.of(KIND)
+        .with("machine", machine)
+        .with("time", time)
+        .with("every", every.toMillis())
+        .with("revision", revision)
+        .with("point-age", Math.max(0, pointAge.toMillis()))
+        .with("restoring", restoring.toMillis())
+        .with("took", took.toMillis())
+        .withAll("failure", failure.stream().toList());
+  }
+
+  /// {@return the alarm that follows from it, if it is the last}
+  Optional<Trouble> findTrouble(Instant now) {
+    if (failure.isPresent()) {
+      return Optional.of(
+          new Trouble(
+              Trouble.Kind.DRILL_FAILED,
+              "the last drill, on "
+                  + Bytes.ofUtf8(machine)
+                  + ", failed: "
+                  + Bytes.ofUtf8(failure.get()),
+              "read the agent's log there, and repeat it by hand: fireweed drill REPO@latest"));
+    }
+    return Optional.of(
+            new Trouble(
+                Trouble.Kind.DRILL_OVERDUE,
+                "expected a drill every "
+                    + DurationText.printGo(every)
+                    + ", found the last at "
+                    + time.truncatedTo(ChronoUnit.SECONDS)
+                    + ", on "
+                    + Bytes.ofUtf8(machine),
+                "start the agent there again; if drills were turned off on purpose, delete the folder drills of this cluster in the repository"))
+        .filter(
+            _ -> now.isAfter(time.plus(every).plus(every.dividedBy(2)).plus(took.multipliedBy(3))));
+  }
+}

@@ -1,0 +1,66 @@
+package io.fireweed.agent.status;
+
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.UnsupportedException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The records of one cluster's drills, `<cluster>/drills/drill-<time>-<machine>.txt`.
+public record Drills(Repository repository, String cluster) {
+  /// A year of daily ones.
+  private static final int MAX_COUNT = 400;
+
+  /// {@return the newest that can be read} One from the future counts only if there is no other:
+  /// it would hide all that follow.
+  public Optional<DrillRecord> findLast(Instant now) throws IOException {
+    String present = path(now.plus(Duration.ofHours(1)), "");
+    for (String path :
+        paths().reversed().stream()
+            .sorted(Comparator.comparing(name -> name.compareTo(present) > 0))
+            .toList()) {
+      try {
+        Optional<Label> label = repository.findLabel(path, DrillRecord.KIND);
+        if (label.isPresent()) {
+          return label.map(DrillRecord::of);
+        }
+      } catch (CorruptException | UnsupportedException unread) {
+        // The one before it then shows as overdue.
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Stores a record, and deletes the oldest.
+  public void add(DrillRecord record) throws IOException {
+    repository
+        .store()
+        .put(path(record.time(), record.machine()), record.label().encode(repository.keys()));
+    for (String old : paths().reversed().stream().skip(MAX_COUNT).toList()) {
+      repository.store().delete(old);
+    }
+  }
+
+  private List<String> paths() throws IOException {
+    return repository.store().list(cluster + "/drills/").stream()
+        .map(ObjectStore.Entry::name)
+        .filter(name -> name.matches(".*/drill-\\d{15}-[^/]+\\.txt"))
+        .toList();
+  }
+
+  private String path(Instant time, String machine) {
+    return String.format(
+        Locale.ROOT,
+        "%s/drills/drill-%015d-%s.txt",
+        cluster,
+        Math.max(0, time.toEpochMilli()),
+        machine);
+  }
+}

@@ -1,0 +1,230 @@
+package io.fireweed.agent.status;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.catalog.Pins;
+import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.catalog.Windows;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What a repository tells of one cluster, by names and heads.
+public final class RepositoryFacts {
+  /// For so long a hole is an alarm. Nothing can mend it.
+  private static final Duration HOLE_NEWS = Duration.ofHours(1);
+
+  private static final String POINTS = "see: fireweed points REPO --max-age 2m";
+
+  private final Catalog catalog;
+  private final Instant now;
+  private final Overview overview;
+  private final List<Overview.Entry> current;
+
+  private RepositoryFacts(Catalog catalog, Instant now) throws IOException {
+    this.catalog = catalog;
+    this.now = now;
+    this.overview = Overview.ofAnyAge(catalog, now);
+    Set<String> paths =
+        overview.lines().stream()
+            .flatMap(line -> line.folders().stream())
+            .map(Folder::path)
+            .collect(Collectors.toSet());
+    this.current =
+        overview.entries().stream().filter(entry -> paths.contains(entry.folder().path())).toList();
+  }
+
+  /// {@return the coverage of a cluster that has no backups, or of which nothing is known yet}
+  public static Coverage nothing(String cluster, String repository) {
+    return new Coverage(
+        cluster,
+        repository,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        0,
+        0,
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        List.of());
+  }
+
+  /// {@return the coverage by the repository alone}
+  ///
+  /// @param cluster as its folder is named
+  public static Coverage read(Repository repository, String cluster, Instant now)
+      throws IOException {
+    return of(Catalog.read(repository, cluster + "/"), cluster, now);
+  }
+
+  /// @param catalog of that cluster
+  public static Coverage of(Catalog catalog, String cluster, Instant now) throws IOException {
+    return catalog.folders().isEmpty()
+        ? nothing(cluster, catalog.repository().store().location())
+            .with(
+                List.of(
+                    new Trouble(
+                        Trouble.Kind.BEHIND,
+                        "expected backups, found none",
+                        "start the agent: fireweed run -c FILE")))
+        : new RepositoryFacts(catalog, now).coverage(cluster);
+  }
+
+  private Coverage coverage(String cluster) throws IOException {
+    Repository repository = catalog.repository();
+    Optional<Coverage.Mark> complete =
+        overview.newest().map(point -> new Coverage.Mark(point.revision(), point.time()));
+    Optional<DrillRecord> drill =
+        cluster.isEmpty() ? Optional.empty() : new Drills(repository, cluster).findLast(now);
+    List<Windows.Hole> holes = holes(complete.map(Coverage.Mark::revision).orElse(0L));
+    List<Trouble> troubles = new ArrayList<>();
+    complete.flatMap(this::findBehind).ifPresent(troubles::add);
+    for (String text : overview.problems()) {
+      troubles.add(
+          new Trouble(
+              text.startsWith(Overview.SEVERAL_HISTORIES)
+                  ? Trouble.Kind.CONTRADICTION
+                  : Trouble.Kind.REPOSITORY,
+              text,
+              POINTS));
+    }
+    holes.stream()
+        .filter(this::isNews)
+        .forEach(
+            hole ->
+                troubles.add(
+                    new Trouble(
+                        Trouble.Kind.HOLE,
+                        "revisions "
+                            + hole.span()
+                            + " cannot be restored: "
+                            + Bytes.ofUtf8(hole.cause()),
+                        "the revisions before and after them can; this alarm ends after an hour")));
+    drill.flatMap(record -> record.findTrouble(now)).ifPresent(troubles::add);
+    return new Coverage(
+        cluster,
+        repository.store().location(),
+        findStored(complete),
+        complete,
+        findProven(complete),
+        folders()
+            .flatMap(folder -> folder.all(ObjectKind.BASE).stream())
+            .map(ObjectName::time)
+            .max(Comparator.naturalOrder()),
+        holes.size(),
+        Math.max(0, overview.lines().size() - 1),
+        new Pins(repository).of(cluster).size(),
+        drill,
+        Optional.empty(),
+        troubles);
+  }
+
+  private Stream<Folder> folders() {
+    return current.stream().map(Overview.Entry::folder);
+  }
+
+  /// An idle cluster is known to be covered only by each head.
+  private Optional<Trouble> findBehind(Coverage.Mark newest) {
+    Duration every =
+        folders()
+            .flatMap(folder -> folder.head().stream())
+            .max(Comparator.comparing(Head::reached))
+            .map(Head::every)
+            .orElse(Duration.ZERO);
+    return Overview.findTooOld(
+            Duration.between(newest.time(), now), every.multipliedBy(2).plusMinutes(1))
+        .map(
+            text ->
+                new Trouble(
+                    Trouble.Kind.BEHIND,
+                    text,
+                    "look at the machines that back up: journalctl -u fireweed-agent"));
+  }
+
+  private Optional<Coverage.Mark> findStored(Optional<Coverage.Mark> complete) {
+    Optional<Coverage.Mark> listed =
+        overview.lines().stream()
+            .flatMap(line -> Stream.concat(line.data(), line.ticks()))
+            .max(ObjectName.ORDER)
+            .map(name -> new Coverage.Mark(name.to(), name.time()));
+    return listed
+        .filter(mark -> complete.filter(whole -> whole.revision() >= mark.revision()).isEmpty())
+        .or(() -> complete);
+  }
+
+  private Optional<Coverage.Mark> findProven(Optional<Coverage.Mark> complete) {
+    long revision =
+        current.stream()
+            .flatMap(entry -> entry.windows().proven().stream())
+            .mapToLong(Span::last)
+            .max()
+            .orElse(0);
+    return complete
+        .filter(newest -> newest.revision() == revision)
+        .or(
+            () ->
+                folders()
+                    .flatMap(folder -> folder.all(ObjectKind.WITNESS).stream())
+                    .filter(name -> name.to() == revision && name.has(Witness.Verdict.EQUAL))
+                    .map(ObjectName::time)
+                    .max(Comparator.naturalOrder())
+                    .map(time -> new Coverage.Mark(revision, time)));
+  }
+
+  /// {@return those below the newest point that no other machine fills}
+  private List<Windows.Hole> holes(long newest) {
+    List<Span> complete =
+        Span.joined(
+            current.stream().flatMap(entry -> entry.windows().complete().stream()).toList());
+    Set<Long> gaps = new HashSet<>();
+    return current.stream()
+        .flatMap(entry -> entry.windows().holes().stream())
+        .filter(
+            hole ->
+                (hole.kind() == Windows.Kind.NEVER_SAVED || hole.kind() == Windows.Kind.LOST)
+                    && hole.span().last() < newest)
+        .filter(
+            hole ->
+                complete.stream()
+                    .noneMatch(
+                        span ->
+                            span.contains(hole.span().first())
+                                && span.contains(hole.span().last())))
+        .filter(
+            hole ->
+                gaps.add(
+                    complete.stream()
+                        .filter(span -> span.first() > hole.span().first())
+                        .mapToLong(Span::first)
+                        .findFirst()
+                        .orElse(0)))
+        .toList();
+  }
+
+  private boolean isNews(Windows.Hole hole) {
+    return folders()
+        .flatMap(folder -> folder.all(ObjectKind.HOLE).stream())
+        .anyMatch(
+            name ->
+                name.from() < hole.span().last()
+                    && hole.span().first() <= name.to()
+                    && Duration.between(name.time(), now).abs().compareTo(HOLE_NEWS) < 0);
+  }
+}

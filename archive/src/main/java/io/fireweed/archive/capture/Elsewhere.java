@@ -1,0 +1,44 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.RestoreRecord;
+import java.io.IOException;
+import java.util.Optional;
+
+/// What a capture must know from outside its own cluster's folder.
+public interface Elsewhere {
+  Elsewhere NOTHING =
+      new Elsewhere() {
+        @Override
+        public boolean isRecovered(long clusterId) {
+          return false;
+        }
+
+        @Override
+        public Optional<Restored> findRestore(long clusterId) {
+          return Optional.empty();
+        }
+      };
+
+  /// {@return whether a plan has fixed the point from which that cluster is replaced}
+  boolean isRecovered(long clusterId) throws IOException;
+
+  /// {@return the restore that made a cluster, if there is another repository and it tells of one}
+  Optional<Restored> findRestore(long clusterId);
+
+  /// A restore, and the id of the cluster whose backups it took.
+  record Restored(RestoreRecord record, long originId) {
+    public static Optional<Restored> find(Catalog catalog, long clusterId) throws IOException {
+      return catalog.restores().sequencedValues().reversed().stream()
+          .filter(record -> record.clusterId() == clusterId)
+          .findFirst()
+          .flatMap(
+              record ->
+                  catalog.origins(record).stream()
+                      .findFirst()
+                      .flatMap(Folder::findClusterId)
+                      .map(origin -> new Restored(record, origin)));
+    }
+  }
+}

@@ -1,0 +1,310 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.archive.tick.Anchor;
+import io.fireweed.archive.tick.OwnTicks;
+import io.fireweed.archive.tick.TickClaim;
+import io.fireweed.archive.tick.TickWriter;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Room;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+
+/// Backs up one cluster into one repository for as long as a process lasts.
+///
+/// One thread takes [#step]s, as a timer would, but with the rows of a [SharedWatch]. Another
+/// stores a [#tick] between them. Any may ask for the [#standing].
+public final class LastingCapture implements AutoCloseable {
+  /// A file in the [Workspace].
+  static final String TICKED = "ticked";
+
+  private final BackupJob job;
+  private final AgentSettings settings;
+
+  private final CaptureSession session;
+  private final Lasting lasting;
+  private final TickWriter writer;
+  private final TickClaim claim;
+  private final ReentrantLock ticking = new ReentrantLock();
+
+  /// The last head whose objects the store has.
+  private volatile Optional<Head> head = Optional.empty();
+
+  /// What ticks in the store add to an anchor.
+  private volatile Optional<Ticked> ticked = Optional.empty();
+
+  private volatile long spoolBytes;
+  private volatile Store store = Store.THERE;
+  private long spooledNanos;
+
+  private record Ticked(Feed feed, String history, long revision, boolean isOwn) {}
+
+  /// Whether the last step could write to it, and what became of the revisions if not.
+  public enum Store {
+    THERE,
+    SPOOLING,
+    /// The spool is full or turned off, or it would take a base.
+    AWAY
+  }
+
+  /// How far the store is.
+  ///
+  /// @param revision the newest that it has, in segments or in any agent's ticks; 0 for none
+  /// @param until every write that was acknowledged before this is among them
+  /// @param seenRevision the newest that the cluster is known to have
+  /// @param isWatching whether a watch lives that goes on from the saved history
+  /// @param isTicking whether this agent writes the ticks
+  public record Standing(
+      long revision,
+      Optional<Instant> until,
+      long seenRevision,
+      boolean isWatching,
+      boolean isTicking,
+      Store store,
+      long spoolBytes,
+      Optional<Head> head,
+      List<Parting> partings) {}
+
+  /// Waits for another backup of the same job to end, a minute at most.
+  public LastingCapture(
+      BackupJob job, AgentSettings settings, SharedWatch watch, InstantSource clock)
+      throws IOException {
+    this.job = job;
+    this.settings = settings;
+    this.session = new CaptureSession(job, clock, Progress.NONE);
+    try {
+      Workspace workspace = session.workspace();
+      Path own = job.workspace().resolve("ticks");
+      workspace.disk().createDirectories(own);
+      workspace.empty(own);
+      workspace.keep(TICKED, Bytes.ofLong(1));
+      this.lasting = new Lasting(watch, own, settings);
+      this.writer = new TickWriter(own);
+      this.claim =
+          new TickClaim(
+              job.repository(), job.cluster().name(), workspace.owner(), System::nanoTime);
+      this.spoolBytes = session.spool().sizeBytes();
+    } catch (IOException | RuntimeException failure) {
+      session.close();
+      throw failure;
+    }
+  }
+
+  /// Does what [CaptureSession#step] does. If the store fails, the spool gets the revisions.
+  public BackupReport step(BackupJob.Scope scope) throws IOException {
+    Run run = session.run(scope, HistoryWriter.Place.STORE, Optional.of(lasting));
+    try {
+      BackupReport report = session.step(run);
+      store = Store.THERE;
+      return report;
+    } catch (Fault | IOException failure) {
+      try {
+        if (run.writer().isPublished()) {
+          store = Store.THERE;
+        } else {
+          spoolIfDue();
+        }
+      } catch (Fault | IOException also) {
+        failure.addSuppressed(also);
+      }
+      throw failure;
+    } finally {
+      if (run.writer().isPublished()) {
+        head = run.writer().findHead();
+      }
+      spoolBytes = session.spool().sizeBytes();
+    }
+  }
+
+  private void spoolIfDue() throws IOException {
+    if (store != Store.SPOOLING
+        || !isWatching()
+        || System.nanoTime() - spooledNanos >= job.schedule().every().toNanos()) {
+      spooledNanos = System.nanoTime();
+      Optional<Head> last =
+          findLastHead().filter(one -> !Rivals.isOfEmptyCluster(one) || one.rivals().isEmpty());
+      boolean hasRoom =
+          session.spool().sizeBytes() < settings.spoolBytes() && Room.fits(job.workspace(), 0);
+      store = hasRoom && last.isPresent() ? Store.SPOOLING : Store.AWAY;
+      if (store == Store.AWAY
+          || !session.stepBriefly(
+              session.run(
+                  BackupJob.Scope.WHAT_IS_DUE, HistoryWriter.Place.SPOOL, Optional.of(lasting)),
+              last.orElseThrow(),
+              OwnTicks.Haste.AT_THE_NEXT_SWEEP)) {
+        store = Store.AWAY;
+        lasting.leave();
+      }
+    }
+  }
+
+  /// {@return that of the spool, else the last that went to the store}
+  private Optional<Head> findLastHead() throws IOException {
+    Optional<Head> spooled = session.spool().findHead();
+    return spooled.isPresent()
+        ? spooled
+        : session
+            .workspace()
+            .find(Head.NAME)
+            .map(
+                bytes ->
+                    Head.of(Label.decode(bytes, Head.NAME, job.repository().keys(), Head.NAME)));
+  }
+
+  /// Stores the revisions that have come since the last tick, unless another agent does.
+  public void tick() throws IOException {
+    ticking.lock();
+    try {
+      tick(false);
+    } finally {
+      ticking.unlock();
+    }
+  }
+
+  private void tick(boolean isLast) throws IOException {
+    Optional<Lasting.Joined> joined = lasting.findJoined();
+    if (joined.isEmpty()) {
+      return;
+    }
+    Anchor anchor = joined.get().anchor();
+    Feed feed = joined.get().feed();
+    if (!isInStore(anchor)) {
+      writer.write(anchor);
+      return;
+    }
+    long clusterId = anchor.head().clusterId();
+    long seen = anchor.journal().newest();
+    boolean isOurs =
+        seen > writer.reached(anchor)
+            ? isLast || claim.isOurs(clusterId, seen, feed::findRevisionNow)
+            : claim.isHeld();
+    try {
+      if (isOurs) {
+        writer.write(anchor);
+      }
+    } finally {
+      ticked =
+          Optional.of(
+              new Ticked(
+                  feed,
+                  anchor.head().history(),
+                  Math.max(writer.reached(anchor), Math.min(seen, claim.claimed())),
+                  claim.isHeld()));
+    }
+    claim.renew(clusterId, writer.reached(anchor));
+  }
+
+  private boolean isInStore(Anchor anchor) {
+    return anchor.ticks().repository().equals(job.repository());
+  }
+
+  /// Stores what it has before the process ends: at once as a tick, then as a segment if the
+  /// cluster answers. For the thread that steps, after its last step.
+  public void finish() throws IOException {
+    Optional<Anchor> anchor = lasting.findJoined().map(Lasting.Joined::anchor);
+    Optional<Head> last = findLastHead();
+    if (anchor.isPresent() && last.isPresent() && isWatching()) {
+      HistoryWriter.Place place =
+          isInStore(anchor.get()) ? HistoryWriter.Place.STORE : HistoryWriter.Place.SPOOL;
+      Run run = session.run(BackupJob.Scope.WHAT_IS_DUE, place, Optional.of(lasting));
+      if (session.stepBriefly(run, last.get(), OwnTicks.Haste.AT_ONCE)
+          && place == HistoryWriter.Place.STORE) {
+        head = run.writer().findHead();
+      }
+    }
+  }
+
+  /// Stores a last tick, whoever has the claim, and gives that up. For the thread that ticks.
+  public void tickForTheLastTime() throws IOException {
+    ticking.lock();
+    try {
+      tick(true);
+      Optional<Anchor> anchor =
+          lasting.findJoined().map(Lasting.Joined::anchor).filter(this::isInStore);
+      if (anchor.isPresent()) {
+        claim.resign(anchor.get().head().clusterId());
+      }
+    } finally {
+      ticking.unlock();
+    }
+  }
+
+  private boolean isWatching() {
+    return lasting.findJoined().filter(joined -> joined.feed().isAlive()).isPresent();
+  }
+
+  public Standing standing() {
+    Optional<Lasting.Joined> joined = lasting.findJoined();
+    Optional<Head> saved =
+        joined
+            .map(Lasting.Joined::anchor)
+            .filter(this::isInStore)
+            .map(Anchor::head)
+            .filter(
+                anchored ->
+                    head.filter(
+                            last ->
+                                last.history().equals(anchored.history())
+                                    && last.revision() >= anchored.revision())
+                        .isEmpty())
+            .or(() -> head);
+    Optional<Ticked> ticks =
+        ticked.filter(
+            last -> saved.filter(one -> one.history().equals(last.history())).isPresent());
+    long revision =
+        Math.max(saved.map(Head::revision).orElse(0L), ticks.map(Ticked::revision).orElse(0L));
+    Optional<Feed> feed =
+        joined
+            .filter(
+                one ->
+                    saved
+                        .filter(last -> last.history().equals(one.anchor().head().history()))
+                        .isPresent())
+            .map(Lasting.Joined::feed);
+    Optional<Instant> until =
+        Stream.of(
+                saved.map(Head::reached).filter(time -> !time.equals(Instant.EPOCH)),
+                feed.flatMap(one -> one.findLastAt(revision)),
+                ticks.flatMap(last -> last.feed().findLastAt(last.revision())))
+            .flatMap(Optional::stream)
+            .max(Comparator.naturalOrder());
+    return new Standing(
+        revision,
+        until,
+        Math.max(saved.map(Head::seenRevision).orElse(0L), feed.map(Feed::revision).orElse(0L)),
+        isWatching(),
+        ticks.filter(Ticked::isOwn).isPresent(),
+        store,
+        spoolBytes,
+        head,
+        lasting.partings());
+  }
+
+  /// {@return the bursts that steps have found since the last call} For the thread that steps.
+  public List<Burst> takeBursts() {
+    return lasting.deletions().take();
+  }
+
+  /// {@return a problem for each spool that was put aside}
+  public List<Problem> asides() throws IOException {
+    return session.spool().asides();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (session) {
+      lasting.leave();
+    }
+  }
+}

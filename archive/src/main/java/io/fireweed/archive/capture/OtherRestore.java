@@ -1,0 +1,60 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.RestoreRecord;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// Brings the record of a restore from the other repository into this one. Without it, the restored
+/// cluster would count as a stranger here.
+final class OtherRestore {
+  private OtherRestore() {}
+
+  /// {@return the catalog, with the record of the restore that made a cluster if either place has
+  /// it}
+  static Catalog adopt(Run run, Catalog own, long clusterId) throws IOException {
+    if (own.folders().isEmpty()
+        || own.restores().values().stream().anyMatch(record -> record.clusterId() == clusterId)) {
+      return own;
+    }
+    Optional<Elsewhere.Restored> made = run.job().elsewhere().findRestore(clusterId);
+    if (made.isEmpty()) {
+      return own;
+    }
+    RestoreRecord restore = made.get().record();
+    // Histories have other ids here. Those that began after the restore could not be chosen.
+    List<Folder> seen =
+        own.folders().stream()
+            .filter(
+                folder ->
+                    folder
+                        .record()
+                        .filter(record -> record.time().isBefore(restore.time()))
+                        .isPresent())
+            .toList();
+    Optional<Folder> origin =
+        seen.stream()
+            .filter(folder -> folder.findClusterId().equals(Optional.of(made.get().originId())))
+            .max(Comparator.comparingLong(Folder::lastRevision));
+    if (origin.isEmpty()) {
+      return own;
+    }
+    RestoreRecord copy =
+        new RestoreRecord(
+            origin.get().history(),
+            restore.revision(),
+            restore.startRevision(),
+            clusterId,
+            restore.time(),
+            seen.stream().map(Folder::id).toList(),
+            restore.reached(),
+            restore.last());
+    ObjectName _ = own.repository().put(origin.get().path(), copy.label(own.nextRestoreSerial()));
+    run.note("the restore that made this cluster is known from the other repository");
+    return run.readCatalog();
+  }
+}

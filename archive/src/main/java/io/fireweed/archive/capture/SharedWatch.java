@@ -1,0 +1,86 @@
+package io.fireweed.archive.capture;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/// The one lasting watch of a cluster, for the captures of all its repositories. A step opens it
+/// at the member that it saves from.
+public final class SharedWatch {
+  private final InstantSource clock;
+  private final Consumer<String> whenEnded;
+
+  /// For each user, the watch that it reads and the revision that it has saved.
+  private final Map<Object, Map.Entry<Feed, Long>> needs = new HashMap<>();
+
+  private final Object opening = new Object();
+  private volatile Optional<Feed> current = Optional.empty();
+
+  /// @param whenEnded hears why a watch has ended; each capture should then take a step
+  public SharedWatch(InstantSource clock, Consumer<String> whenEnded) {
+    this.clock = clock;
+    this.whenEnded = whenEnded;
+  }
+
+  Optional<Feed> findAlive() {
+    return current.filter(Feed::isAlive);
+  }
+
+  /// {@return the watch at a member, which takes the place of one elsewhere}
+  ///
+  /// @param directory for the journal of a new one
+  Feed at(AnsweringMember member, Path directory) throws IOException {
+    synchronized (opening) {
+      Optional<Feed> old = current;
+      if (old.filter(feed -> feed.isAlive() && feed.isAt(member)).isEmpty()) {
+        current = Optional.of(Feed.open(member, directory, clock, whenEnded));
+        if (old.isPresent()) {
+          old.get().close();
+          tidy(old.get());
+        }
+      }
+      return current.orElseThrow();
+    }
+  }
+
+  /// Keeps the revisions of a watch after one for a user, and nothing else.
+  synchronized void keep(Object user, Feed feed, long after) throws IOException {
+    Map.Entry<Feed, Long> before = needs.put(user, Map.entry(feed, after));
+    if (before != null && !before.getKey().equals(feed)) {
+      tidy(before.getKey());
+    }
+    tidy(feed);
+  }
+
+  /// Keeps nothing for a user. The watch ends with its last one.
+  synchronized void leave(Object user) throws IOException {
+    Map.Entry<Feed, Long> before = needs.remove(user);
+    Optional<Feed> last = current.filter(_ -> needs.isEmpty());
+    if (last.isPresent()) {
+      current = Optional.empty();
+      last.get().close();
+      tidy(last.get());
+    }
+    if (before != null) {
+      tidy(before.getKey());
+    }
+  }
+
+  private synchronized void tidy(Feed feed) throws IOException {
+    OptionalLong needed =
+        needs.values().stream()
+            .filter(need -> need.getKey().equals(feed))
+            .mapToLong(Map.Entry::getValue)
+            .min();
+    if (needed.isPresent()) {
+      feed.journal().release(needed.getAsLong());
+    } else if (!current.equals(Optional.of(feed))) {
+      feed.journal().discard();
+    }
+  }
+}

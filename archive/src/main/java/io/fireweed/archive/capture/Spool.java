@@ -1,0 +1,183 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+
+/// Where objects wait on this machine while the store is away: a `file:` repository in the work
+/// directory, with the same names and keys. Nothing in it counts as archived.
+public final class Spool {
+  private static final String NAME = "spool";
+  private static final String ASIDE = "spool-aside-";
+
+  private final Path root;
+  private final String machinePath;
+  private final Repository target;
+  private final Repository local;
+
+  private Spool(Path workspace, String machinePath, Repository target) throws IOException {
+    this.root = workspace.resolve(NAME).toAbsolutePath();
+    this.machinePath = machinePath;
+    this.target = target;
+    this.local = new Repository(Stores.open(root.toString(), Map.of()), target.keys());
+  }
+
+  /// {@return that of a machine for one cluster and repository, which may be empty}
+  public static Spool of(Path workDir, String cluster, String machine, Repository target)
+      throws IOException {
+    return new Spool(
+        BackupJob.workspace(workDir, cluster, machine, target),
+        cluster + "/" + machine + "/",
+        target);
+  }
+
+  Repository repository() {
+    return local;
+  }
+
+  long sizeBytes() throws IOException {
+    return local.store().list("").stream().mapToLong(ObjectStore.Entry::sizeBytes).sum();
+  }
+
+  /// {@return the head that goes with its objects}
+  Optional<Head> findHead() throws IOException {
+    try {
+      return local.findLabel(machinePath + Head.NAME, Head.NAME).map(Head::of);
+    } catch (CorruptException | RefusedException unread) {
+      return Optional.empty();
+    }
+  }
+
+  /// {@return the paths of its objects, each after the one that it goes on from}
+  private SequencedMap<String, ObjectName> objects() throws IOException {
+    SequencedMap<String, ObjectName> objects = new LinkedHashMap<>();
+    local.store().list(machinePath).stream()
+        .flatMap(
+            entry ->
+                ObjectName.parse(entry.name().substring(entry.name().lastIndexOf('/') + 1))
+                    .map(name -> Map.entry(entry.name(), name))
+                    .stream())
+        .sorted(Map.Entry.comparingByValue(ObjectName.ORDER))
+        .forEach(one -> objects.put(one.getKey(), one.getValue()));
+    return objects;
+  }
+
+  /// Copies its objects into the store, without a head. An agent may be at work in it meanwhile.
+  ///
+  /// @return how many they were
+  public int copy() throws IOException {
+    int count = 0;
+    for (Map.Entry<String, ObjectName> object : objects().entrySet()) {
+      count += upload(object.getKey(), object.getValue()) ? 1 : 0;
+    }
+    return count;
+  }
+
+  /// {@return false for one that is gone or damaged} Readers tell what follows from that.
+  private boolean upload(String path, ObjectName name) throws IOException {
+    try {
+      local.readBack(path.substring(0, path.lastIndexOf('/') + 1), name);
+    } catch (CorruptException | NotFoundException unread) {
+      return false;
+    }
+    try {
+      target.store().put(path, root.resolve(path));
+      return true;
+    } catch (NoSuchFileException taken) {
+      return false;
+    }
+  }
+
+  /// Moves its objects into the store, unless their history has ended. {@return whether any moved}
+  boolean drain(Run run) throws IOException {
+    SequencedMap<String, ObjectName> objects = objects();
+    Optional<Head> head = findHead();
+    if (objects.isEmpty() && head.isEmpty()) {
+      return false;
+    }
+    if (hasEnded(run, objects.keySet())) {
+      putAside(run, objects.keySet());
+      return false;
+    }
+    for (Map.Entry<String, ObjectName> object : objects.entrySet()) {
+      if (!upload(object.getKey(), object.getValue())) {
+        run.note("the spool's " + object.getValue() + " was damaged, and is left out");
+        head = head.map(last -> last.wantingBase("an object in the spool was damaged"));
+      }
+      local.store().delete(object.getKey());
+    }
+    if (head.isPresent()) {
+      run.workspace()
+          .keep(Head.NAME, head.get().label(head.get().written(), "").encode(target.keys()));
+    }
+    local.store().delete(machinePath + Head.NAME);
+    if (!objects.isEmpty()) {
+      run.note("the store is back: " + objects.size() + " objects from the spool are stored");
+    }
+    return true;
+  }
+
+  /// A history that grows after its cluster was restored would contradict the new one.
+  private boolean hasEnded(Run run, Set<String> paths) throws IOException {
+    Catalog catalog = run.readCatalog();
+    Lines lines = new Lines(catalog);
+    for (Folder folder : catalog.folders()) {
+      Optional<Long> cluster = folder.findClusterId();
+      if (paths.stream().anyMatch(path -> path.startsWith(folder.path()))
+          && (lines.isReplaced(folder)
+              || (cluster.isPresent() && run.job().elsewhere().isRecovered(cluster.get())))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void putAside(Run run, Set<String> paths) throws IOException {
+    Disk disk = run.workspace().disk();
+    for (String path : paths) {
+      if (!target.store().exists(path)) {
+        Path aside = root.resolveSibling(ASIDE + run.clock().millis());
+        disk.rename(root, aside);
+        disk.forceDirectory(aside.resolveSibling("."));
+        run.problem(toldAside(aside));
+        return;
+      }
+    }
+    disk.deleteTree(root);
+  }
+
+  /// {@return a problem for each spool that was put aside, until an operator deletes it}
+  List<Problem> asides() throws IOException {
+    return new LocalDisk()
+        .list(root.resolveSibling("")).stream()
+            .filter(path -> String.valueOf(path.getFileName()).startsWith(ASIDE))
+            .map(Spool::toldAside)
+            .toList();
+  }
+
+  private static Problem toldAside(Path aside) {
+    return new Problem(
+        "expected to store what waited in the spool, found that its cluster was restored meanwhile; it is kept in "
+            + aside,
+        "it may have writes that the restored cluster lacks. To read them, copy it over a copy of the repository; then delete it");
+  }
+}

@@ -1,0 +1,100 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.UnsupportedException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// The [Pin]s of a repository, and the files under `plans/` that they are.
+public record Pins(Repository repository) {
+  private static final String FOLDER = "plans/";
+
+  /// What is there.
+  ///
+  /// @param pins the oldest first
+  /// @param damage files that cannot be read; retention still keeps what they name
+  public record Listing(List<Pin> pins, List<String> damage) {}
+
+  public Listing list() throws IOException {
+    List<Pin> pins = new ArrayList<>();
+    List<String> damage = new ArrayList<>();
+    for (ObjectStore.Entry entry : repository.store().list(FOLDER)) {
+      if (entry.name().matches(FOLDER + "pin-[^/]+\\.txt")) {
+        try {
+          find(entry.name()).ifPresent(pins::add);
+        } catch (CorruptException | UnsupportedException unread) {
+          damage.add(String.valueOf(unread.getMessage()));
+        }
+      }
+    }
+    pins.sort(Comparator.comparing(Pin::time));
+    return new Listing(pins, damage);
+  }
+
+  /// {@return those of a cluster that can be read, the oldest first}
+  public List<Pin> of(String cluster) throws IOException {
+    return list().pins().stream().filter(pin -> pin.cluster().equals(cluster)).toList();
+  }
+
+  /// @throws NotFoundException if there is none of that name
+  public Pin require(String cluster, String name) throws IOException {
+    Optional<Pin> pin = find(path(cluster, name));
+    if (pin.isEmpty()) {
+      throw new NotFoundException(
+          repository.store().location()
+              + ": expected the pin "
+              + name
+              + ", found "
+              + Optional.of(of(cluster))
+                  .filter(all -> !all.isEmpty())
+                  .map(all -> String.join(", ", all.stream().map(Pin::name).toList()))
+                  .orElse("none"),
+          "see the pins with: fireweed points REPO");
+    }
+    return pin.get();
+  }
+
+  private Optional<Pin> find(String path) throws IOException {
+    Optional<Pin> pin = repository.findLabel(path, Pin.KIND).map(Pin::of);
+    if (pin.filter(read -> !path.equals(path(read.cluster(), read.name()))).isPresent()) {
+      throw new CorruptException(
+          repository.where(path) + ": expected the pin that its name says, found another");
+    }
+    return pin;
+  }
+
+  /// {@return false if the name is taken}
+  public boolean add(Pin pin) throws IOException {
+    return repository
+        .store()
+        .putIfAbsent(path(pin.cluster(), pin.name()), pin.label().encode(repository.keys()));
+  }
+
+  /// {@return false if there is none of that name}
+  public boolean remove(String cluster, String name) throws IOException {
+    boolean isThere = repository.store().exists(path(cluster, name));
+    repository.store().delete(path(cluster, name));
+    return isThere;
+  }
+
+  /// {@return those whose time is over, which it has removed}
+  public List<Pin> removeExpired(Instant now) throws IOException {
+    List<Pin> expired = list().pins().stream().filter(pin -> pin.isExpired(now)).toList();
+    for (Pin pin : expired) {
+      boolean _ = remove(pin.cluster(), pin.name());
+    }
+    return expired;
+  }
+
+  /// A pin's name has no two dashes in a row, so it is clear where that of the cluster ends.
+  private static String path(String cluster, String name) {
+    return FOLDER + "pin-" + cluster + "--" + name + ".txt";
+  }
+}

@@ -1,0 +1,18 @@
+package io.fireweed.archive.tick;
+
+import io.fireweed.archive.object.Head;
+import java.util.Set;
+import java.util.SortedMap;
+
+/// Where a machine's saved history ends, and the watch that is known to go on from there.
+///
+/// @param ticks those in the place that has the head's objects: the store, or the spool
+/// @param member at which the watch is
+public record Anchor(OwnTicks ticks, Head head, Journal journal, long member, LeaseTimes leases) {
+  /// Asks the cluster, briefly.
+  @FunctionalInterface
+  public interface LeaseTimes {
+    /// {@return the granted seconds of some leases, as far as they can be had at once}
+    SortedMap<Long, Long> of(Set<Long> ids);
+  }
+}

@@ -1,0 +1,154 @@
+package io.fireweed.archive.tick;
+
+import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.PackedObject;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.StoredObject;
+import io.fireweed.format.fault.RefusedException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The ticks that one machine has in one place. Its folder is listed once for each history; from
+/// then on this keeps count. Safe for several threads.
+public final class OwnTicks {
+  /// Twenty minutes of them. Where they cannot be deleted, they would soon fill every list.
+  private static final int MAX_UNDELETED = 2400;
+
+  private final Repository repository;
+  private final String machinePath;
+  private final NavigableSet<ObjectName> ticks = new TreeSet<>(ObjectName.ORDER);
+
+  /// Those that segments held at the last sweep. A reader that listed them before may still ask.
+  private final Set<ObjectName> replaced = new HashSet<>();
+
+  private List<Span> inSegments = List.of();
+  private String history = "";
+
+  /// When a tick goes that a segment has replaced.
+  public enum Haste {
+    AT_ONCE,
+    AT_THE_NEXT_SWEEP
+  }
+
+  public OwnTicks(Repository repository, String machinePath) {
+    this.repository = repository;
+    this.machinePath = machinePath;
+  }
+
+  public Repository repository() {
+    return repository;
+  }
+
+  /// Turns to the ticks of a history. Those of earlier ones stay for good.
+  public void turnTo(String wanted) throws IOException {
+    if (isAt(wanted)) {
+      return;
+    }
+    String path = machinePath + wanted + "/";
+    List<ObjectName> names =
+        repository.store().list(path).stream()
+            .flatMap(entry -> ObjectName.parse(entry.name().substring(path.length())).stream())
+            .toList();
+    synchronized (this) {
+      history = wanted;
+      ticks.clear();
+      replaced.clear();
+      names.stream().filter(name -> name.kind() == ObjectKind.TICK).forEach(ticks::add);
+      inSegments =
+          Span.joined(
+              names.stream()
+                  .filter(name -> name.kind() == ObjectKind.SEGMENT && name.from() < name.to())
+                  .map(name -> new Span(name.from() + 1, name.to()))
+                  .toList());
+    }
+  }
+
+  private synchronized boolean isAt(String wanted) {
+    return history.equals(wanted);
+  }
+
+  /// Has the next [#turnTo] list again, since somebody else has added some.
+  public synchronized void forget() {
+    history = "";
+  }
+
+  /// It counts before it is stored: a request that fails may have taken effect.
+  void put(String of, PackedObject tick) throws IOException {
+    synchronized (this) {
+      if (replaced.size() > MAX_UNDELETED) {
+        throw new RefusedException(
+            "expected to delete ticks that a segment has replaced, found "
+                + replaced.size()
+                + " still there; no more are written",
+            "allow these credentials to delete tick-*, or set backup.tick: off");
+      }
+      if (isAt(of)) {
+        ticks.add(tick.name());
+      }
+    }
+    StoredObject _ = tick.putInto(repository.store(), machinePath + of + "/");
+  }
+
+  /// {@return the newest of a history that goes beyond its head, and not beyond a revision}
+  public synchronized Optional<ObjectName> findBeyond(Head head, long limit) {
+    return ticks.reversed().stream()
+        .filter(tick -> isAt(head.history()) && tick.to() > head.revision() && tick.to() <= limit)
+        .findFirst();
+  }
+
+  /// {@return when the last revision of each was seen}
+  public synchronized NavigableMap<Long, Instant> times() {
+    NavigableMap<Long, Instant> times = new TreeMap<>();
+    ticks.forEach(tick -> times.put(tick.to(), tick.time()));
+    return times;
+  }
+
+  /// Notes that the revisions after `from` up to `to` are in segments.
+  public synchronized void cover(long from, long to) {
+    if (from < to) {
+      inSegments =
+          Span.joined(
+              Stream.concat(inSegments.stream(), Stream.of(new Span(from + 1, to))).toList());
+    }
+  }
+
+  /// Deletes those that segments hold, once a stored head names these. Those in a hole stay.
+  ///
+  /// @return whether none is left
+  public boolean sweep(Haste haste) throws IOException {
+    String path;
+    Set<ObjectName> due;
+    synchronized (this) {
+      path = machinePath + history + "/";
+      due = new HashSet<>(replaced);
+      ticks.stream()
+          .filter(tick -> inSegments.stream().anyMatch(span -> span.contains(tick.to())))
+          .forEach(replaced::add);
+      if (haste == Haste.AT_ONCE) {
+        due.addAll(replaced);
+      }
+    }
+    for (ObjectName tick : due.stream().sorted(ObjectName.ORDER).toList()) {
+      repository.store().delete(path + tick);
+      synchronized (this) {
+        ticks.remove(tick);
+        replaced.remove(tick);
+      }
+    }
+    synchronized (this) {
+      return ticks.isEmpty();
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package io.fireweed.archive.tick;
+
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.PackedObject;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.RowSource;
+import io.fireweed.archive.rows.SegmentReader;
+import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.format.schema.KeyValueView;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Stores the revisions after an [Anchor] as ticks. For one thread at a time.
+public final class TickWriter {
+  /// A tick is held in memory, and ends at the next revision after so much.
+  private static final int TICK_BYTES = 4 << 20;
+
+  private final Path scratch;
+  private final KeyValueView view = new KeyValueView();
+  private Optional<Place> place = Optional.empty();
+
+  /// Where the ticks end.
+  ///
+  /// @param rows reads on from there
+  private record Place(Anchor anchor, Position position, RowSource rows) {}
+
+  /// @param scratch a directory that nothing else empties
+  public TickWriter(Path scratch) {
+    this.scratch = scratch;
+  }
+
+  /// {@return the newest revision that segments and ticks have from an anchor on}
+  public long reached(Anchor anchor) {
+    return from(anchor).position().revision();
+  }
+
+  /// Stores all that the journal has now.
+  ///
+  /// @throws Journal.Gone if it has dropped some of that
+  public void write(Anchor anchor) throws IOException {
+    long goal = anchor.journal().newest();
+    for (Place at = from(anchor); at.position().revision() < goal; at = place.orElseThrow()) {
+      // After a failure the rows are read again.
+      place = Optional.of(new Place(anchor, at.position(), anchor.journal().reader(Duration.ZERO)));
+      place = Optional.of(new Place(anchor, write(anchor, at, goal), at.rows()));
+    }
+  }
+
+  /// Ticks go on past a new segment, since links do not depend on where files are cut. A base may
+  /// begin a chain of its own.
+  private Place from(Anchor anchor) {
+    return place
+        .filter(
+            last ->
+                last.anchor().ticks().equals(anchor.ticks())
+                    && last.anchor().journal().equals(anchor.journal())
+                    && last.anchor().head().base().equals(anchor.head().base())
+                    && last.position().revision() >= anchor.head().revision())
+        .orElseGet(
+            () ->
+                new Place(
+                    anchor, anchor.head().position(), anchor.journal().reader(Duration.ZERO)));
+  }
+
+  private Position write(Anchor anchor, Place at, long goal) throws IOException {
+    Repository repository = anchor.ticks().repository();
+    Position before = at.position();
+    Chain chain = new Chain(repository.keys(), before.revision(), before.link());
+    ByteArrayOutputStream rows = new ByteArrayOutputStream();
+    Set<Long> leases = new HashSet<>();
+    while (chain.revision() < goal && rows.size() < TICK_BYTES) {
+      if (!chain.extend(
+          at.rows(),
+          row -> {
+            row.writeTo(rows);
+            leases.add(row.lease(view));
+          })) {
+        throw new Journal.Gone(chain.revision() + 1);
+      }
+    }
+    leases.remove(0L);
+    Surroundings around =
+        new Surroundings(anchor.leases().of(leases), List.of(), List.of(), new TreeMap<>(), 0);
+    Position after = chain.position();
+    Label label =
+        after
+            .into(
+                Label.of(
+                    ObjectKind.TICK,
+                    before.revision(),
+                    after.revision(),
+                    0,
+                    anchor
+                        .journal()
+                        .findTime(after.revision())
+                        .orElseThrow(() -> new Journal.Gone(after.revision()))))
+            .with("history", anchor.head().history())
+            .with("link-before", before.link())
+            .with("tip-before", before.tip())
+            .with("tip-puts-before", before.tipPuts())
+            .with("member", anchor.member())
+            .with("content", around.digest())
+            .with("bytes", rows.size());
+    try (InputStream body =
+            SegmentReader.body(around, new ByteArrayInputStream(rows.toByteArray()));
+        PackedObject packed = PackedObject.of(label, body, repository.keys(), scratch)) {
+      anchor.ticks().put(anchor.head().history(), packed);
+    }
+    return after;
+  }
+}

@@ -1,0 +1,89 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.cli.command.Failures;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.node.Guard;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/// The plans of one repository, read beside whatever else is waited for.
+final class PlanReading {
+  private static final Duration STORE_LIMIT = Duration.ofSeconds(5);
+
+  private final FutureTask<List<Plan>> reading;
+  private final long deadline = System.nanoTime() + STORE_LIMIT.toNanos();
+
+  PlanReading(Settings settings, String location, String cluster) {
+    this.reading =
+        new FutureTask<>(
+            () -> {
+              try (ObjectStore store = Stores.open(location, settings.environment())) {
+                return Guard.read(new Plans(new Repository(store, settings.keys()), cluster));
+              }
+            });
+    Thread.ofPlatform().daemon().start(reading);
+  }
+
+  /// {@return none if the store does not tell in time}
+  ///
+  /// @param silence hears why not
+  List<Plan> await(Consumer<String> silence) {
+    try {
+      return reading.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException silent) {
+      silence.accept("the store did not answer within " + STORE_LIMIT.toSeconds() + " s");
+    } catch (ExecutionException failure) {
+      silence.accept(Failures.message(Objects.requireNonNullElse(failure.getCause(), failure)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return List.of();
+  }
+
+  /// Refuses to begin where the other repository has a plan under way: two would make two clusters.
+  static void requireNoneInOther(Invocation call, Settings settings, String cluster) {
+    if (settings.second().isEmpty()) {
+      return;
+    }
+    Optional<Plan> open =
+        new PlanReading(settings, settings.second().get(), cluster)
+                .await(
+                    why ->
+                        call.terminal()
+                            .err()
+                            .println(
+                                "warning: make sure that no machine recovers by the other repository, whose plans cannot be read: "
+                                    + why))
+                .stream()
+                .filter(plan -> plan.state(Instant.now()) == Plan.State.OPEN)
+                .findFirst();
+    if (open.isPresent()) {
+      boolean isSwapped = call.isOn(Configuration.SECOND);
+      throw new RefusedException(
+          "expected no open plan in the "
+              + (isSwapped ? "first" : "second")
+              + " repository, found "
+              + open.get().id(),
+          "all machines must use the same: run this command "
+              + (isSwapped ? "without" : "with")
+              + " --"
+              + Configuration.SECOND
+              + ", or cancel that plan");
+    }
+  }
+}

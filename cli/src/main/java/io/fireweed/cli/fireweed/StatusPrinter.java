@@ -1,0 +1,199 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.DrillRecord;
+import io.fireweed.agent.status.Trouble;
+import io.fireweed.cli.print.Json;
+import io.fireweed.format.text.Humanize;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// Prints a [Coverage]: five lines and its alarms, or one line of JSON.
+record StatusPrinter(PrintStream out, WriteOut format) {
+  private static final String HINT = "hint: ";
+
+  /// Who has told it.
+  enum Source {
+    AGENT,
+    REPOSITORY
+  }
+
+  /// @param advice makes the commands in a line of hint whole
+  void print(Coverage coverage, Source source, UnaryOperator<String> advice) {
+    switch (format) {
+      case TABLE -> lines(coverage, source, advice);
+      case JSON -> out.println(json(coverage, source, advice));
+    }
+  }
+
+  private void lines(Coverage coverage, Source source, UnaryOperator<String> advice) {
+    long count = coverage.troubles().size();
+    out.println(
+        "cluster   "
+            + (coverage.cluster().isEmpty()
+                ? "(this folder)"
+                : PointsPrinter.shown(coverage.cluster()))
+            + " in "
+            + coverage.repository()
+            + ": "
+            + (count > 0
+                ? Humanize.count(count, "alarm")
+                : coverage.stored().isEmpty() ? "starting" : "covered")
+            + (source == Source.AGENT ? ", says this machine's agent" : ", says the repository"));
+    out.println(
+        "stored    "
+            + coverage.stored().map(StatusPrinter::mark).orElse("nothing")
+            + (coverage.complete().equals(coverage.stored())
+                ? ""
+                : "; complete: " + coverage.complete().map(StatusPrinter::mark).orElse("nothing"))
+            + coverage
+                .capture()
+                .filter(capture -> capture.spoolBytes() > 0)
+                .map(capture -> "; " + Humanize.bytes(capture.spoolBytes()) + " wait in the spool")
+                .orElse(""));
+    out.println(
+        "proven    "
+            + coverage
+                .proven()
+                .map(StatusPrinter::mark)
+                .orElse("nothing; that takes a second member"));
+    out.println(
+        "base      "
+            + coverage.base().map(time -> Ages.since(time) + " old").orElse("none")
+            + "; "
+            + Humanize.count(coverage.holeCount(), "hole")
+            + ", "
+            + Humanize.count(coverage.pinCount(), "pin"));
+    out.println("drill     " + coverage.drill().map(StatusPrinter::drill).orElse("never drilled"));
+    for (Trouble trouble : coverage.troubles()) {
+      out.println(
+          "alarm     "
+              + trouble.kind().word()
+              + ": "
+              + trouble.text().replaceAll("[\\p{Cc}\\p{Cf}]", " "));
+      out.println(advice.apply(HINT + trouble.hint()));
+    }
+  }
+
+  private static String mark(Coverage.Mark mark) {
+    long millis = Math.max(0, Duration.between(mark.time(), Instant.now()).toMillis());
+    return "revision "
+        + mark.revision()
+        + ", "
+        + (millis < 10_000 ? seconds(Duration.ofMillis(millis)) : Ages.since(mark.time()))
+        + " old";
+  }
+
+  private static String drill(DrillRecord drill) {
+    return (drill.failure().isEmpty() ? "passed " : "failed ")
+        + Ages.since(drill.time())
+        + " ago on "
+        + PointsPrinter.shown(drill.machine())
+        + (drill.failure().isEmpty()
+            ? ": revision "
+                + drill.revision()
+                + ", then "
+                + seconds(drill.pointAge())
+                + " old, served after "
+                + seconds(drill.restoring())
+            : "");
+  }
+
+  private static String seconds(Duration time) {
+    return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1e3);
+  }
+
+  private static Json json(Coverage coverage, Source source, UnaryOperator<String> advice) {
+    Json json =
+        new Json()
+            .beginObject()
+            .name("cluster")
+            .value(coverage.cluster())
+            .name("repository")
+            .value(coverage.repository())
+            .name("source")
+            .value(source.name().toLowerCase(Locale.ROOT))
+            .name("covered")
+            .value(coverage.troubles().isEmpty() && coverage.stored().isPresent());
+    mark(json.name("stored"), coverage.stored());
+    mark(json.name("complete"), coverage.complete());
+    mark(json.name("proven"), coverage.proven());
+    coverage.base().ifPresent(time -> json.name("base_age_seconds").value(age(time)));
+    json.name("holes")
+        .value(coverage.holeCount())
+        .name("contradictions")
+        .value(coverage.contradictionCount())
+        .name("pins")
+        .value(coverage.pinCount());
+    coverage
+        .capture()
+        .ifPresent(
+            capture ->
+                json.name("lag_seconds")
+                    .value(capture.lag().toMillis() / 1e3)
+                    .name("watching")
+                    .value(capture.isWatching())
+                    .name("ticking")
+                    .value(capture.isTicking())
+                    .name("spool_size")
+                    .value(capture.spoolBytes())
+                    .name("differing_members")
+                    .value(capture.differingCount()));
+    json.name("drill");
+    coverage
+        .drill()
+        .ifPresentOrElse(
+            drill ->
+                json.beginObject()
+                    .name("passed")
+                    .value(drill.failure().isEmpty())
+                    .name("machine")
+                    .value(drill.machine())
+                    .name("age_seconds")
+                    .value(age(drill.time()))
+                    .name("revision")
+                    .value(drill.revision())
+                    .name("point_age_seconds")
+                    .value(drill.pointAge().toMillis() / 1e3)
+                    .name("restore_seconds")
+                    .value(drill.restoring().toMillis() / 1e3)
+                    .name("seconds")
+                    .value(drill.took().toMillis() / 1e3)
+                    .end(),
+            json::nothing);
+    json.name("alarms").beginArray();
+    coverage
+        .troubles()
+        .forEach(
+            trouble ->
+                json.beginObject()
+                    .name("kind")
+                    .value(trouble.kind().word())
+                    .name("text")
+                    .value(trouble.text())
+                    .name("hint")
+                    .value(advice.apply(HINT + trouble.hint()).substring(HINT.length()))
+                    .end());
+    return json.end().end();
+  }
+
+  private static void mark(Json json, Optional<Coverage.Mark> mark) {
+    mark.ifPresentOrElse(
+        known ->
+            json.beginObject()
+                .name("revision")
+                .value(known.revision())
+                .name("age_seconds")
+                .value(age(known.time()))
+                .end(),
+        json::nothing);
+  }
+
+  private static double age(Instant time) {
+    return Duration.between(time, Instant.now()).toMillis() / 1e3;
+  }
+}

@@ -1,0 +1,60 @@
+package io.fireweed.recovery.backup;
+
+import io.fireweed.archive.capture.Elsewhere;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+
+/// The plans and the other repository, as one capture sees them.
+///
+/// @param other the location of that, if the settings have two
+record OtherPlaces(Settings settings, String cluster, Repository own, Optional<String> other)
+    implements Elsewhere {
+  /// The other place must not hold this one up: a store that fails tells nothing.
+  @Override
+  public boolean isRecovered(long clusterId) throws IOException {
+    return hasPoint(own, clusterId)
+        || inOther(repository -> hasPoint(repository, clusterId)).orElse(false);
+  }
+
+  private boolean hasPoint(Repository repository, long clusterId) throws IOException {
+    for (Plan plan : new Plans(repository, cluster).all()) {
+      if (plan.opening().oldClusters().contains(clusterId)
+          && (plan.hasReplaced()
+              || (plan.has(Step.POINT, "") && plan.state(Instant.now()) == Plan.State.OPEN))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public Optional<Restored> findRestore(long clusterId) {
+    return inOther(repository -> Restored.find(Catalog.read(repository, cluster + "/"), clusterId))
+        .flatMap(found -> found);
+  }
+
+  private interface Question<T> {
+    T ask(Repository repository) throws IOException;
+  }
+
+  private <T> Optional<T> inOther(Question<T> question) {
+    if (other.isEmpty()) {
+      return Optional.empty();
+    }
+    try (ObjectStore store = Stores.open(other.get(), settings.environment())) {
+      return Optional.of(question.ask(new Repository(store, settings.keys())));
+    } catch (Fault | IOException away) {
+      return Optional.empty();
+    }
+  }
+}

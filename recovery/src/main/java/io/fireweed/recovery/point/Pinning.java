@@ -1,0 +1,185 @@
+package io.fireweed.recovery.point;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Pin;
+import io.fireweed.archive.catalog.Pins;
+import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.PointBuilder;
+import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.Way;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Retry;
+import io.fireweed.recovery.repository.OpenRepository;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Makes a [Pin] of a point. Names tell what it needs, so that takes no identity.
+///
+/// @param waits hears when it waits for an agent
+public record Pinning(OpenRepository repository, ScratchFolders folders, Consumer<String> waits) {
+  private static final Duration LOOK = Duration.ofSeconds(1);
+
+  /// How much later than planned an agent's next segment may come.
+  private static final Duration SLACK = Duration.ofSeconds(15);
+
+  /// What to pin.
+  ///
+  /// @param time of the pin, from which its lifetime counts
+  /// @param also a revision before the point, which is kept with it as far as it is there
+  public record Wish(
+      Moment moment,
+      Optional<String> history,
+      String name,
+      Pin.Maker maker,
+      Instant time,
+      Optional<Duration> lifetime,
+      Optional<Moment> also) {}
+
+  /// {@return the pin that it has stored}
+  ///
+  /// @throws RefusedException if the name is taken
+  public Pin pin(Wish wish) throws IOException {
+    Catalog catalog = sealable();
+    String cluster = catalog.clusters().getFirst();
+    Pins pins = new Pins(catalog.repository());
+    if (pins.of(cluster).stream().anyMatch(pin -> pin.name().equals(wish.name()))) {
+      throw taken(wish);
+    }
+    Way way = PointBuilder.locate(catalog, request(wish.moment(), wish.history()));
+    Route route = way.ticks().isEmpty() ? way.route() : inSegment(catalog, way);
+    SequencedSet<ObjectName> objects = new LinkedHashSet<>(objects(route));
+    if (wish.also().isPresent()) {
+      try {
+        objects.addAll(
+            objects(
+                PointBuilder.locate(catalog, request(wish.also().get(), wish.history())).route()));
+      } catch (Fault unsaved) {
+        // The point itself is what matters.
+      }
+    }
+    Pin pin =
+        new Pin(
+            cluster,
+            wish.name(),
+            wish.maker(),
+            route.folder().id(),
+            route.revision(),
+            wish.time(),
+            wish.lifetime().map(wish.time()::plus),
+            List.copyOf(objects));
+    if (!pins.add(pin)) {
+      throw taken(wish);
+    }
+    return pin;
+  }
+
+  private Catalog sealable() throws IOException {
+    Catalog catalog = repository.catalogOfOne();
+    if (catalog.folders().stream().anyMatch(folder -> !folder.path().matches("([^/]+/){3}"))) {
+      throw new RefusedException(
+          catalog.repository().store().location()
+              + ": expected the top of a repository, found a folder in it or above it",
+          "name the top, where retention looks for pins");
+    }
+    return catalog.requireSealable();
+  }
+
+  private static RefusedException taken(Wish wish) {
+    return new RefusedException(
+        "--name expected a new one, found that the pin " + wish.name() + " exists",
+        "choose another, or remove it: fireweed pin REPO --remove " + wish.name());
+  }
+
+  private static PointRequest request(Moment moment, Optional<String> history) {
+    return new PointRequest(
+        moment, history, PointRequest.Shape.COMPACTED, PointRequest.Dissent.REFUSED);
+  }
+
+  /// {@return base, last segment, and the witnesses on both sides of the revision}
+  private static List<ObjectName> objects(Route route) {
+    List<ObjectName> equal =
+        route.witnesses().stream().filter(name -> name.has(Witness.Verdict.EQUAL)).toList();
+    return Stream.of(
+            Stream.of(route.base(), route.needed().getLast()),
+            route.beyond().reversed().stream().limit(1),
+            equal.reversed().stream().filter(name -> name.to() <= route.revision()).limit(1),
+            equal.stream().filter(name -> name.to() > route.revision()).limit(1))
+        .flatMap(names -> names)
+        .toList();
+  }
+
+  /// No pin names a tick. An agent that lives makes a segment of it soon; else this does.
+  private Route inSegment(Catalog first, Way way) throws IOException {
+    PointRequest request =
+        request(new Moment.AtRevision(way.revision()), Optional.of(way.route().folder().id()));
+    Duration left =
+        way.ticks()
+            .orElseThrow()
+            .folder()
+            .head()
+            .map(
+                head ->
+                    Collections.min(
+                            List.of(
+                                head.every(),
+                                Duration.between(Instant.now(), head.written().plus(head.every()))))
+                        .plus(SLACK))
+            .orElse(Duration.ZERO);
+    if (left.isPositive()) {
+      waits.accept(
+          "waiting for the agent's next segment, which will hold revision " + way.revision());
+    }
+    Catalog catalog = first;
+    for (Retry retry = Retry.every(LOOK).within(left); retry.again(); ) {
+      catalog = repository.catalogOfOne();
+      Way now = PointBuilder.locate(catalog, request);
+      if (now.ticks().isEmpty()) {
+        return now.route();
+      }
+    }
+    requireFoldable(catalog, way);
+    try (Scratch scratch = folders.newScratch()) {
+      BuiltPoint point = new PointBuilder(catalog, request, scratch, Progress.NONE).build();
+      Optional<ObjectName> _ = point.storeTicks(point.route().folder().path(), scratch);
+    }
+    return PointBuilder.locate(repository.catalogOfOne(), request).route();
+  }
+
+  private static void requireFoldable(Catalog catalog, Way way) throws IOException {
+    Keys keys = catalog.repository().keys();
+    boolean isEnded =
+        new Lines(catalog).isReplaced(way.route().folder())
+            || !way.route().folder().all(ObjectKind.RESTORE).isEmpty();
+    if (isEnded
+        || (way.route().base().isEncrypted() && !(keys.hasIdentity() && keys.hasRecipient()))) {
+      throw new RefusedException(
+          "revision "
+              + way.revision()
+              + " expected in a segment, found only in ticks, "
+              + (isEnded
+                  ? "of a history that was restored"
+                  : "and no agent at work; making a segment of them takes the identity and the recipients"),
+          "ticks stay for as long as the segment before them, so pin that: fireweed pin REPO@rev:"
+              + way.route().revision()
+              + " --name NAME");
+    }
+  }
+}
