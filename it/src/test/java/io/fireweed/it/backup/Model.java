@@ -60,6 +60,13 @@ final class Model implements AutoCloseable {
     return states.get(revision);
   }
 
+  void require(DbContents restored, long revision) {
+    assertThat(restored.revision()).isEqualTo(revision);
+    assertThat(restored.keys()).isEqualTo(at(revision));
+    assertThat(restored.keys().values())
+        .allMatch(key -> key.lease() == 0 || restored.leases().containsKey(key.lease()));
+  }
+
   static long secondsOf(long lease) {
     return 100_000 + lease;
   }

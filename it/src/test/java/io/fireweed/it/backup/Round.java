@@ -84,7 +84,7 @@ final class Round {
             proxy.treat(
                 request ->
                     count.incrementAndGet() > 0 && count.get() <= length
-                        ? treatment(request)
+                        ? trouble.treatment(request, random)
                         : new FaultyProxy.Pass());
             tryBackup(saver);
             proxy.treat(_ -> new FaultyProxy.Pass());
@@ -92,26 +92,11 @@ final class Round {
     }
   }
 
-  private FaultyProxy.Treatment treatment(FaultyProxy.Request request) {
-    return switch (trouble) {
-      case STORE_500 -> new FaultyProxy.Fail(500, "InternalError");
-      case STORE_503 -> new FaultyProxy.Fail(503, "SlowDown");
-      case STORE_SLOW -> new FaultyProxy.Delay(Duration.ofMillis(random.nextInt(200)));
-      case STORE_CUT ->
-          random.nextBoolean()
-              ? new FaultyProxy.LoseAnswer()
-              : request.method().equals("PUT")
-                  ? new FaultyProxy.CutRequest(random.nextInt(200))
-                  : new FaultyProxy.CutAnswer(random.nextInt(200));
-      default -> new FaultyProxy.Fail(400, "ExpiredToken");
-    };
-  }
-
   void play() throws Exception {
     switch (trouble) {
       case LEADERS_CHANGE -> {
         saver.client = ClientOptions.of(site.urls().toArray(String[]::new));
-        play(() -> together(this::changeLeader, () -> tryBackup(saver)));
+        play(() -> together(() -> site.changeLeader(random), () -> tryBackup(saver)));
       }
       case COMPACTION_RACES -> play(() -> tryBackup(saver));
       case CLUSTER_RESTORED -> {
@@ -277,10 +262,7 @@ final class Round {
   }
 
   private void requireModel(DbContents restored, long revision) {
-    assertThat(restored.revision()).isEqualTo(revision);
-    assertThat(restored.keys()).isEqualTo(model.at(revision));
-    assertThat(restored.keys().values())
-        .allMatch(key -> key.lease() == 0 || restored.leases().containsKey(key.lease()));
+    model.require(restored, revision);
     tally.accept("restored equal");
   }
 
@@ -294,17 +276,6 @@ final class Round {
               }
             });
     tryBackup(saver);
-  }
-
-  private void changeLeader() {
-    if (random.nextBoolean()) {
-      site.lead((site.members().indexOf(site.leader()) + 1 + random.nextInt(2)) % 3);
-    } else {
-      Member victim = random.nextBoolean() ? site.leader() : site.member(random.nextInt(3));
-      victim.kill();
-      victim.restart();
-      victim.awaitReady();
-    }
   }
 
   private void restoreCluster() throws Exception {

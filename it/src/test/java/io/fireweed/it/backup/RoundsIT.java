@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
@@ -44,7 +45,33 @@ class RoundsIT {
     play(Kind.GO_3_5, trouble);
   }
 
-  private static void play(Kind kind, Trouble trouble) throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  @Slow
+  void withAgentsToo(Trouble trouble) throws IOException {
+    assumeTrue(AgentRound.knows(trouble));
+    prepare(trouble.ordinal() % 2 == 0 ? Kind.GO_3_5 : Kind.GO_3_4, trouble);
+    SeededRandom.check(
+        2,
+        seeds -> {
+          Path own = Files.createTempDirectory(folder, "round");
+          AgentRound round =
+              new AgentRound(
+                  site,
+                  model,
+                  own,
+                  trouble,
+                  new Random(seeds.nextLong() * trouble.name().hashCode()));
+          if (trouble.needsS3()) {
+            round.playOn(s3);
+          } else {
+            round.play();
+          }
+          new LocalDisk().deleteTree(own);
+        });
+  }
+
+  private static void prepare(Kind kind, Trouble trouble) throws IOException {
     assumeTrue(trouble.name().matches(System.getProperty("trouble", ".*")));
     if (site == null || site.member(0).kind() != kind) {
       endSite();
@@ -54,6 +81,10 @@ class RoundsIT {
     if (trouble.needsS3() && s3 == null) {
       s3 = StoreServer.s3Proxy(folder.resolve("s3"));
     }
+  }
+
+  private static void play(Kind kind, Trouble trouble) throws IOException {
+    prepare(kind, trouble);
     Map<String, Integer> tally = new ConcurrentSkipListMap<>();
     SeededRandom.check(
         TestTier.rounds(1, 4),

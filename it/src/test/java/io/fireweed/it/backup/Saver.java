@@ -24,6 +24,7 @@ import io.fireweed.cli.command.Dialect;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.client.ClientOptions;
+import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.host.Progress;
@@ -56,6 +57,17 @@ final class Saver {
   InstantSource clock = InstantSource.system();
   Settings.Schedule schedule = Settings.Schedule.USUAL;
   volatile Duration ahead = Duration.ZERO;
+
+  /// More of the part `backup:` of its configuration, each setting with a comma before it.
+  String backupSettings = "";
+
+  /// More of the part `cluster:`, likewise.
+  String clusterSettings = "";
+
+  /// More lines of its configuration.
+  String settings = "";
+
+  Optional<String> second = Optional.empty();
 
   /// Those of one folder share a repository.
   Saver(Path folder, List<String> urls) throws IOException {
@@ -101,22 +113,41 @@ final class Saver {
 
   /// {@return the name of a configuration file with these settings}
   String configuration() throws IOException {
-    return Files.writeString(
-            folder.resolve("fireweed.yaml"),
-            """
-        repository: '%s'
-        machine-id: %s
-        cluster: {name: prod, endpoints: [%s]}
-        backup: {work-dir: '%s'}
+    String text =
         """
-                .formatted(
-                    location,
-                    id,
-                    client.endpoints().stream()
-                        .map(one -> "'" + one + "'")
-                        .collect(Collectors.joining(", ")),
-                    workDir))
+        %s
+        machine-id: %s
+        cluster: {name: prod, endpoints: [%s]%s}
+        backup: {work-dir: '%s'%s}
+            %s
+        """
+            .formatted(
+                second
+                    .map(other -> "repositories: ['" + location + "', '" + other + "']")
+                    .orElse("repository: '" + location + "'"),
+                id,
+                client.endpoints().stream()
+                    .map(one -> "'" + one + "'")
+                    .collect(Collectors.joining(", ")),
+                clusterSettings,
+                workDir,
+                backupSettings,
+                settings);
+    Path file = folder.resolve("fireweed.yaml");
+    // An agent reads a file again that was written to.
+    return (Files.exists(file) && Files.readString(file).equals(text)
+            ? file
+            : Files.writeString(file, text))
         .toString();
+  }
+
+  RunningAgent agent() throws IOException {
+    return new RunningAgent(Path.of(configuration()), environment);
+  }
+
+  /// Starts `fireweed run` as a process.
+  LoggedProcess agentProcess() throws IOException {
+    return RunningAgent.process(Path.of(configuration()), environment);
   }
 
   ProgramRun fireweed(String... words) {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -129,6 +130,18 @@ final class Site implements AutoCloseable {
           }
           return leader == member(index);
         });
+  }
+
+  /// Moves the leadership of three members, or kills one and starts it again.
+  void changeLeader(Random random) {
+    if (random.nextBoolean()) {
+      lead((members().indexOf(leader()) + 1 + random.nextInt(2)) % 3);
+    } else {
+      Member victim = random.nextBoolean() ? leader() : member(random.nextInt(3));
+      victim.kill();
+      victim.restart();
+      victim.awaitReady();
+    }
   }
 
   List<String> urls() {

@@ -1,5 +1,8 @@
 package io.fireweed.it.backup;
 
+import io.fireweed.fixtures.FaultyProxy;
+import java.time.Duration;
+import java.util.Random;
 import java.util.regex.Pattern;
 
 /// What a round meets.
@@ -34,5 +37,21 @@ enum Trouble {
 
   boolean needsS3() {
     return compareTo(STORE_500) >= 0;
+  }
+
+  /// {@return what a store does to a request}
+  FaultyProxy.Treatment treatment(FaultyProxy.Request request, Random random) {
+    return switch (this) {
+      case STORE_500 -> new FaultyProxy.Fail(500, "InternalError");
+      case STORE_503 -> new FaultyProxy.Fail(503, "SlowDown");
+      case STORE_SLOW -> new FaultyProxy.Delay(Duration.ofMillis(random.nextInt(200)));
+      case STORE_CUT ->
+          random.nextBoolean()
+              ? new FaultyProxy.LoseAnswer()
+              : request.method().equals("PUT")
+                  ? new FaultyProxy.CutRequest(random.nextInt(200))
+                  : new FaultyProxy.CutAnswer(random.nextInt(200));
+      default -> new FaultyProxy.Fail(400, "ExpiredToken");
+    };
   }
 }

@@ -146,7 +146,7 @@ final class Box {
     return file(
         "fireweed.yaml",
         """
-        repository: '%s'
+        %s
         machine-id: %s
         cluster: {name: prod, endpoints: [%s]%s}
         backup: {every: %s, work-dir: work}
@@ -154,7 +154,9 @@ final class Box {
         %s
         """
             .formatted(
-                otherRepository.orElse(site.repository),
+                site.second
+                    .map(other -> "repositories: ['" + site.repository + "', '" + other + "']")
+                    .orElse("repository: '" + otherRepository.orElse(site.repository) + "'"),
                 home.getFileName(),
                 site.endpoints(this),
                 site.clusterSettings,
@@ -169,6 +171,11 @@ final class Box {
 
   private Path file(String fileName, String text) {
     try {
+      // An agent reads a file again that was written to.
+      if (Files.exists(home.resolve(fileName))
+          && Files.readString(home.resolve(fileName)).equals(text)) {
+        return home.resolve(fileName);
+      }
       return Files.move(
           Files.writeString(home.resolve("next"), text),
           home.resolve(fileName),

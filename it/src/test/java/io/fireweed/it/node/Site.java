@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -56,6 +57,7 @@ final class Site {
   int size = 3;
 
   String repository;
+  Optional<String> second = Optional.empty();
   String scheme = "http";
   String every = "1s";
   String etcdFlags = "";

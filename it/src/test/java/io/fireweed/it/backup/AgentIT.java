@@ -1,0 +1,291 @@
+package io.fireweed.it.backup;
+
+import static io.fireweed.it.backup.RunningAgent.raising;
+import static io.fireweed.it.backup.RunningAgent.stored;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fireweed.agent.status.Trouble.Kind;
+import io.fireweed.api.rpc.KVGrpc;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.LoggedProcess;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.it.cluster.Member;
+import io.fireweed.it.served.Ask;
+import io.fireweed.it.served.Client;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What an agent stores of Go's etcd, and that it goes on.
+class AgentIT {
+  private static final io.fireweed.it.cluster.Kind GO = io.fireweed.it.cluster.Kind.GO_3_4;
+
+  @TempDir Path folder;
+
+  private Saver saver(Site site) throws IOException {
+    Saver saver = new Saver(folder, site.urls());
+    saver.backupSettings = ", every: 1h, witness: 2h, tick: 100ms";
+    return saver;
+  }
+
+  private static List<ObjectName> ticks(Saver saver) throws IOException {
+    return saver.current().all(ObjectKind.TICK);
+  }
+
+  @Test
+  void ticksHoldWhatNoSegmentHasAndGoWhenOneDoes() throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      Saver saver = saver(site);
+      site.client().put("old", "0");
+      try (RunningAgent agent = saver.agent().awaitWatching(2)) {
+        site.client().grant(7, 4321);
+        site.client().call(KVGrpc.getPutMethod(), Ask.put("leased", "1").setLease(7).build());
+        agent.await(stored(3));
+        Instant between = Instant.now();
+        // No watch from the last segment on could give these.
+        site.etcdctl("compact " + site.client().put("new", "2"));
+        agent.await(stored(4));
+        assertThat(saver.current().all(ObjectKind.SEGMENT)).isEmpty();
+        assertThat(saver.contents("@latest").pairs()).containsExactly("leased=1", "new=2", "old=0");
+        assertThat(saver.restored().leases()).containsEntry(7L, 4321L);
+        assertThat(saver.contents("@" + between).revision()).isEqualTo(3);
+
+        assertThat(saver.command().requireSuccess().err()).contains("the agent of this machine");
+        assertThat(saver.head().revision()).isEqualTo(4);
+        assertThat(ticks(saver)).as("a reader may have listed them").isNotEmpty();
+        assertThat(saver.read("save", "").requireSuccess().out()).contains("revision 4, 3 keys");
+        assertThat(ticks(saver)).isEmpty();
+        assertThat(
+                saver
+                    .fireweed("status", "-c", saver.configuration())
+                    .requireSuccess()
+                    .out()
+                    .lines())
+            .hasSize(5)
+            .last()
+            .asString()
+            .contains("never drilled");
+        assertThatThrownBy(saver::agent).hasMessageContaining("found another at work");
+        site.client().put("last", "3");
+        assertThat(agent.log()).doesNotContain("has ended", "warning");
+      }
+      assertThat(saver.head().revision()).as("a stop stores all").isEqualTo(5);
+      assertThat(saver.current().objects().keySet())
+          .noneMatch(name -> name.kind() == ObjectKind.TICK || name.kind() == ObjectKind.HOLE);
+      saver.read("verify", "").requireSuccess();
+    }
+  }
+
+  @Test
+  @Slow
+  void aSilentMemberIsLeftForAnother() throws IOException {
+    try (Site site = new Site(folder, GO, 3);
+        RunningAgent agent = saver(site).agent()) {
+      agent.awaitWatching(1);
+      for (int round = 0; round < 3; round++) {
+        site.member(round).freeze();
+        try (Client client =
+            site.member((round + 1) % 3).connect().patientFor(Duration.ofSeconds(2))) {
+          List<Long> written = new ArrayList<>();
+          Eventually.within(
+              Member.PATIENCE, agent::log, () -> written.add(client.put("key", "value")));
+          agent.awaitWatching(written.getFirst());
+        }
+        site.member(round).thaw();
+        site.member(round).catchUp();
+      }
+      assertThat(agent.log()).contains("has ended").containsOnlyOnce("a new history begins");
+    }
+  }
+
+  @Test
+  @Slow
+  void aRevisionTooLargeForTheWatchIsStoredByAStep() throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      Saver saver = saver(site);
+      try (RunningAgent agent = saver.agent().awaitWatching(1)) {
+        for (int i = 0; i < 12; i++) {
+          site.client().put("k" + i + "x".repeat(1_000_000), "");
+        }
+        site.etcdctl("del --prefix k");
+        agent.awaitWatching(14);
+        agent.await(stored(site.client().put("after", "1")));
+        assertThat(saver.contents("@latest").pairs()).containsExactly("after=1");
+        assertThat(saver.contents("@rev:13").keys()).hasSize(12);
+      }
+    }
+  }
+
+  /// The head is older than the copy, so only the ticks show it.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5})
+  @Slow
+  void aClusterThatLacksWhatTicksHoldBeginsANewHistory(int otherWrites) throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      Saver saver = saver(site);
+      Path copy = folder.resolve("copy");
+      String data = site.member(0).directory().toString();
+      try (LoggedProcess killed = saver.agentProcess()) {
+        killed.awaitLog("watching");
+        site.client().put("both", "1");
+        ProgramRun.of(List.of("cp", "-a", data, copy.toString()), Map.of(), Member.PATIENCE)
+            .requireSuccess();
+        long ticked = site.client().put("lost", "1");
+        killed.await(Member.PATIENCE, "a tick", () -> ticks(saver).getLast().to() == ticked);
+      }
+      String first = saver.current().id();
+      site.lose();
+      Files.move(copy, Path.of(data));
+      site.start();
+      IntStream.range(0, otherWrites).forEach(i -> site.client().put("other", "" + i));
+      assertThat(saver.command().exitCode()).isEqualTo(3);
+      assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
+      assertThat(saver.read("get", "@latest", "lost", "--history", first).exitCode()).isZero();
+    }
+  }
+
+  @Test
+  @Slow
+  void anotherAgentTakesTheTicksOver() throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      Saver one = saver(site);
+      Saver two = saver(site);
+      two.id = "two";
+      try (LoggedProcess first = one.agentProcess()) {
+        first.awaitLog("watching");
+        site.client().put("a", "1");
+        first.await(
+            Member.PATIENCE,
+            "a claim",
+            () -> Files.exists(folder.resolve("repo/prod/turns/ticks")));
+        try (RunningAgent second = two.agent().awaitWatching(2)) {
+          first.close();
+          second.await(
+              stored(site.client().put("b", "2"))
+                  .and(coverage -> coverage.capture().orElseThrow().isTicking()));
+          assertThat(two.contents("@latest").pairs()).containsExactly("a=1", "b=2");
+        }
+      }
+    }
+  }
+
+  @Test
+  @Slow
+  void aChangedPasswordIsReadAndAMistakeChangesNothing() throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      site.etcdctl("user add root:one");
+      site.etcdctl("auth enable");
+      Saver saver = saver(site);
+      Path password = Files.writeString(folder.resolve("password"), "one");
+      saver.clusterSettings = ", user: root, password-file: '" + password + "'";
+      try (RunningAgent agent = saver.agent().awaitWatching(1)) {
+        saver.settings = "listen: nowhere";
+        Path file = Path.of(saver.configuration());
+        agent.awaitLog(
+            "alarm settings: the old settings go on, since the new ones cannot be used: "
+                + file
+                + ": line 5: listen");
+        site.etcdctl("--user=root:one put a 1");
+        saver.settings = "";
+        saver.configuration();
+        agent.await(stored(2).and(raising()));
+
+        site.member(0)
+            .running()
+            .programs()
+            .etcdctlReading(
+                "two\n",
+                List.of(
+                    "--endpoints=" + site.urls().getFirst(),
+                    "--user=root:one",
+                    "user",
+                    "passwd",
+                    "root",
+                    "--interactive=false"))
+            .requireSuccess();
+        Files.writeString(password, "two");
+        site.etcdctl("--user=root:two put b 2");
+        Eventually.within(Member.PATIENCE, agent::log, () -> saver.command().exitCode() == 0);
+        agent.awaitWatching(3);
+      }
+    }
+  }
+
+  @Test
+  @Slow
+  void aClusterThatIsDownHoldsUpNoOther() throws IOException {
+    try (Site site = new Site(folder, GO, 1);
+        ServerSocket mute =
+            new ServerSocket(FreePorts.one(), 50, InetAddress.getLoopbackAddress())) {
+      Path file =
+          Files.writeString(
+              folder.resolve("two.yaml"),
+              """
+      repository: repo
+      machine-id: one
+      backup: {work-dir: work}
+      clusters:
+        - {name: down, endpoints: 'http://127.0.0.1:%d'}
+        - {name: up, endpoints: '%s'}
+      """
+                  .formatted(mute.getLocalPort(), site.urls().getFirst()));
+      try (RunningAgent agent = new RunningAgent(file, Map.of())) {
+        agent.await(1, stored(1));
+        agent.await(1, stored(site.client().put("a", "1")).and(raising()));
+        agent.await(0, raising(Kind.BEHIND, Kind.FAILING));
+      }
+    }
+  }
+
+  @Test
+  @Slow
+  void signalsReloadAndStop() throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      Saver saver = saver(site);
+      try (LoggedProcess agent = saver.agentProcess()) {
+        agent.awaitLog("watching");
+        agent.signal("HUP");
+        agent.await(
+            Member.PATIENCE, "a second watch", () -> agent.log().split("watching", -1).length == 3);
+        site.client().put("a", "1");
+        agent.terminate();
+        assertThat(agent.awaitEnd()).isZero();
+        assertThat(agent.log()).contains("stopped; stored up to revision 2");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "listen: 99999",
+        "pins: {max: 0}",
+        "notify: {webhook: 'secret'}",
+        "drill: {etcd: /none}",
+        "capture: maybe"
+      })
+  void badSettingsStopTheStartWithTheirLine(String line) throws IOException {
+    Saver saver = new Saver(folder, List.of("http://127.0.0.1:1"));
+    saver.settings = line;
+    ProgramRun run = saver.fireweed("run", "-c", saver.configuration());
+    assertThat(run.exitCode()).isEqualTo(2);
+    assertThat(run.err()).contains("fireweed.yaml: line 5: ").doesNotContain("secret");
+  }
+}

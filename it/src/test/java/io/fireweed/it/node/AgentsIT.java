@@ -1,0 +1,171 @@
+package io.fireweed.it.node;
+
+import static io.fireweed.it.backup.RunningAgent.raising;
+import static io.fireweed.it.backup.RunningAgent.stored;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.agent.status.Trouble.Kind;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.LoggedProcess;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.it.backup.RunningAgent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Recoveries of clusters that agents back up. Those go on running, as on real machines.
+@Slow
+class AgentsIT extends Scenarios {
+  private final List<RunningAgent> agents = new ArrayList<>();
+
+  @AfterEach
+  void stopAgents() throws IOException {
+    while (!agents.isEmpty()) {
+      agents.removeLast().close();
+    }
+  }
+
+  /// Leaves a write that only ticks hold. {@return its revision}
+  private long begin(Box... backing) throws IOException {
+    site.every = "1h";
+    site.all().forEach(Box::start);
+    long first = site.write("base");
+    for (Box box : backing) {
+      agents.add(new RunningAgent(box.configure(), Map.of()).awaitWatching(first));
+    }
+    return ticked("ticked");
+  }
+
+  private long ticked(String word) {
+    long revision = site.write(word);
+    agents.getFirst().await(stored(revision));
+    return revision;
+  }
+
+  private void requireAgentsGoOn() throws IOException {
+    long revision = site.write("afterwards");
+    agents.forEach(agent -> agent.await(stored(revision).and(raising())));
+    m1.fireweed("verify " + site.repository).ends(0);
+    m1.fireweed("get " + site.repository + "@latest last").ends(0, "afterwards");
+    for (ObjectStore.Entry file : site.catalog().repository().store().list("plans/")) {
+      assertThat(Files.readString(site.store().resolve(file.name()))).doesNotContain("tick-");
+    }
+  }
+
+  @Test
+  void withAllDisksLostTheTicksComeBack() throws IOException {
+    begin(m1, m2, m3);
+    site.lose(m1, m2, m3);
+    assertThat(site.recover()).contains("and their ticks");
+    site.requireRecovered();
+    requireAgentsGoOn();
+  }
+
+  @Test
+  void aDiskAddsToTheTicksAndOneBehindThemTakesNothingAway() throws IOException {
+    site.every = "1h";
+    site.all().forEach(Box::start);
+    long first = site.write("base");
+    try (LoggedProcess killed = RunningAgent.process(m1.configure(), Map.of())) {
+      killed.awaitLog("revision " + first);
+      m3.kill();
+      long ticked = site.write("ticked");
+      killed.await(
+          Site.PATIENCE,
+          "a tick",
+          () -> site.catalog().folders().getFirst().lastRevision() == ticked);
+    }
+    site.write("on-disk");
+    m1.kill();
+    site.lose(m2);
+    assertThat(site.recover()).contains("and the disk of m1");
+    site.requireRecovered();
+    site.requireBackupsGoOn();
+  }
+
+  @Test
+  void aPlanGoesBackToARevisionInTicks() throws IOException {
+    long good = begin(m1);
+    Map<String, String> then = Map.copyOf(site.acknowledged);
+    ticked("bad");
+    site.lose(m1, m2, m3);
+    m1.fireweed("recover --at rev:" + good).ends(0);
+    site.forgetAllBut(then);
+    site.recover();
+    site.requireRecovered();
+    requireAgentsGoOn();
+  }
+
+  private void spoolWhileAway(Box box) throws IOException {
+    Files.createSymbolicLink(site.store(), Files.createDirectory(site.folder.resolve("disk")));
+    begin(box);
+    Files.move(site.folder.resolve("disk"), site.folder.resolve("away"));
+    long revision = site.write("spooled");
+    Eventually.within(
+        Site.PATIENCE,
+        agents.getFirst()::log,
+        () -> {
+          try (Stream<Path> all = Files.walk(box.home.resolve("work"))) {
+            return all.anyMatch(
+                file -> file.toString().matches(".*/spool/.*-\\d+-0*" + revision + "-.*"));
+          }
+        });
+    site.lose(m1, m2, m3);
+    stopAgents();
+    Files.move(site.folder.resolve("away"), site.folder.resolve("disk"));
+  }
+
+  @Test
+  void aSpoolIsUploadedBeforeTheReport() throws IOException {
+    spoolWhileAway(m2);
+    assertThat(site.recover()).contains("that waited in this machine's spool");
+    site.requireRecovered();
+    agents.add(new RunningAgent(m2.configure(), Map.of()));
+    requireAgentsGoOn();
+  }
+
+  @Test
+  void aSpoolThatComesAfterThePointIsKeptAside() throws IOException {
+    spoolWhileAway(m3);
+    site.acknowledged.remove("spooled");
+    site.acknowledged.put("last", "ticked");
+    site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);
+    agents.add(new RunningAgent(m3.configure(), Map.of()));
+    agents
+        .getFirst()
+        .await(
+            stored(site.write("afterwards"))
+                .and(
+                    coverage ->
+                        coverage.troubles().stream()
+                            .anyMatch(trouble -> trouble.kind() == Kind.SPOOL_ASIDE)));
+    m1.fireweed("get " + site.repository + "@latest last").ends(0, "afterwards");
+  }
+
+  @Test
+  void theSecondRepositoryRecoversByAFlagAndTheGuardReadsIt() throws IOException {
+    site.second = Optional.of("file:" + site.folder.resolve("far"));
+    long revision = begin(m1);
+    agents.getFirst().await(1, stored(revision));
+    stopAgents();
+    site.lose(m1, m2);
+    m3.kill();
+    new LocalDisk().deleteTree(site.store());
+    Files.createDirectory(site.store());
+    Call waiting =
+        m1.node("recover --second-repository --lost m3 --without m3").says("waiting for");
+    m2.node("recover").ends(4, "open plan in the second repository", "--second-repository");
+    site.finish(List.of(waiting, m2.node("recover --second-repository")), 0);
+    site.requireRecovered(List.of(m1, m2));
+    m3.fireweed("node guard").ends(4, "has replaced");
+  }
+}
