@@ -113,7 +113,7 @@ final class BackupRounds {
       case BASE, IDLE, SEGMENT, ALONE ->
           installation.fireweed("backup", "-c", configure(cluster, "1h"));
       case WITNESS -> installation.fireweed("backup", "-c", configure(cluster, "1s"));
-      case COPY -> copy(cluster);
+      case COPY -> installation.copySnapshot(cluster, STORE + "/copies");
     };
   }
 
@@ -122,26 +122,6 @@ final class BackupRounds {
         "file:" + STORE + "/repository",
         cluster.endpoints(),
         encryption + "backup: {work-dir: state, witness: " + witness + "}\n");
-  }
-
-  private Sample copy(BusyCluster cluster) throws IOException {
-    Sample save =
-        installation.run(
-            List.of(
-                Installation.goPrograms().etcdctl().toString(),
-                "--endpoints=" + cluster.followerAddress(),
-                "snapshot",
-                "save",
-                "snapshot.db"));
-    Sample copy =
-        installation.run(
-            List.of("rclone", "--config=/dev/null", "copy", "snapshot.db", STORE + "/copies"));
-    return new Sample(
-        save.wall().plus(copy.wall()),
-        save.cpu().plus(copy.cpu()),
-        Math.max(save.residentBytes(), copy.residentBytes()),
-        Math.max(save.anonymousBytes(), copy.anonymousBytes()),
-        0);
   }
 
   private void printSteps() {

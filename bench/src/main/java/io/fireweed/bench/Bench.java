@@ -21,6 +21,7 @@ import java.util.List;
 /// | `cluster` | the same | three members beside three of Go's; see [ClusterBench] |
 /// | `start` | `[rounds [installation]]` | starts of a package beside Go's; see [StartBench] |
 /// | `backup` | `[rounds [installation] [part...]]` | backups and restores; see [BackupBench] |
+/// | `agent` | `[rounds [installation] [part...]]` | lag and cost of the agent; see [AgentBench] |
 /// | `recover` | `[rounds [installation]]` | a lost cluster comes back; see [RecoverBench] |
 /// | `replay` | `DIRECTORY OUTPUT` | one [ReplayPhase], which `offline` runs in JVMs of their own |
 public final class Bench {
@@ -74,6 +75,17 @@ public final class Bench {
         System.exit(0);
       }
     }
+    if (words.size() >= 3 && words.getFirst().equals("agent")) {
+      List<String> parts =
+          words.size() > 3 ? words.subList(3, words.size()) : AgentBench.PARTS.subList(0, 3);
+      if (words.get(1).matches("[1-9]") && AgentBench.PARTS.containsAll(parts)) {
+        machine();
+        new AgentBench(
+                root.resolve(words.get(2)), work.resolve("agent"), Integer.parseInt(words.get(1)))
+            .run(parts);
+        System.exit(0);
+      }
+    }
     if (words.size() == 3 && words.getFirst().equals("recover") && words.get(1).matches("[1-9]")) {
       machine();
       new RecoverBench(
@@ -86,6 +98,7 @@ public final class Bench {
         usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
                ./dev bench start|recover [rounds [installation]]  or
                ./dev bench backup [rounds [installation] [runs|harm|replay|tenfold|file|s3|base...]]  or
+               ./dev bench agent [rounds [installation] [lag|cost|idle|flat...]]  or
                ./dev bench member|cluster [rounds [seconds [row...]]]
         """);
     System.exit(2);

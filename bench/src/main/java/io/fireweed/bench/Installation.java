@@ -50,6 +50,25 @@ record Installation(Path root, Path folder) {
     return sample;
   }
 
+  /// {@return what it cost to save a snapshot with etcdctl, and copy it into a folder with rclone}
+  Sample copySnapshot(BusyCluster cluster, String target) throws IOException {
+    Sample save =
+        run(
+            List.of(
+                goPrograms().etcdctl().toString(),
+                "--endpoints=" + cluster.followerAddress(),
+                "snapshot",
+                "save",
+                "snapshot.db"));
+    Sample copy = run(List.of("rclone", "--config=/dev/null", "copy", "snapshot.db", target));
+    return new Sample(
+        save.wall().plus(copy.wall()),
+        save.cpu().plus(copy.cpu()),
+        Math.max(save.residentBytes(), copy.residentBytes()),
+        Math.max(save.anonymousBytes(), copy.anonymousBytes()),
+        0);
+  }
+
   /// Refuses a figure for other work than was meant, by the output of the last command.
   void requireSaid(String words) throws IOException {
     String said = Files.readString(log());

@@ -74,6 +74,9 @@ final class HistoryWriter {
   /// Whether the last head that was to be stored has been.
   private boolean isPublished;
 
+  /// Whether the store has answered that there is no head to go on from.
+  private boolean isFirst;
+
   /// How far segments are to go, and what stands beside them.
   ///
   /// @param time when the cluster stood at `revision`; the epoch if that is not known
@@ -168,6 +171,7 @@ final class HistoryWriter {
       notes.accept("history " + one.history() + " is gone from the repository");
       removed = removed.or(() -> Optional.of(one));
     }
+    isFirst = true;
   }
 
   /// Goes on from a head without asking the store.
@@ -198,6 +202,11 @@ final class HistoryWriter {
 
   boolean isPublished() {
     return isPublished;
+  }
+
+  /// {@return whether the store has not even taken the head that tells of a failure}
+  boolean isStoreAway() {
+    return !isPublished && !(isFirst && head.isEmpty());
   }
 
   /// {@return whether the head names a base that is not stored yet}

@@ -110,10 +110,10 @@ public final class LastingCapture implements AutoCloseable {
       return report;
     } catch (Fault | IOException failure) {
       try {
-        if (run.writer().isPublished()) {
-          store = Store.THERE;
-        } else {
+        if (run.writer().isStoreAway()) {
           spoolIfDue();
+        } else {
+          store = Store.THERE;
         }
       } catch (Fault | IOException also) {
         failure.addSuppressed(also);

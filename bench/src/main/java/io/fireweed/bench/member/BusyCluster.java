@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Go's etcd under writes, and what it spends while something else is done to it.
@@ -76,13 +77,21 @@ public final class BusyCluster implements AutoCloseable {
   ///
   /// @return how long the slowest hundredth waited from when they were due, in microseconds
   public double write(int count, Supplier<PutRequest> puts) {
+    return write(count, WRITES_PER_SECOND, puts, _ -> {});
+  }
+
+  /// The same at another rate.
+  ///
+  /// @param answers hears each answer when it comes
+  public double write(
+      int count, int perSecond, Supplier<PutRequest> puts, Consumer<byte[]> answers) {
     Latencies latencies = new Latencies();
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     Semaphore underWay = new Semaphore(MAX_UNDER_WAY);
     long start = System.nanoTime();
     for (int i = 0; i < count && !done.isDone(); i++) {
       byte[] request = puts.get().toByteArray();
-      long due = start + TimeUnit.SECONDS.toNanos(i) / WRITES_PER_SECOND;
+      long due = start + TimeUnit.SECONDS.toNanos(i) / perSecond;
       LockSupport.parkNanos(due - System.nanoTime());
       underWay.acquireUninterruptibly();
       Driver driver = team.members().get(i % team.members().size()).driver();
@@ -90,7 +99,10 @@ public final class BusyCluster implements AutoCloseable {
           0,
           PUT,
           request,
-          (status, _) -> {
+          (status, answer) -> {
+            if (status.isOk()) {
+              answers.accept(answer);
+            }
             latencies.add(System.nanoTime() - due);
             underWay.release();
             if (!status.isOk()) {
@@ -106,9 +118,14 @@ public final class BusyCluster implements AutoCloseable {
 
   /// Compacts all history, and waits until the leader has removed it.
   public void compact() throws IOException {
-    Contender leader = team.leader();
-    String revision = Long.toString(leader.status().getHeader().getRevision());
-    leader.etcdctl(List.of("compaction", "--physical", "--command-timeout=5m", revision), LIMIT);
+    compact(team.leader().status().getHeader().getRevision());
+  }
+
+  public void compact(long revision) throws IOException {
+    team.leader()
+        .etcdctl(
+            List.of("compaction", "--physical", "--command-timeout=5m", Long.toString(revision)),
+            LIMIT);
   }
 
   @Override

@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// `fireweed node guard`, which `fireweed-guard.service` runs before etcd.
 final class GuardVerb {
@@ -46,8 +48,18 @@ final class GuardVerb {
       if (settings.member().isPresent()) {
         Machine machine = NodeVerbs.machine(call, settings);
         Guard guard = new Guard(machine);
-        List<Plan> plans = plans(call, settings, machine.cluster().name());
-        objection = guard.findObjection(plans, Instant.now());
+        Map<String, List<Plan>> byPlace = plans(call, settings, machine.cluster().name());
+        // Within one repository numbers give the order, whatever the clocks were.
+        List<Plan> plans =
+            byPlace.values().stream()
+                .filter(some -> !some.isEmpty())
+                .sorted(Comparator.comparing(some -> some.getLast().opening().time()))
+                .flatMap(List::stream)
+                .toList();
+        objection =
+            guard
+                .findObjection(plans, Instant.now())
+                .map(found -> aimed(found, call, settings, machine, byPlace));
         if (objection.isEmpty()) {
           guard.tidy(plans, Instant.now());
         }
@@ -63,27 +75,47 @@ final class GuardVerb {
     return ExitCode.DONE;
   }
 
-  /// {@return those of both repositories, the oldest first; none of a store that does not tell}
-  private static List<Plan> plans(Invocation call, Settings settings, String cluster) {
-    List<PlanReading> readings =
-        settings.repositories().stream()
-            .map(location -> new PlanReading(settings, location, cluster))
-            .toList();
-    List<List<Plan>> read =
-        readings.stream()
-            .map(
-                reading ->
-                    reading.await(
-                        why ->
-                            RemarkPrinter.note(
-                                call,
-                                "etcd may start, unless its directory says otherwise: " + why)))
-            .filter(plans -> !plans.isEmpty())
-            .toList();
-    // Within one repository numbers give the order, whatever the clocks were.
-    return read.stream()
-        .sorted(Comparator.comparing(plans -> plans.getLast().opening().time()))
-        .flatMap(List::stream)
-        .toList();
+  /// {@return those of each repository; none of a store that does not tell}
+  private static Map<String, List<Plan>> plans(Invocation call, Settings settings, String cluster) {
+    Map<String, PlanReading> readings = new TreeMap<>();
+    settings
+        .repositories()
+        .forEach(location -> readings.put(location, new PlanReading(settings, location, cluster)));
+    Map<String, List<Plan>> plans = new TreeMap<>();
+    readings.forEach(
+        (location, reading) ->
+            plans.put(
+                location,
+                reading.await(
+                    why ->
+                        RemarkPrinter.note(
+                            call, "etcd may start, unless its directory says otherwise: " + why))));
+    return plans;
+  }
+
+  /// {@return an objection whose commands name the second repository, if its plan is there}
+  private static RefusedException aimed(
+      RefusedException objection,
+      Invocation call,
+      Settings settings,
+      Machine machine,
+      Map<String, List<Plan>> plans) {
+    String message = String.valueOf(objection.getMessage());
+    return settings
+        .second()
+        .filter(
+            second ->
+                plans.getOrDefault(second, List.of()).stream()
+                    .anyMatch(plan -> message.contains(plan.id())))
+        .flatMap(
+            second ->
+                objection
+                    .hint()
+                    .map(
+                        hint ->
+                            Hints.about(
+                                settings, machine.cluster().name(), second, call, "hint: " + hint)))
+        .map(line -> new RefusedException(message, line.substring("hint: ".length())))
+        .orElse(objection);
   }
 }

@@ -119,7 +119,7 @@ final class Saver {
         machine-id: %s
         cluster: {name: prod, endpoints: [%s]%s}
         backup: {work-dir: '%s'%s}
-            %s
+        %s
         """
             .formatted(
                 second

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -128,8 +129,9 @@ class SpoolIT {
 
   @Test
   void aSpoolOfAClusterThatWasRestoredIsKeptAside() throws IOException {
-    site.client().put("saved", "1");
-    try (RunningAgent agent = saver.agent().awaitWatching(2)) {
+    // The restored cluster has the same id: its shorter log tells it from the old one.
+    IntStream.range(0, 30).forEach(_ -> site.client().put("saved", "1"));
+    try (RunningAgent agent = saver.agent().awaitWatching(31)) {
       unmount();
       awaitSpooled(agent, site.client().put("late", "1"));
     }

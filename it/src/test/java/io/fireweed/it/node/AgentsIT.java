@@ -1,6 +1,5 @@
 package io.fireweed.it.node;
 
-import static io.fireweed.it.backup.RunningAgent.raising;
 import static io.fireweed.it.backup.RunningAgent.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,11 +26,20 @@ import org.junit.jupiter.api.Test;
 class AgentsIT extends Scenarios {
   private final List<RunningAgent> agents = new ArrayList<>();
 
+  private final List<Box> backedBy = new ArrayList<>();
+
   @AfterEach
   void stopAgents() throws IOException {
     while (!agents.isEmpty()) {
       agents.removeLast().close();
     }
+    backedBy.clear();
+  }
+
+  private RunningAgent start(Box box) throws IOException {
+    backedBy.add(box);
+    agents.add(new RunningAgent(box.configure(), Map.of()));
+    return agents.getLast();
   }
 
   /// Leaves a write that only ticks hold. {@return its revision}
@@ -40,7 +48,7 @@ class AgentsIT extends Scenarios {
     site.all().forEach(Box::start);
     long first = site.write("base");
     for (Box box : backing) {
-      agents.add(new RunningAgent(box.configure(), Map.of()).awaitWatching(first));
+      start(box).awaitWatching(first);
     }
     return ticked("ticked");
   }
@@ -52,8 +60,24 @@ class AgentsIT extends Scenarios {
   }
 
   private void requireAgentsGoOn() throws IOException {
+
+    for (Box box : site.all()) {
+      if (!backedBy.contains(box)) {
+        start(box);
+      }
+    }
     long revision = site.write("afterwards");
-    agents.forEach(agent -> agent.await(stored(revision).and(raising())));
+    agents.forEach(
+        agent ->
+            agent.await(
+                stored(revision)
+                    .and(
+                        coverage ->
+                            coverage.contradictionCount() == 0
+                                && coverage.troubles().stream()
+                                    .allMatch(
+                                        trouble ->
+                                            trouble.text().contains("all machines share")))));
     m1.fireweed("verify " + site.repository).ends(0);
     m1.fireweed("get " + site.repository + "@latest last").ends(0, "afterwards");
     for (ObjectStore.Entry file : site.catalog().repository().store().list("plans/")) {
@@ -129,7 +153,7 @@ class AgentsIT extends Scenarios {
     spoolWhileAway(m2);
     assertThat(site.recover()).contains("that waited in this machine's spool");
     site.requireRecovered();
-    agents.add(new RunningAgent(m2.configure(), Map.of()));
+
     requireAgentsGoOn();
   }
 
@@ -139,7 +163,7 @@ class AgentsIT extends Scenarios {
     site.acknowledged.remove("spooled");
     site.acknowledged.put("last", "ticked");
     site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);
-    agents.add(new RunningAgent(m3.configure(), Map.of()));
+    start(m3);
     agents
         .getFirst()
         .await(

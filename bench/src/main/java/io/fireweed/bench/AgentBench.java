@@ -1,0 +1,245 @@
+package io.fireweed.bench;
+
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.bench.member.BusyCluster;
+import io.fireweed.fixtures.FaultyProxy;
+import io.fireweed.fixtures.StoreServer;
+import io.fireweed.host.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.DoubleSupplier;
+
+/// How far the agent is behind, and what it costs; `docs/benchmarks.md` has the method.
+final class AgentBench {
+  /// `flat` takes half an hour, and runs only when it is named.
+  static final List<String> PARTS = List.of("lag", "cost", "idle", "flat");
+
+  private static final int KEYS = 100_000;
+  private static final int VALUE_BYTES = 1_000;
+  private static final int RATE = BusyCluster.WRITES_PER_SECOND;
+
+  /// One segment's time, so that each window has one step, run or copy.
+  private static final int WINDOW_SECONDS = (int) Settings.Schedule.USUAL.every().toSeconds();
+
+  private static final Duration STORE_DELAY = Duration.ofMillis(50);
+
+  private final Installation installation;
+  private final int rounds;
+  private GeneratedHistory history = new GeneratedHistory(KEYS, VALUE_BYTES);
+
+  /// @param rounds how many windows each figure has
+  AgentBench(Path root, Path work, int rounds) {
+    this.installation = new Installation(root, work);
+    this.rounds = rounds;
+  }
+
+  /// Prints tables in Markdown.
+  void run(List<String> parts) throws IOException {
+    IO.println(
+        "Members of etcd %s; encrypted; windows of %d s."
+            .formatted(Installation.goPrograms().version(), WINDOW_SECONDS));
+    for (String part : parts) {
+      switch (part) {
+        case "lag" -> lag();
+        case "cost" -> cost();
+        case "idle" -> idle();
+        case "flat" -> flat();
+        default -> throw new IllegalArgumentException(part);
+      }
+    }
+    installation.remove("");
+  }
+
+  private BusyCluster begin(int memberCount) throws IOException {
+    installation.remove("");
+    Files.createDirectories(installation.folder());
+    history = new GeneratedHistory(KEYS, VALUE_BYTES);
+    return installation.startCluster(memberCount, history, KEYS);
+  }
+
+  private String configure(String location, BusyCluster cluster, String more) throws IOException {
+    return installation.configure(
+        location,
+        cluster.endpoints(),
+        installation.encryption() + "backup: {work-dir: state}\n" + more);
+  }
+
+  private void lag() throws IOException {
+    IO.println("\n| store | writes/s | reached | median lag, ms | p99 | most |");
+    IO.println("|---|" + "---:|".repeat(5));
+    // Three members, S3's server and the writer do not fit into two cores at the highest rate.
+    try (BusyCluster cluster = begin(1)) {
+      lag("`file:`", cluster, configure("file:store", cluster, ""), "store");
+    }
+    try (BusyCluster cluster = begin(1);
+        StoreServer server = StoreServer.s3Proxy(installation.folder().resolve("s3"));
+        FaultyProxy far = new FaultyProxy(server.port())) {
+      far.treat(_ -> new FaultyProxy.Delay(STORE_DELAY));
+      StringBuilder lines = new StringBuilder("environment:\n");
+      server
+          .environment()
+          .forEach((name, value) -> lines.append("  %s: \"%s\"\n".formatted(name, value)));
+      lag(
+          "S3, 50 ms away",
+          cluster,
+          configure(server.location("store", far.port()), cluster, lines.toString()),
+          "s3/data/" + StoreServer.BUCKET + "/store");
+    }
+  }
+
+  private void lag(String store, BusyCluster cluster, String configuration, String folder)
+      throws IOException {
+    try (AgentProcess _ = new AgentProcess(installation, configuration)) {
+      Path saved =
+          installation.files(folder).keySet().stream()
+              .filter(file -> String.valueOf(file.getFileName()).startsWith("base-"))
+              .findFirst()
+              .orElseThrow()
+              .resolveSibling("");
+      cluster.write(RATE * WINDOW_SECONDS / 2, history::nextPut);
+      for (int rate : List.of(100, 1_000, 5_000)) {
+        try (Arrivals arrivals = new Arrivals(saved)) {
+          long start = System.nanoTime();
+          int count = rate * WINDOW_SECONDS * rounds;
+          double _ = cluster.write(count, rate, history::nextPut, arrivals::acknowledged);
+          double reached = count * 1e9 / (System.nanoTime() - start);
+          double[] lags = arrivals.lags();
+          IO.println(
+              "| %s | %,d | %,.0f | %.0f | %.0f | %.0f |"
+                  .formatted(
+                      store,
+                      rate,
+                      reached,
+                      lags[lags.length / 2],
+                      lags[lags.length * 99 / 100],
+                      lags[lags.length - 1]));
+        }
+      }
+    }
+  }
+
+  private interface Beside {
+    /// {@return the processor time that it took in one window}
+    Duration run() throws IOException;
+  }
+
+  private void cost() throws IOException {
+    IO.println(
+        "\n| three members, 1,000 writes/s | % of a core | resident MB | etcd's % of a core | p99 of puts, ms | range |");
+    IO.println("|---|" + "---:|".repeat(5));
+    try (BusyCluster cluster = begin(3)) {
+      String configuration = configure("file:store", cluster, "");
+      cluster.write(RATE * WINDOW_SECONDS / 3, history::nextPut);
+      row("no backup", cluster, () -> Duration.ZERO, () -> 0);
+      try (AgentProcess agent = new AgentProcess(installation, configuration)) {
+        cluster.write(2 * RATE * WINDOW_SECONDS, history::nextPut);
+        row(
+            "the agent",
+            cluster,
+            () -> {
+              Duration before = agent.cpu();
+              Waiting.pause(Duration.ofSeconds(WINDOW_SECONDS));
+              return agent.cpu().minus(before);
+            },
+            agent::residentMegabytes);
+      }
+      Sample _ = installation.fireweed("backup", "-c", configuration);
+      List<Sample> runs = new ArrayList<>();
+      cluster.write(RATE * WINDOW_SECONDS, history::nextPut);
+      row(
+          "the timer",
+          cluster,
+          () -> {
+            runs.add(installation.fireweed("backup", "-c", configuration));
+            return runs.getLast().cpu();
+          },
+          () -> runs.getLast().residentBytes() / 1e6);
+      row(
+          "`etcdctl snapshot save`, `rclone copy`",
+          cluster,
+          () -> {
+            runs.add(installation.copySnapshot(cluster, "copies"));
+            return runs.getLast().cpu();
+          },
+          () -> runs.getLast().residentBytes() / 1e6);
+      row("no backup, again", cluster, () -> Duration.ZERO, () -> 0);
+    }
+  }
+
+  private void row(String name, BusyCluster cluster, Beside beside, DoubleSupplier resident)
+      throws IOException {
+    double[] p99Millis = new double[rounds];
+    Duration own = Duration.ZERO;
+    Duration members = cluster.cpu();
+    try (ExecutorService other = Executors.newSingleThreadExecutor()) {
+      for (int round = 0; round < rounds; round++) {
+        Future<Duration> running = other.submit(beside::run);
+        p99Millis[round] = cluster.write(RATE * WINDOW_SECONDS, history::nextPut) / 1e3;
+        own = own.plus(Waiting.on(running));
+      }
+    }
+    Arrays.sort(p99Millis);
+    IO.println(
+        "| %s | %.1f | %.0f | %.0f | %.1f | %.1f–%.1f |"
+            .formatted(
+                name,
+                percent(own, rounds),
+                resident.getAsDouble(),
+                percent(cluster.cpu().minus(members), rounds),
+                p99Millis[rounds / 2],
+                p99Millis[0],
+                p99Millis[rounds - 1]));
+  }
+
+  private static double percent(Duration cpu, int windowCount) {
+    return cpu.toMillis() / 10.0 / WINDOW_SECONDS / windowCount;
+  }
+
+  private void idle() throws IOException {
+    try (BusyCluster cluster = begin(3);
+        AgentProcess agent = new AgentProcess(installation, configure("file:store", cluster, ""))) {
+      Waiting.pause(Duration.ofSeconds(2L * WINDOW_SECONDS));
+      Duration before = agent.cpu();
+      Waiting.pause(Duration.ofSeconds((long) rounds * WINDOW_SECONDS));
+      IO.println(
+          "\nIdle: %.2f %% of a core, %.0f MB resident."
+              .formatted(percent(agent.cpu().minus(before), rounds), agent.residentMegabytes()));
+    }
+  }
+
+  /// Compacted as Kubernetes does it: every five minutes, to the revision of five minutes before.
+  private void flat() throws IOException {
+    IO.println("\n| minute at 1,000 writes/s | % of a core | resident MB, median | most |");
+    IO.println("|---:|---:|---:|---:|");
+    int windowCount = 10;
+    try (BusyCluster cluster = begin(1);
+        AgentProcess agent = new AgentProcess(installation, configure("file:store", cluster, ""))) {
+      for (int minute = 5; minute <= 30; minute += 5) {
+        long revision = history.revision();
+        Duration before = agent.cpu();
+        double[] resident = new double[windowCount * WINDOW_SECONDS / 5];
+        for (int i = 0; i < resident.length; i++) {
+          cluster.write(5 * RATE, history::nextPut);
+          resident[i] = agent.residentMegabytes();
+        }
+        Arrays.sort(resident);
+        IO.println(
+            "| %d | %.1f | %.0f | %.0f |"
+                .formatted(
+                    minute,
+                    percent(agent.cpu().minus(before), windowCount),
+                    resident[resident.length / 2],
+                    resident[resident.length - 1]));
+        cluster.compact(revision);
+      }
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.fireweed.bench;
+
+import io.fireweed.fixtures.LoggedProcess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/// `fireweed run` as it is installed, watched through `/proc`.
+final class AgentProcess implements AutoCloseable {
+  private final LoggedProcess process;
+
+  /// Returns when it has its base and its watch.
+  AgentProcess(Installation installation, String configuration) throws IOException {
+    installation.remove("agent.log");
+    this.process =
+        LoggedProcess.start(
+            List.of(
+                installation.root().resolve("bin/fireweed").toString(), "run", "-c", configuration),
+            installation.folder().resolve("agent.log"),
+            installation.folder(),
+            Map.of());
+    process.awaitLog("watching");
+  }
+
+  Duration cpu() {
+    return ProcessHandle.of(process.pid())
+        .flatMap(handle -> handle.info().totalCpuDuration())
+        .orElseThrow();
+  }
+
+  double residentMegabytes() {
+    return ProcessTimer.statusBytes(process.pid(), "VmRSS:") / 1e6;
+  }
+
+  /// Says so if the figures are of an agent that has not simply followed.
+  @Override
+  public void close() throws IOException {
+    String log = process.log();
+    process.stop();
+    if (log.contains("warning") || log.contains("has ended")) {
+      IO.println("\nThe agent was disturbed:\n" + log);
+    }
+  }
+}
