@@ -15,7 +15,6 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Room;
-import io.fireweed.it.packages.Unit;
 import io.fireweed.recovery.drill.Difference;
 import io.fireweed.recovery.drill.Drill;
 import io.fireweed.recovery.drill.DrillPlan;

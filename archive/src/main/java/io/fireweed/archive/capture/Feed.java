@@ -71,7 +71,7 @@ final class Feed implements AutoCloseable {
     this.member = member;
     this.clock = clock;
     this.whenEnded = whenEnded;
-    this.leases = new TickLeases(member);
+    this.leases = new TickLeases(member, () -> !isEnding.get());
     Instant asked = clock.instant();
     long revision = member.revision();
     reads.put(revision, asked);
@@ -299,7 +299,14 @@ final class Feed implements AutoCloseable {
     }
     ended.countDown();
     watch.close();
-    member.client().close();
+    // A call that another thread is just beginning would find no network thread.
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              boolean _ = Waiting.hasPaused(READ_EVERY);
+              member.client().close();
+            });
     return true;
   }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /// The granted times of the leases in ticks. A tick does not wait long for them: a reader guesses
@@ -28,11 +29,14 @@ final class TickLeases implements Anchor.LeaseTimes {
   private static final Duration MEMORY = Duration.ofSeconds(30);
 
   private final AnsweringMember member;
+  private final BooleanSupplier isConnected;
   private final Map<Long, Long> granted = new ConcurrentHashMap<>();
   private long forgottenNanos = System.nanoTime();
 
-  TickLeases(AnsweringMember member) {
+  /// @param isConnected false once nothing more may be asked
+  TickLeases(AnsweringMember member, BooleanSupplier isConnected) {
     this.member = member;
+    this.isConnected = isConnected;
   }
 
   @Override
@@ -65,7 +69,7 @@ final class TickLeases implements Anchor.LeaseTimes {
 
   private void drain(Queue<Long> ids, CountDownLatch askers) {
     try {
-      for (Long id = ids.poll(); id != null; id = ids.poll()) {
+      for (Long id = ids.poll(); id != null && isConnected.getAsBoolean(); id = ids.poll()) {
         granted.put(
             id,
             member
