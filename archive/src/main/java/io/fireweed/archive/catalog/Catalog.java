@@ -5,8 +5,11 @@ import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.OpenObject;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -383,6 +386,22 @@ public record Catalog(
       return canOpen(name) ? Optional.of(repository.label(folder.path(), name)) : Optional.empty();
     } catch (CorruptException | NotFoundException | RefusedException unread) {
       return Optional.empty();
+    }
+  }
+
+  /// {@return where the chain stands at a revision that an object holds, or that a tick follows}
+  Position position(Folder folder, ObjectName name, long revision) throws IOException {
+    if (name.to() == revision) {
+      return Position.of(repository.label(folder.path(), name));
+    }
+    if (name.kind() == ObjectKind.TICK && name.from() == revision) {
+      return Position.before(repository.label(folder.path(), name));
+    }
+    try (OpenObject object = repository.open(folder.path(), name)) {
+      SegmentReader reader = new SegmentReader(object, repository.keys());
+      Position position = reader.readUpTo(revision, _ -> {});
+      reader.finish(_ -> {});
+      return position;
     }
   }
 

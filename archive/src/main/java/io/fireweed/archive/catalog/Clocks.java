@@ -28,7 +28,7 @@ public final class Clocks {
   private static final Duration DRIFT = Duration.ofSeconds(1);
 
   /// Two machines that read at the same time note their revisions in either order.
-  private static final Duration SAME_TIME = Duration.ofSeconds(5);
+  public static final Duration SAME_TIME = Duration.ofSeconds(5);
 
   /// Two machines with one time see a revision within a few runs of each other.
   private static final Duration FEW_RUNS = Duration.ofMinutes(2);
@@ -258,7 +258,8 @@ public final class Clocks {
   ///
   /// @param common up to which revision their rows are known to be the same; or 0
   private static Duration sharedLag(Folder one, Folder other, long common) {
-    Diary own = Diary.of(one);
+    // Ticks do not decide which line a folder is of.
+    Diary own = Diary.of(one.without(name -> name.kind() == ObjectKind.TICK));
     Diary theirs = Diary.of(other);
     Stream<Stamp> beginning =
         other.record().stream()

@@ -51,6 +51,7 @@ public final class Evidence {
             .filter(excuse -> excuse.folder().path().equals(folder.path()))
             .forEach(excuse -> evidence.addAll(excuse.shownBy()));
         Clocks.findOutrunning(other, folder).ifPresent(evidence::add);
+        evidence.addAll(TickDisputes.evidence(other, folder));
       }
     }
     return evidence;

@@ -4,9 +4,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.ObjectName.Joint;
-import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Position;
-import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -277,7 +275,7 @@ final class Kinship {
       }
       try {
         if (catalog.canOpen(name)) {
-          positions.add(position(folder, name, revision));
+          positions.add(catalog.position(folder, name, revision));
         } else {
           isShut |= !folder.archived().contains(name);
         }
@@ -289,18 +287,6 @@ final class Kinship {
     }
     return new Reading(
         positions, !positions.isEmpty() ? Rows.BLANK : isShut ? Rows.SHUT : Rows.MISSING);
-  }
-
-  private Position position(Folder folder, ObjectName name, long revision) throws IOException {
-    if (name.to() == revision) {
-      return Position.of(catalog.repository().label(folder.path(), name));
-    }
-    try (OpenObject object = catalog.repository().open(folder.path(), name)) {
-      SegmentReader reader = new SegmentReader(object, catalog.repository().keys());
-      Position position = reader.readUpTo(revision, _ -> {});
-      reader.finish(_ -> {});
-      return position;
-    }
   }
 
   /// {@return the folder, or its branches where clones of a machine saved different clusters}

@@ -1,8 +1,8 @@
 package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.object.Tips;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
@@ -200,17 +200,20 @@ public record Overview(
       return List.of();
     }
     Route route = best.get();
-    Shortfall shortfall =
-        new Shortfall(
-            catalog,
-            line,
-            route,
-            TickRun.findAfter(line.folders(), route.revision())
-                .map(run -> run.last().to())
-                .orElse(route.revision()));
+    TickDisputes disputes = new TickDisputes(catalog, line);
+    long revision =
+        TickRun.findAfter(withTrustedTicks(line, routes, disputes), route.revision())
+            .map(run -> run.last().to())
+            .orElse(route.revision());
+    Shortfall shortfall = new Shortfall(catalog, line, route, revision);
     List<String> losses = new ArrayList<>(shortfall.losses());
     losses.addAll(Alarms.unheard(catalog, line));
-    losses.addAll(disputedTicks(catalog, line));
+    disputes.strays().stream()
+        .filter(stray -> stray.concerns(route, revision))
+        .forEach(stray -> losses.add(stray.told()));
+    disputes.strangersAt(revision).stream()
+        .limit(1)
+        .forEach(pair -> losses.add(SEVERAL_HISTORIES + "2: " + pair.told()));
     Optional<Head> head = route.folder().head();
     Optional<String> accounts =
         head.filter(own -> own.base().equals(route.base())).map(Head::accounts);
@@ -230,27 +233,15 @@ public record Overview(
     return losses;
   }
 
-  /// {@return the ticks whose last revision a head knows with other rows}
-  private static List<String> disputedTicks(Catalog catalog, Line line) {
-    List<Tips> saved =
-        line.folders().stream().flatMap(folder -> folder.head().stream()).map(Head::tips).toList();
-    return line.folders().stream()
-        .flatMap(
-            folder ->
-                TickRun.ends(folder).stream()
-                    .filter(
-                        tick ->
-                            saved.stream()
-                                .anyMatch(
-                                    tips ->
-                                        tips.find(tick.to()).filter(tick::contradicts).isPresent()))
-                    .map(
-                        tick ->
-                            catalog.repository().where(folder.path() + tick)
-                                + ": expected the rows that a segment has for revision "
-                                + tick.to()
-                                + ", found others"))
-        .toList();
+  /// {@return the folders without the ticks that they or their witnesses speak against}
+  private static List<Folder> withTrustedTicks(
+      Line line, List<Route> routes, TickDisputes disputes) {
+    Set<ObjectName> doubted = new HashSet<>();
+    disputes.strays().forEach(stray -> doubted.addAll(stray.run().ticks()));
+    routes.stream()
+        .filter(Overview::isDisputed)
+        .forEach(route -> doubted.addAll(route.folder().all(ObjectKind.TICK)));
+    return line.folders().stream().map(folder -> folder.without(doubted::contains)).toList();
   }
 
   private static State state(Folder folder, Catalog catalog, Lines lines, Instant now) {

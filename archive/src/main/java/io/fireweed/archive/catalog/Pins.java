@@ -26,7 +26,7 @@ public record Pins(Repository repository) {
     List<Pin> pins = new ArrayList<>();
     List<String> damage = new ArrayList<>();
     for (ObjectStore.Entry entry : repository.store().list(FOLDER)) {
-      if (entry.name().matches(FOLDER + "pin-[^/]+\\.txt")) {
+      if (isPin(entry.name())) {
         try {
           find(entry.name()).ifPresent(pins::add);
         } catch (CorruptException | UnsupportedException unread) {
@@ -82,6 +82,19 @@ public record Pins(Repository repository) {
     boolean isThere = repository.store().exists(path(cluster, name));
     repository.store().delete(path(cluster, name));
     return isThere;
+  }
+
+  /// {@return whether a file is a pin that can be read, and whose time is over}
+  public boolean hasEnded(String path, Instant now) throws IOException {
+    try {
+      return isPin(path) && find(path).filter(pin -> pin.isExpired(now)).isPresent();
+    } catch (CorruptException | UnsupportedException unread) {
+      return false;
+    }
+  }
+
+  private static boolean isPin(String path) {
+    return path.matches(FOLDER + "pin-[^/]+\\.txt");
   }
 
   /// {@return those whose time is over, which it has removed}

@@ -62,14 +62,18 @@ public final class Shortfall {
     return losses;
   }
 
-  /// {@return whether a machine saw other users or roles at that revision than those of the base}
+  /// {@return whether a machine saw other users or roles by that revision than those of the base}
   public boolean lacksAccounts(String baseAccounts) {
     long index = route.folder().head().map(Head::appliedIndex).orElse(Long.MAX_VALUE);
     return Stream.concat(
             findOwnHead().stream(),
             line.folders().stream()
                 .flatMap(folder -> folder.head().stream())
-                .filter(head -> head.revision() == route.revision() && head.appliedIndex() > index))
+                .filter(
+                    head ->
+                        head.revision() == route.revision()
+                            ? head.appliedIndex() > index
+                            : head.revision() > route.revision() && head.revision() <= revision))
         .anyMatch(head -> !head.accountsSeen().equals(baseAccounts));
   }
 

@@ -5,6 +5,7 @@ import io.fireweed.archive.object.ObjectName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -12,13 +13,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Ticks of one folder that follow each other, of which the first reaches back to the end of some
-/// route. That route may be of another folder of the line: a reader compares their rows there.
+/// Ticks of one folder that follow each other. They may go on from a route of another folder of the
+/// line: a reader compares their rows there.
 ///
 /// @param ticks at least one, in order
 public record TickRun(Folder folder, List<ObjectName> ticks) {
   public TickRun {
     ticks = List.copyOf(ticks);
+  }
+
+  /// {@return the revision before its first}
+  public long from() {
+    return ticks.getFirst().from();
   }
 
   public ObjectName last() {
@@ -35,23 +41,13 @@ public record TickRun(Folder folder, List<ObjectName> ticks) {
   private static Optional<TickRun> findAfter(Folder folder, long revision) {
     Map<ObjectName.Joint, ObjectName> arrivals = new HashMap<>();
     Optional<ObjectName> last = Optional.empty();
-    for (ObjectName tick : folder.all(ObjectKind.TICK)) {
-      boolean isWhole =
-          !folder.archived().contains(tick)
-              && folder.sizeBytes(List.of(tick)) >= Overview.SMALLEST_OBJECT_BYTES;
-      if (isWhole
-          && tick.from() < tick.to()
-          && tick.to() > revision
-          && (tick.from() <= revision || arrivals.containsKey(tick.start()))) {
+    for (ObjectName tick : usable(folder)) {
+      if (tick.to() > revision && (tick.from() <= revision || arrivals.containsKey(tick.start()))) {
         arrivals.put(tick.end(), tick);
         last = Optional.of(tick);
       }
     }
-    List<ObjectName> run = new ArrayList<>();
-    for (ObjectName tick = last.orElse(null); tick != null; tick = arrivals.get(tick.start())) {
-      run.add(tick);
-    }
-    return last.map(_ -> new TickRun(folder, run.reversed()));
+    return last.map(tick -> upTo(tick, folder, arrivals));
   }
 
   /// {@return as much of it as a revision needs; nothing if it ends before}
@@ -61,12 +57,38 @@ public record TickRun(Folder folder, List<ObjectName> ticks) {
         .map(some -> new TickRun(folder, some));
   }
 
-  /// {@return the ticks of a folder from which no other goes on}
-  public static List<ObjectName> ends(Folder folder) {
-    List<ObjectName> ticks = folder.all(ObjectKind.TICK);
+  /// {@return the runs of a folder from which no other tick goes on, the furthest first}
+  static List<TickRun> newest(Folder folder, int maxCount) {
+    List<ObjectName> ticks = usable(folder);
+    Map<ObjectName.Joint, ObjectName> arrivals = new HashMap<>();
+    ticks.forEach(tick -> arrivals.put(tick.end(), tick));
     Set<ObjectName.Joint> continued =
-        ticks.stream().map(ObjectName::start).collect(Collectors.toSet());
-    return ticks.stream().filter(tick -> !continued.contains(tick.end())).toList();
+        ticks.stream().map(ObjectName::start).collect(Collectors.toCollection(HashSet::new));
+    return ticks.reversed().stream()
+        .filter(tick -> continued.add(tick.end()))
+        .limit(maxCount)
+        .map(tick -> upTo(tick, folder, arrivals))
+        .toList();
+  }
+
+  /// {@return the ticks of a folder, without those that the list shows to be archived or cut}
+  private static List<ObjectName> usable(Folder folder) {
+    return folder.all(ObjectKind.TICK).stream()
+        .filter(
+            tick ->
+                tick.from() < tick.to()
+                    && !folder.archived().contains(tick)
+                    && folder.sizeBytes(List.of(tick)) >= Overview.SMALLEST_OBJECT_BYTES)
+        .toList();
+  }
+
+  private static TickRun upTo(
+      ObjectName last, Folder folder, Map<ObjectName.Joint, ObjectName> arrivals) {
+    List<ObjectName> run = new ArrayList<>();
+    for (ObjectName tick = last; tick != null; tick = arrivals.get(tick.start())) {
+      run.add(tick);
+    }
+    return new TickRun(folder, run.reversed());
   }
 
   /// {@return whether the newest tick among some names is cut off from the newest segment}

@@ -7,6 +7,9 @@
 /// Two folders are compared at their [Meeting]; the [Evidence] is what that takes. [Clocks] tells
 /// which times can be believed, [Shortfall] what the newest point lacks, and [Alarms] what the
 /// machines have found wrong. An [Overview] has all of that for monitoring.
+///
+/// A [TickRun] leads on from a route, unless [TickDisputes] finds other rows in it. [Pins] are the
+/// points that retention keeps.
 @NullMarked
 package io.fireweed.archive.catalog;
 

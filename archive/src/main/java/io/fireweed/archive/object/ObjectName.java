@@ -150,11 +150,17 @@ public record ObjectName(
             : kind == ObjectKind.SEGMENT ? tags.getLast() : tags.getFirst());
   }
 
+  /// {@return the first bytes of the tip of a tick's last revision; empty if its name has none}
+  public Bytes tip() {
+    String tag = tags().getLast();
+    return kind == ObjectKind.TICK && tag.matches("[0-9a-f]{8}") ? Bytes.fromHex(tag) : Bytes.EMPTY;
+  }
+
   /// {@return whether this is a tick whose last revision wrote other rows than those with that tip}
   ///
   /// @param tip or its first four bytes; empty if it is not known
   public boolean contradicts(Bytes tip) {
-    return kind == ObjectKind.TICK && !tip.isEmpty() && !tip.toHex().startsWith(tags().getLast());
+    return !tip.isEmpty() && !tip.startsWith(tip());
   }
 
   /// {@return whether this is a witness that was taken with that result}

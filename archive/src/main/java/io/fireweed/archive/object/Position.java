@@ -13,6 +13,15 @@ public record Position(long revision, Bytes link, Bytes tip, Bytes tipPuts) {
         label.number("to"), label.bytes("link"), label.bytes("tip"), label.bytes("tip-puts"));
   }
 
+  /// {@return the one from which a tick goes on}
+  public static Position before(Label tick) {
+    return new Position(
+        tick.number("from"),
+        tick.bytes("link-before"),
+        tick.bytes("tip-before"),
+        tick.bytes("tip-puts-before"));
+  }
+
   public Label into(Label label) {
     return label.with("to", revision).with("link", link).with("tip", tip).with("tip-puts", tipPuts);
   }

@@ -2,9 +2,11 @@ package io.fireweed.archive.point;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.catalog.Windows;
 import io.fireweed.archive.object.HistoryRecord;
@@ -96,6 +98,11 @@ public final class Audit {
       } catch (NotFoundException replaced) {
         // By a segment that is newer than the list.
       }
+    }
+    for (TickDisputes.Stray stray :
+        new TickDisputes(catalog, new Line(List.of(folder), folder.knownRevision())).strays()) {
+      tally.damaged.addAll(stray.run().ticks());
+      tally.findings.add(where(folder, stray.run().last()) + ": " + stray.told());
     }
     Optional<Route> route = new Reach(folder.online()).findFurthest();
     Optional<TickRun> run =

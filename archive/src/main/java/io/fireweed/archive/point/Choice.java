@@ -11,6 +11,7 @@ import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.catalog.Shortfall;
 import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.catalog.Windows;
 import io.fireweed.archive.object.ObjectKind;
@@ -28,7 +29,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,27 +49,61 @@ final class Choice {
 
   private final Catalog catalog;
   private final Lines lines;
-  private final Line line;
   private final Moment asked;
-  private final Moment moment;
+  private final Optional<String> history;
+  private Line line;
+  private Moment moment;
+  private TickDisputes disputes;
 
   /// Without what was left aside.
-  private final List<Folder> folders;
+  private final List<Folder> folders = new ArrayList<>();
 
   private final List<String> findings = new ArrayList<>();
 
-  Choice(Catalog catalog, Lines lines, Line line, Moment moment) {
+  /// @param history the id of a folder, where histories contradict each other
+  /// @throws RefusedException if several lines could be meant
+  Choice(Catalog catalog, Lines lines, Moment moment, Optional<String> history) throws IOException {
     this.lines = lines;
     this.catalog = catalog;
-    this.line = line;
     this.asked = moment;
-    this.folders = new ArrayList<>(line.folders());
+    this.history = history;
+    begin(lines.choose(moment, history));
+  }
+
+  private void begin(Line chosen) throws IOException {
     boolean isAfterAll =
-        moment instanceof Moment.AtTime(Instant time)
-            && time.isAfter(line.reached())
-            && Stream.concat(line.data(), line.ticks())
+        asked instanceof Moment.AtTime(Instant time)
+            && time.isAfter(chosen.reached())
+            && Stream.concat(chosen.data(), chosen.ticks())
                 .noneMatch(name -> name.time().isAfter(time));
-    this.moment = isAfterAll ? new Moment.Latest() : moment;
+    line = chosen;
+    moment = isAfterAll ? new Moment.Latest() : asked;
+    disputes = new TickDisputes(catalog, chosen);
+    folders.clear();
+    folders.addAll(chosen.folders());
+    findings.clear();
+    for (TickDisputes.Stray stray : disputes.strays()) {
+      leaveAside(
+          stray.run().folder(), Set.copyOf(stray.run().ticks())::contains, List.of(stray.told()));
+    }
+  }
+
+  Line line() {
+    return line;
+  }
+
+  /// Goes on with the folder that was named, since two are found to be of different clusters.
+  ///
+  /// @throws RefusedException if none was named
+  void part(Folder one, Folder other) throws IOException {
+    requireNamed(one, other);
+    begin(lines.lineOf(List.of(line.folders().getFirst())));
+  }
+
+  private void requireNamed(Folder one, Folder other) throws IOException {
+    if (history.isEmpty()) {
+      throw lines.contradiction(List.of(lines.lineOf(List.of(one)), lines.lineOf(List.of(other))));
+    }
   }
 
   void leaveAside(Folder folder, Predicate<ObjectName> names, Collection<String> why) {
@@ -72,9 +111,29 @@ final class Choice {
     findings.addAll(why);
   }
 
-  /// {@return those of the line, without what was left aside}
-  List<Folder> folders() {
-    return List.copyOf(folders);
+  /// Does without an object of a way.
+  void leaveAside(Way way, Unusable unusable) {
+    leaveAside(way.route().folder(), unusable::takes, List.of(unusable.told()));
+    way.ticks()
+        .ifPresent(
+            run ->
+                leaveAside(
+                    run.folder(),
+                    name -> name.kind() == ObjectKind.TICK && unusable.isAbout(name),
+                    List.of()));
+  }
+
+  /// Does without the ticks of a way, which do not go on from the rows of its route.
+  void leaveForeignTicks(Way way) throws IOException {
+    TickRun run = way.ticks().orElseThrow();
+    if (run.folder().path().equals(way.route().folder().path())) {
+      leaveAside(
+          run.folder(),
+          Set.copyOf(run.ticks())::contains,
+          List.of(new TickDisputes.Stray(run, way.route().revision()).told()));
+    } else {
+      part(way.route().folder(), run.folder());
+    }
   }
 
   /// {@return why objects were left aside}
@@ -83,7 +142,32 @@ final class Choice {
   }
 
   /// {@return the best way that is left}
+  ///
+  /// @throws RefusedException if ticks show that it could be of two clusters, and none was named
   Way way() throws IOException {
+    while (true) {
+      Way way = best();
+      List<TickDisputes.Strangers> pairs = disputes.strangersAt(way.revision());
+      if (pairs.isEmpty()) {
+        return way;
+      }
+      requireNamed(pairs.getFirst().one(), pairs.getFirst().other());
+      // Where two clusters go on from the named folder, its name stands for neither.
+      Folder named = line.folders().getFirst();
+      List<TickDisputes.Strangers> own = pairs.stream().filter(pair -> pair.has(named)).toList();
+      List<TickDisputes.Strangers> leaving = own.isEmpty() ? pairs : own;
+      begin(
+          lines.lineOf(
+              Stream.concat(
+                      Stream.of(named),
+                      line.folders().stream()
+                          .skip(1)
+                          .filter(folder -> leaving.stream().noneMatch(pair -> pair.has(folder))))
+                  .toList()));
+    }
+  }
+
+  private Way best() throws IOException {
     return switch (moment) {
       case Moment.Latest _ -> {
         Route route =
@@ -111,26 +195,32 @@ final class Choice {
                                   + ": expected a proven point, found none: that takes the HashKV of a second member",
                               "the newest complete point is REPO@latest")
                           : damaged("expected a proven point, found none"));
-      case Moment.AtRevision(long revision) -> to(revision, folders);
+      case Moment.AtRevision(long revision) -> to(revision);
       case Moment.Pinned _ -> throw new IllegalStateException("a pin is looked up first");
-      case Moment.AtTime(Instant time) -> {
-        long revision = revisionAt(time);
-        // Users and leases change without a revision.
-        List<Folder> then =
-            folders.stream()
-                .map(
-                    folder ->
-                        folder.without(
-                            name ->
-                                name.kind() != ObjectKind.WITNESS
-                                    && name.to() >= revision
-                                    && name.time().isAfter(time)
-                                    && (name.to() == revision || name.kind() == ObjectKind.BASE)))
-                .toList();
-        Optional<Route> route = findBest(revision, then);
-        yield route.isPresent() ? Way.of(route.get()) : to(revision, folders);
-      }
+      case Moment.AtTime(Instant time) -> asAt(time, revisionAt(time));
     };
+  }
+
+  /// Users and leases change without a revision, so what was saved after the time comes last.
+  private Way asAt(Instant time, long revision) throws IOException {
+    Predicate<ObjectName> isLater =
+        name ->
+            name.kind() != ObjectKind.WITNESS
+                && name.time().isAfter(time)
+                && (name.to() == revision
+                    || (name.to() > revision && name.kind() == ObjectKind.BASE));
+    Predicate<ObjectName> hasRows =
+        name -> name.kind() != ObjectKind.BASE && name.from() < name.to();
+    Optional<Route> route = findBest(revision, without(isLater));
+    if (route.isPresent()) {
+      return Way.of(route.get());
+    }
+    Optional<Way> way = find(revision, without(isLater.and(hasRows.negate())));
+    return way.isPresent() ? way.get() : to(revision);
+  }
+
+  private List<Folder> without(Predicate<ObjectName> names) {
+    return folders.stream().map(folder -> folder.without(names)).toList();
   }
 
   private static Stream<Route> toLastWitness(Folder folder) {
@@ -166,15 +256,18 @@ final class Choice {
         .findFirst();
   }
 
-  private Way to(long revision, List<Folder> among) throws IOException {
-    Optional<Way> way =
-        findBest(revision, among).map(Way::of).or(() -> findByTicks(revision, among));
+  private Optional<Way> find(long revision, List<Folder> among) throws IOException {
+    return findBest(revision, among).map(Way::of).or(() -> findByTicks(revision, among));
+  }
+
+  private Way to(long revision) throws IOException {
+    Optional<Way> way = find(revision, folders);
     if (way.isPresent()) {
       return way.get();
     }
     List<Span> complete = new ArrayList<>();
     List<Windows.Hole> holes = new ArrayList<>();
-    for (Folder folder : among) {
+    for (Folder folder : folders) {
       Windows windows = Windows.of(catalog, folder);
       complete.addAll(windows.complete());
       windows.holes().stream().filter(hole -> hole.span().contains(revision)).forEach(holes::add);
@@ -223,7 +316,42 @@ final class Choice {
         nearest = Math.max(nearest, clocks.sureRevision(folder, times, time));
       }
     }
+    requireSeenBy(nearest, time);
     return nearest;
+  }
+
+  /// Agents see a write at once. So if one saw a revision well after a time by which another claims
+  /// it, their clocks differ, even by less than the times of segments could show.
+  private void requireSeenBy(long revision, Instant time) throws IOException {
+    Instant late = time.plus(Clocks.SAME_TIME);
+    for (Folder folder : folders) {
+      NavigableMap<Long, Instant> seen = new TreeMap<>();
+      folder.all(ObjectKind.TICK).forEach(tick -> seen.put(tick.to(), tick.time()));
+      for (ObjectName name :
+          folder.all(ObjectKind.SEGMENT).reversed().stream()
+              .filter(one -> one.from() < Math.min(revision, one.to()) && one.time().isAfter(late))
+              .limit(2)
+              .toList()) {
+        catalog
+            .findLabel(folder, name)
+            .ifPresent(label -> seen.putAll(RevisionTimes.of(label).times()));
+      }
+      Optional<Long> first =
+          seen.headMap(revision, true).entrySet().stream()
+              .filter(one -> one.getValue().isAfter(late))
+              .map(Map.Entry::getKey)
+              .findFirst();
+      if (first.isPresent()) {
+        throw new RefusedException(
+            "%s: expected one revision for %s, found that clocks disagree, or a watch was behind: one had seen %d by then, but %s saw %d only at %s"
+                .formatted(
+                    place(), time, revision, folder.told(), first.get(), seen.get(first.get())),
+            "compare them, and name a revision: fireweed diff REPO@rev:"
+                + (first.get() - 1)
+                + " REPO@rev:"
+                + revision);
+      }
+    }
   }
 
   /// {@return what the labels of a folder's segments tell, from a revision up to a time}
@@ -284,6 +412,9 @@ final class Choice {
     Route route = way.route();
     long revision = way.revision();
     List<String> losses = new ArrayList<>(splits(revision));
+    disputes.strays().stream()
+        .filter(stray -> stray.concerns(route, revision))
+        .forEach(stray -> losses.add(stray.told()));
     boolean lacksAccounts = hasOtherAccounts;
     switch (moment) {
       case Moment.Latest _ -> {
@@ -322,8 +453,13 @@ final class Choice {
     if (!(moment instanceof Moment.Latest)) {
       lines.findUncompared(line, route).ifPresent(losses::add);
     }
+    ObjectName last = route.needed().getLast();
     if (lacksAccounts) {
-      losses.add(Shortfall.toldAccounts(route));
+      boolean isSeenLater =
+          moment instanceof Moment.AtTime(Instant time)
+              && last.to() == revision
+              && last.time().isAfter(time);
+      losses.add(isSeenLater ? toldChange(route, last) : Shortfall.toldAccounts(route));
     } else {
       Nearness.findChange(catalog, route, baseAccounts)
           .ifPresent(end -> losses.add(toldChange(route, end)));
@@ -334,7 +470,9 @@ final class Choice {
   private static String toldChange(Route route, ObjectName end) {
     long before =
         route.needed().stream()
-            .filter(name -> name.timeMillis() != 0 && name.to() <= route.revision())
+            .filter(
+                name ->
+                    name.timeMillis() != 0 && name.to() <= route.revision() && !name.equals(end))
             .mapToLong(ObjectName::to)
             .max()
             .orElse(route.base().to());
@@ -392,9 +530,12 @@ final class Choice {
                   line.reached().isBefore(recently)
                       && line.ticks().allMatch(tick -> tick.time().isBefore(recently)));
     }
-    // An agent notes a revision when it is written.
+    // An agent notes a revision when it is written, but not those that it has to catch up with.
     for (Folder folder : folders) {
-      if (timesAfter(folder, revision, time).stream().anyMatch(times -> !times.times().isEmpty())) {
+      if (timesAfter(folder, revision, time).stream()
+          .anyMatch(
+              times ->
+                  times.times().containsKey(revision) || times.times().containsKey(revision + 1))) {
         return Optional.empty();
       }
     }

@@ -7,7 +7,6 @@ import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Route;
-import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
@@ -40,9 +39,6 @@ public final class PointBuilder {
   private final Progress progress;
   private final Lines lines;
 
-  /// Why ticks were left aside that speak against their own folder.
-  private final List<String> disputes = new ArrayList<>();
-
   /// @param catalog of one cluster
   public PointBuilder(Catalog catalog, PointRequest request, Scratch scratch, Progress progress)
       throws IOException {
@@ -64,33 +60,27 @@ public final class PointBuilder {
   /// {@return the way that [#build] tries first, which names alone tell}
   public static Way locate(Catalog catalog, PointRequest request) throws IOException {
     PointRequest plain = request.withoutPin(catalog);
-    Lines lines = new Lines(catalog);
-    return new Choice(catalog, lines, lines.choose(plain.moment(), plain.history()), plain.moment())
-        .way();
+    return new Choice(catalog, new Lines(catalog), plain.moment(), plain.history()).way();
   }
 
   private BuiltPoint build(int listCount) throws IOException {
-    Line line = lines.choose(request.moment(), request.history());
-    Choice choice = new Choice(catalog, lines, line, request.moment());
+    Choice choice = new Choice(catalog, lines, request.moment(), request.history());
     // Each round that fails leaves an object or a folder aside.
     while (true) {
       Way way = choice.way();
+      Line line = choice.line();
       Route route = way.route();
       try (Replay replay = new Replay(catalog.repository(), way, scratch, progress)) {
-        line.folders()
-            .forEach(folder -> TickRun.ends(folder).forEach(tick -> replay.noteTip(tick.to())));
+
         replay.run(request.shape(), progress);
         Optional<String> dissent = judge(replay);
         if (dissent.isEmpty() && request.history().isEmpty()) {
           requireDescent(line, replay);
         }
         Optional<Folder> stranger =
-            dissent.isPresent() ? Optional.empty() : findStranger(line, choice, replay);
-        if (stranger.filter(other -> other.path().equals(route.folder().path())).isPresent()) {
-          leaveTicksAside(choice, route.folder());
-        } else if (stranger.isPresent()) {
-          line = apart(line, route.folder(), stranger.get());
-          choice = new Choice(catalog, lines, line, request.moment());
+            dissent.isPresent() ? Optional.empty() : findStranger(line, replay);
+        if (stranger.isPresent()) {
+          choice.part(route.folder(), stranger.get());
         } else if (request.moment() instanceof Moment.Proven
             && replay.testimony().provenUpTo(route.revision()) < route.revision()) {
           long proven = replay.testimony().provenUpTo(route.revision());
@@ -103,13 +93,7 @@ public final class PointBuilder {
           return write(line, choice, replay, dissent);
         }
       } catch (TickRows.Foreign foreign) {
-        Folder other = way.ticks().orElseThrow().folder();
-        if (other.path().equals(route.folder().path())) {
-          leaveTicksAside(choice, other);
-        } else {
-          line = apart(line, route.folder(), other);
-          choice = new Choice(catalog, lines, line, request.moment());
-        }
+        choice.leaveForeignTicks(way);
       } catch (Unusable unusable) {
         if (listCount < MAX_LISTS && hasGivenWay(way, unusable)) {
           Catalog fresh =
@@ -117,13 +101,7 @@ public final class PointBuilder {
                   .ofCluster(catalog.clusters().stream().findFirst());
           return new PointBuilder(fresh, request, scratch, progress).build(listCount + 1);
         }
-        choice.leaveAside(route.folder(), unusable::isAbout, List.of(unusable.told()));
-        if (way.ticks().isPresent()) {
-          choice.leaveAside(
-              way.ticks().get().folder(),
-              name -> name.kind() == ObjectKind.TICK && unusable.isAbout(name),
-              List.of());
-        }
+        choice.leaveAside(way, unusable);
       }
     }
   }
@@ -141,14 +119,6 @@ public final class PointBuilder {
     return path.isPresent() && !catalog.repository().store().exists(path.get());
   }
 
-  private void leaveTicksAside(Choice choice, Folder folder) {
-    choice.leaveAside(folder, name -> name.kind() == ObjectKind.TICK, List.of());
-    disputes.add(
-        "the ticks of "
-            + folder.told()
-            + " are left out: they hold other rows than its segments or than each other, as those of a clone do");
-  }
-
   /// {@return a dissent that the request accepts}
   ///
   /// @throws Unusable for the first object after the last agreement, if it does not
@@ -159,7 +129,7 @@ public final class PointBuilder {
       return dissent.map(Map.Entry::getValue);
     }
     long agreed = replay.testimony().agreedUpTo(dissent.get().getKey() - 1);
-    throw new Unusable(
+    throw Unusable.disputed(
         route.needed().stream().filter(name -> name.to() > agreed).findFirst().orElse(route.base()),
         dissent.get().getValue());
   }
@@ -181,8 +151,7 @@ public final class PointBuilder {
   }
 
   /// Two clusters can have one row in common. The hashes that other machines took cover all keys.
-  private Optional<Folder> findStranger(Line line, Choice choice, Replay replay)
-      throws IOException {
+  private Optional<Folder> findStranger(Line line, Replay replay) throws IOException {
     Route route = replay.route();
     for (Folder other : line.folders()) {
       if (!other.path().equals(route.folder().path())
@@ -190,15 +159,7 @@ public final class PointBuilder {
         return Optional.of(other);
       }
     }
-    return choice.folders().stream()
-        .filter(
-            folder ->
-                TickRun.ends(folder).stream()
-                    .anyMatch(
-                        tick ->
-                            tick.to() <= replay.revision()
-                                && tick.contradicts(replay.tip(tick.to()))))
-        .findFirst();
+    return Optional.empty();
   }
 
   private boolean sawOtherKeys(Folder folder, long upTo, RowLedger ledger) throws IOException {
@@ -237,14 +198,6 @@ public final class PointBuilder {
         .isPresent();
   }
 
-  /// {@return the folder that was named, as a line of its own}
-  private Line apart(Line line, Folder one, Folder other) throws IOException {
-    if (request.history().isEmpty()) {
-      throw lines.contradiction(List.of(lines.lineOf(List.of(one)), lines.lineOf(List.of(other))));
-    }
-    return lines.lineOf(List.of(line.folders().getFirst()));
-  }
-
   private BuiltPoint write(Line line, Choice choice, Replay replay, Optional<String> dissent)
       throws IOException {
     Route route = replay.route();
@@ -253,7 +206,7 @@ public final class PointBuilder {
     Examination written = db.write(scratch, file);
     List<String> losses = new ArrayList<>(choice.losses(replay));
     dissent.ifPresent(losses::add);
-    losses.addAll(disputes);
+
     if (!written.isSound()
         && (request.dissent() == PointRequest.Dissent.REFUSED || written.contents().isEmpty())) {
       throw new CorruptException(

@@ -23,9 +23,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Reads one route from its base on, checking every object and link, and hears its witnesses.
@@ -39,9 +37,6 @@ final class Replay implements AutoCloseable {
   private final Way way;
   private final Route route;
   private final Optional<TickRows> ticks;
-
-  /// The revisions whose tips are asked for, and those tips once they are passed.
-  private final NavigableMap<Long, Bytes> tips = new TreeMap<>();
 
   private final Scratch scratch;
   private final UnpackedBase base;
@@ -105,16 +100,6 @@ final class Replay implements AutoCloseable {
     fetcher.begin(small);
   }
 
-  /// Has [#run] note the tip of a revision.
-  void noteTip(long revision) {
-    tips.put(revision, revision == route.base().to() ? base.label().bytes("tip") : Bytes.EMPTY);
-  }
-
-  /// {@return a tip that was noted; empty if no segment or tick on the way has that revision}
-  Bytes tip(long revision) {
-    return tips.getOrDefault(revision, Bytes.EMPTY);
-  }
-
   /// @throws Unusable if a segment is
   void run(PointRequest.Shape shape, Progress progress) throws IOException {
     ledger.addAll(tx);
@@ -140,23 +125,13 @@ final class Replay implements AutoCloseable {
           Progress.Unit.REVISIONS);
     }
     if (ticks.isPresent()) {
-      Position _ =
-          ticks
-              .get()
-              .replay(
-                  ledger::add,
-                  chain ->
-                      tips.computeIfPresent(chain.revision(), (_, _) -> chain.position().tip()));
+      Position _ = ticks.get().replay(ledger::add);
     }
   }
 
   private void read(ObjectName name, OpenObject object) throws IOException {
     requireLink(object, "link-before");
     SegmentReader reader = new SegmentReader(object, repository.keys());
-    for (Map.Entry<Long, Bytes> noted :
-        tips.subMap(name.from(), false, name.to(), true).entrySet()) {
-      tips.put(noted.getKey(), reader.readUpTo(noted.getKey(), ledger::add).tip());
-    }
     reader.finish(ledger::add);
     link = object.label().bytes("link");
     if (name.from() < route.revision() || name.to() == route.revision()) {
@@ -181,7 +156,7 @@ final class Replay implements AutoCloseable {
         testimony.hear(name, Witness.of(object.label()), ledger, object.where());
       } catch (CorruptException | NotFoundException damaged) {
         if (name.has(Witness.Verdict.DIFFERS)) {
-          throw new Unusable(
+          throw Unusable.disputed(
               reached, "a witness that differed cannot be read: " + damaged.getMessage());
         }
         damagedWitnesses.add(String.valueOf(damaged.getMessage()));
@@ -213,7 +188,7 @@ final class Replay implements AutoCloseable {
       }
     }
     if (ticks.isPresent()) {
-      Position _ = ticks.get().replay(sink, _ -> {});
+      Position _ = ticks.get().replay(sink);
     }
   }
 

@@ -28,7 +28,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /// The revisions that ticks add to a route, checked, in a local file.
 ///
@@ -96,14 +95,7 @@ public final class TickRows {
     long from = label.number("from");
     long saved = way.route().revision();
     SegmentReader reader = new SegmentReader(tick, repository.keys());
-    Position joint =
-        from < saved
-            ? reader.readUpTo(saved, _ -> {})
-            : new Position(
-                from,
-                label.bytes("link-before"),
-                label.bytes("tip-before"),
-                label.bytes("tip-puts-before"));
+    Position joint = from < saved ? reader.readUpTo(saved, _ -> {}) : Position.before(label);
     reader.finish(
         row -> {
           if (row.main() <= way.revision()) {
@@ -142,9 +134,7 @@ public final class TickRows {
   }
 
   /// Hands over the rows, and links them to the route. {@return where the chain then stands}
-  ///
-  /// @param passing hears of the chain after each revision
-  Position replay(RowSource.Sink sink, Consumer<Chain> passing) throws IOException {
+  Position replay(RowSource.Sink sink) throws IOException {
     Chain chain = new Chain(repository.keys(), way.route().revision(), before.bytes("link"));
     try (RowStream rows =
         new RowStream(Files.newInputStream(file), Files.size(file), file.toString())) {
@@ -153,7 +143,6 @@ public final class TickRows {
           throw new CorruptException(
               file + ": expected revision " + (chain.revision() + 1) + ", found none");
         }
-        passing.accept(chain);
       }
     }
     return chain.position();
@@ -171,7 +160,7 @@ public final class TickRows {
     NavigableMap<Long, Instant> times = new TreeMap<>();
     way.ticks().orElseThrow().ticks().forEach(tick -> times.put(tick.to(), tick.time()));
     Label label =
-        replay(_ -> {}, _ -> {})
+        replay(_ -> {})
             .into(
                 Label.of(
                     ObjectKind.SEGMENT,

@@ -3,6 +3,7 @@ package io.fireweed.archive.retention;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Evidence;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.object.Head;
@@ -133,8 +134,11 @@ public final class Expiry {
           "name the top of the repository, then folders: fireweed expire DIR CLUSTER/MACHINE");
     }
     for (ObjectStore.Entry plan : repository.store().list(PLANS)) {
-      if (plan.tier() == ObjectStore.Tier.ARCHIVED) {
-        continue; // No recovery can follow it.
+      // No recovery can follow an archived plan. A dry run has not removed the pins that have
+      // ended.
+      if (plan.tier() == ObjectStore.Tier.ARCHIVED
+          || new Pins(repository).hasEnded(plan.name(), now)) {
+        continue;
       }
       if (plan.sizeBytes() > MAX_PLAN_BYTES) {
         throw new RefusedException(
@@ -151,6 +155,11 @@ public final class Expiry {
             new String(in.readNBytes(MAX_PLAN_BYTES), StandardCharsets.ISO_8859_1)
                 .replace("\0", "");
         ObjectName.PATTERN.matcher(text).results().forEach(name -> planned.add(name.group()));
+      } catch (NotFoundException removed) {
+        // Any agent may remove a pin at any time.
+        if (repository.store().exists(plan.name())) {
+          throw removed;
+        }
       }
     }
   }

@@ -13,6 +13,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.archive.retention.Renewal;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.SegmentReader;
@@ -52,6 +53,10 @@ final class ModelMachine {
   Duration clockError = Duration.ZERO;
   Optional<Head> head = Optional.empty();
 
+  /// Whether it keeps a watch from one run to the next.
+  boolean isAgent;
+
+  private Optional<ModelWatch> watch = Optional.empty();
   private final ModelSite site;
   private final Repository repository;
 
@@ -76,13 +81,11 @@ final class ModelMachine {
 
   ModelMachine save(Run run) throws IOException {
     site.pass(Duration.ofSeconds(1));
-    boolean goesOn =
-        head.isPresent()
-            && !isContradicted(head.get(), path())
-            && !site.store.list(path()).isEmpty();
+    boolean goesOn = head.isPresent() && !isOwnContradicted() && !site.store.list(path()).isEmpty();
     if (run == Run.FAILING && !goesOn) {
       return this;
     }
+    watch = watch.filter(one -> goesOn && one.cluster == cluster);
     if (!goesOn) {
       begin();
     } else if (run != Run.FAILING) {
@@ -93,7 +96,37 @@ final class ModelMachine {
             .seeing(cluster.revision, cluster.index, cluster.accounts)
             .withAlarms(Alarm.Kind.SPLIT, cluster.splits);
     publish(run == Run.FAILING ? next : next.reaching(now(), now(), EVERY));
+    if (isAgent && run != Run.FAILING) {
+      watch = watch.or(() -> Optional.of(new ModelWatch(site, name, cluster, cluster.revision)));
+      watch.orElseThrow().sweep(head.orElseThrow());
+    }
     return this;
+  }
+
+  /// {@return this as an agent, after its first run}
+  ModelMachine asAgent() throws IOException {
+    isAgent = true;
+    return save();
+  }
+
+  boolean isWatching() {
+    return watch.filter(one -> one.cluster == cluster).isPresent();
+  }
+
+  /// Stores what is new as a tick, if it watches. {@return the paths of the new ticks}
+  List<String> tick() throws IOException {
+    return isWatching() ? watch.orElseThrow().tick(head.orElseThrow(), clockError) : List.of();
+  }
+
+  /// Has a clone of this machine store a tick of another cluster in the same folder.
+  List<String> tickAsTwin(ModelCluster other) throws IOException {
+    return new ModelWatch(site, name, other, head.orElseThrow().revision())
+        .tick(head.orElseThrow(), clockError);
+  }
+
+  /// Ends its watch, until its next run.
+  void kill() {
+    watch = Optional.empty();
   }
 
   void publish(Head next) {
@@ -122,6 +155,25 @@ final class ModelMachine {
     return site.now.plus(clockError);
   }
 
+  /// Of its ticks it knows those that the store lists, and compares the newest.
+  private boolean isOwnContradicted() {
+    return isContradicted(head.orElseThrow(), path())
+        || (!isWatching()
+            && site.store.names(path() + "tick-").stream()
+                .map(tick -> ObjectName.parse(tick.substring(path().length())).orElseThrow())
+                .max(ObjectName.ORDER)
+                .filter(tick -> tick.to() > head.orElseThrow().revision())
+                .filter(
+                    tick ->
+                        tick.to() > cluster.revision
+                            || (tick.to() > cluster.compactRevision
+                                && !site.tickSources
+                                    .get(path() + tick)
+                                    .at(tick.to())
+                                    .equals(cluster.at(tick.to()))))
+                .isPresent());
+  }
+
   private boolean isContradicted(Head some, String path) {
     return some.clusterId() != cluster.id
         || some.seenRevision() > cluster.revision
@@ -140,7 +192,7 @@ final class ModelMachine {
   private HistoryRecord lineage(Catalog catalog) throws IOException {
     List<String> agrees = new ArrayList<>();
     Map<String, Long> contradicts = new HashMap<>();
-    head.filter(last -> isContradicted(last, path()))
+    head.filter(_ -> isOwnContradicted())
         .ifPresent(last -> contradicts.put(last.history(), last.seenRevision()));
     for (Folder folder : catalog.folders()) {
       Optional<Head> theirs = folder.head();
@@ -191,7 +243,7 @@ final class ModelMachine {
   private void goOn(Run run) throws IOException {
     Head last = head.orElseThrow();
     long serial = last.newest().serial();
-    if (cluster.compactRevision > last.revision()) {
+    if (cluster.compactRevision > last.revision() && !isWatching()) {
       ObjectName _ =
           repository.put(
               path(),
@@ -231,11 +283,18 @@ final class ModelMachine {
     while (chain.revision() < cluster.revision) {
       assertThat(chain.extend(cluster, row -> row.writeTo(rows))).isTrue();
     }
+    RevisionTimes times =
+        isWatching()
+            ? watch.orElseThrow().catchUp(head.orElseThrow(), clockError)
+            : RevisionTimes.NONE;
     store(
         chain
             .position()
             .into(
-                Label.of(ObjectKind.SEGMENT, before.revision(), cluster.revision, serial, now())
+                times
+                    .into(
+                        Label.of(
+                            ObjectKind.SEGMENT, before.revision(), cluster.revision, serial, now()))
                     .with("link-before", before.link()))
             .with("accounts", head.orElseThrow().accounts())
             .with("accounts-seen", cluster.accounts)

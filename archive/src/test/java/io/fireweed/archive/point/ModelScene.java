@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,11 @@ abstract class ModelScene {
   @BeforeEach
   void beginInTheClear() throws IOException {
     begin(Secrecy.PLAIN);
+  }
+
+  @AfterEach
+  void end() throws IOException {
+    site.close();
   }
 
   void begin(Secrecy secrecy) throws IOException {
@@ -48,7 +54,7 @@ abstract class ModelScene {
 
   static void requireWhole(Answer answer, long revision) {
     assertThat(point(answer).losses()).isEmpty();
-    assertThat(point(answer).route().revision()).isEqualTo(revision);
+    assertThat(point(answer).revision()).isEqualTo(revision);
   }
 
   static Answer.Point point(Answer answer) {

@@ -1,5 +1,7 @@
 package io.fireweed.archive.point;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
@@ -10,13 +12,16 @@ import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.retention.Expiry;
 import io.fireweed.archive.retention.Keep;
+import io.fireweed.archive.tick.Journal;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +34,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /// A repository with the true time and the truth about its folders, and the operator's commands.
-final class ModelSite {
+final class ModelSite implements AutoCloseable {
   private static final Duration MAX_AGE = Duration.ofMinutes(2);
   private static final Keys.Pair PAIR = Keys.newPair();
   private static final String LINK_KEY = Keys.newLinkKey();
@@ -50,7 +55,15 @@ final class ModelSite {
     record Failed(String told) implements Answer {}
 
     /// With 0, or with 3 if there are losses.
-    record Point(Line line, Route route, List<String> losses) implements Answer {}
+    record Point(Line line, Way way, List<String> losses) implements Answer {
+      Route route() {
+        return way.route();
+      }
+
+      long revision() {
+        return way.revision();
+      }
+    }
   }
 
   Instant now = Instant.parse("2026-12-01T00:00:00Z");
@@ -66,6 +79,14 @@ final class ModelSite {
 
   /// By object: the users and roles that its label stands for.
   final Map<ObjectName, String> savedAccounts = new HashMap<>();
+
+  /// By its path, the cluster that a tick was written from.
+  final Map<String, ModelCluster> tickSources = new HashMap<>();
+
+  /// By folder, when its agent saw revisions.
+  final Map<String, List<Map.Entry<Long, Instant>>> sightings = new HashMap<>();
+
+  final List<Journal> journals = new ArrayList<>();
 
   private final Repository reading;
   private long counter = 1;
@@ -181,13 +202,12 @@ final class ModelSite {
   Answer restore(Moment moment, Optional<String> history) throws IOException {
     Catalog catalog = catalog();
     try {
-      Lines lines = new Lines(catalog);
-      Line line = lines.choose(moment, history);
-      Choice choice = new Choice(catalog, lines, line, moment);
+      Choice choice = new Choice(catalog, new Lines(catalog), moment, history);
       while (true) {
         Way way = choice.way();
         Route route = way.route();
         try {
+          readTicks(way);
           read(route);
           String accounts = savedAccounts.get(route.base());
           boolean differ =
@@ -195,9 +215,11 @@ final class ModelSite {
                   .filter(name -> name.to() <= route.revision())
                   .limit(1)
                   .anyMatch(name -> !accounts.equals(savedAccounts.get(name)));
-          return new Answer.Point(line, route, choice.losses(way, accounts, differ));
+          return new Answer.Point(choice.line(), way, choice.losses(way, accounts, differ));
+        } catch (TickRows.Foreign foreign) {
+          choice.leaveForeignTicks(way);
         } catch (Unusable unusable) {
-          choice.leaveAside(route.folder(), unusable::isAbout, List.of(unusable.told()));
+          choice.leaveAside(way, unusable);
         }
       }
     } catch (RefusedException refused) {
@@ -205,6 +227,35 @@ final class ModelSite {
     } catch (CorruptException | NotFoundException failed) {
       return new Answer.Failed(failed.getMessage());
     }
+  }
+
+  /// {@return the cluster that wrote the last revision of a way}
+  ModelCluster sourceOf(Way way) {
+    return way.ticks()
+        .map(run -> tickSources.get(run.folder().path() + run.last()))
+        .orElse(sources.get(way.route().folder().path()));
+  }
+
+  /// Holds the route and the rows that ticks add to what one cluster wrote: no gap, and no splice.
+  private void readTicks(Way way) throws IOException {
+    if (way.ticks().isEmpty()) {
+      return;
+    }
+    List<Bytes> found = new ArrayList<>();
+    try (Scratch files = new Scratch(scratch)) {
+      Position _ =
+          TickRows.find(reading, way, files)
+              .orElseThrow()
+              .replay(row -> found.add(Bytes.of(row.value())));
+    }
+    long saved = way.route().revision();
+    List<Bytes> written = new ArrayList<>();
+    for (long revision = saved + 1; revision <= way.revision(); revision++) {
+      sourceOf(way).read(revision, row -> written.add(Bytes.of(row.value())));
+    }
+    assertThat(found).isEqualTo(written);
+    assertThat(sourceOf(way).at(saved))
+        .isEqualTo(sources.get(way.route().folder().path()).at(saved));
   }
 
   private void read(Route route) throws IOException {
@@ -220,8 +271,8 @@ final class ModelSite {
   /// {@return the cluster that is made from a point, with the record of that}
   ModelCluster restored(Answer.Point point, long bump) throws IOException {
     Folder folder = point.route().folder();
-    long revision = point.route().revision();
-    ModelCluster made = sources.get(folder.path()).restored(fresh(), revision, revision + bump);
+    long revision = point.revision();
+    ModelCluster made = sourceOf(point.way()).restored(fresh(), revision, revision + bump);
     List<String> saw = catalog().folders().stream().map(Folder::id).toList();
     ObjectName _ =
         writing.put(
@@ -237,5 +288,12 @@ final class ModelSite {
                     made.tip(writing.keys(), revision))
                 .label(fresh()));
     return made;
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (Journal journal : journals) {
+      journal.discard();
+    }
   }
 }

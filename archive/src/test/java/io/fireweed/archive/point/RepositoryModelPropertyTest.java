@@ -2,7 +2,9 @@ package io.fireweed.archive.point;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Overview;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -22,16 +24,20 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Machines, clones, wipes, restores, wrong clocks, expiry and lost files, against three promises:
+/// Timers and agents, clones, wipes, restores, wrong clocks, expiry, lost files and late ticks,
+/// against three promises:
 ///
 /// 1. No point is the state of another line, or of a later time than the names allow.
 /// 2. Neither expiry nor a loss turns a refusal into another line's answer, or clears its alarm,
@@ -48,7 +54,8 @@ class RepositoryModelPropertyTest {
     WIPES,
     CLOCKS,
     LOSSES,
-    FAILURES
+    FAILURES,
+    TICKS
   }
 
   @TempDir Path folder;
@@ -60,7 +67,7 @@ class RepositoryModelPropertyTest {
         random -> {
           Path scratch = Files.createTempDirectory(folder, "seed");
           Story story = new Story(random, scratch);
-          try {
+          try (ModelSite _ = story.site) {
             story.tell();
           } catch (AssertionError | RuntimeException failure) {
             throw new AssertionError(failure + "\n" + story, failure);
@@ -74,6 +81,11 @@ class RepositoryModelPropertyTest {
     private final ModelSite site;
     private final Set<Trouble> troubles = EnumSet.noneOf(Trouble.class);
     private final boolean renews;
+    private final boolean hasAgents;
+
+    /// Ticks that are on their way to the store.
+    private final SequencedMap<String, Bytes> delayed = new LinkedHashMap<>();
+
     private final List<ModelMachine> machines = new ArrayList<>();
     private final List<Moment.AtTime> times = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
@@ -86,13 +98,18 @@ class RepositoryModelPropertyTest {
         Stream.of(Trouble.values()).filter(_ -> oneIn(2)).forEach(troubles::add);
       }
       this.renews = oneIn(4);
+      this.hasAgents = !oneIn(3);
     }
 
     void tell() throws IOException {
       join(site.write(new ModelCluster(1), random.nextInt(3)));
       for (int left = random.nextInt(MAX_STEPS / 3, MAX_STEPS + 1); left > 0; left--) {
         site.pass(Duration.ofSeconds(pick(List.of(1, 1, 1, 20, 20, 90, 4_000, 90_000))));
-        act(pick(machines));
+        if (hasAgents && oneIn(3)) {
+          actAsAgent(pick(machines));
+        } else {
+          act(pick(machines));
+        }
         times.add(site.mark());
         if (judgedChangeCount != site.store.changeCount) {
           judgedChangeCount = site.store.changeCount;
@@ -129,6 +146,68 @@ class RepositoryModelPropertyTest {
       }
     }
 
+    /// Whichever machine ticks has taken over; two at once are one right after the other.
+    private void actAsAgent(ModelMachine machine) throws IOException {
+      if (!machine.isWatching()) {
+        save(machine, Run.USUAL);
+      }
+      for (int left = 1 + random.nextInt(3); left > 0; left--) {
+        site.write(machine.cluster, 1 + random.nextInt(2));
+        ModelMachine other = pick(machines);
+        if (oneIn(4) && other.cluster == machine.cluster) {
+          // So that a segment ends inside the next tick.
+          save(other, Run.USUAL);
+          site.write(machine.cluster, 1);
+        }
+        tick(machine);
+      }
+      if (oneIn(3)) {
+        log.add(machine.name + " is killed");
+        machine.kill();
+      }
+    }
+
+    private void tick(ModelMachine machine) throws IOException {
+      List<String> paths = machine.tick();
+      log.add(site.now + ": " + paths);
+      if (troubles.isEmpty() && !paths.isEmpty()) {
+        requireSound(machine);
+      }
+      if (troubles.contains(Trouble.TICKS) && oneIn(4)) {
+        for (String path : paths) {
+          log.add("that is late");
+          delayed.put(path, site.store.content(path));
+          site.store.delete(path);
+        }
+      }
+      site.pass(Duration.ofSeconds(1));
+    }
+
+    private void requireSound(ModelMachine machine) throws IOException {
+      assertThat(site.monitor().problems()).as("the monitor, over sound backups").isEmpty();
+      assertThat(site.latest())
+          .isInstanceOfSatisfying(
+              Answer.Point.class,
+              point ->
+                  assertThat(state(point)).isEqualTo(machine.cluster.at(machine.cluster.revision)));
+    }
+
+    private void spoilTicks(ModelMachine machine) throws IOException {
+      List<String> all = site.store.names("/tick-");
+      if (!delayed.isEmpty() && oneIn(2)) {
+        Map.Entry<String, Bytes> late =
+            oneIn(2) ? delayed.pollFirstEntry() : delayed.pollLastEntry();
+        log.add("now arrives " + late.getKey());
+        site.store.put(late.getKey(), late.getValue());
+      } else if (machine.isWatching() && troubles.contains(Trouble.CLONES) && oneIn(2)) {
+        log.add(
+            "a twin stores "
+                + machine.tickAsTwin(site.write(machine.cluster.cloned(), 1 + random.nextInt(3))));
+      } else if (!all.isEmpty()) {
+        lose(List.of(pick(all)));
+      }
+    }
+
     private void trouble(Trouble trouble, ModelMachine machine) throws IOException {
       ModelCluster cluster = machine.cluster;
       log.add(trouble + " at " + machine.name);
@@ -147,6 +226,7 @@ class RepositoryModelPropertyTest {
           save(machine, Run.USUAL);
         }
         case LOSSES -> lose(someNames());
+        case TICKS -> spoilTicks(machine);
         case FAILURES -> {
           if (oneIn(3)) {
             cluster.splits = cluster.splits.isEmpty() ? List.of("two leaders") : List.of();
@@ -170,7 +250,11 @@ class RepositoryModelPropertyTest {
       for (ModelMachine one : oneIn(2) ? List.of(machine, clone) : List.of(clone, machine)) {
         site.write(one.cluster, random.nextInt(one == clone ? 5 : 3));
         site.pass(Duration.ofSeconds(oneIn(3) ? 90 : 0));
-        save(one, Run.USUAL);
+        if (one.isWatching() && oneIn(2)) {
+          tick(one);
+        } else {
+          save(one, Run.USUAL);
+        }
       }
       if (oneIn(2)) {
         leave(machine);
@@ -185,6 +269,7 @@ class RepositoryModelPropertyTest {
     private void join(ModelCluster cluster) throws IOException {
       if (machines.size() < MAX_MACHINES) {
         machines.add(site.machine("m" + site.fresh(), cluster));
+        machines.getLast().isAgent = hasAgents && !oneIn(5);
         save(machines.getLast(), Run.USUAL);
       }
     }
@@ -215,14 +300,7 @@ class RepositoryModelPropertyTest {
         machine.renew();
       }
       if (troubles.isEmpty()) {
-        assertThat(site.monitor().problems()).as("the monitor, over sound backups").isEmpty();
-
-        assertThat(site.latest())
-            .isInstanceOfSatisfying(
-                Answer.Point.class,
-                point ->
-                    assertThat(state(point))
-                        .isEqualTo(machine.cluster.at(machine.cluster.revision)));
+        requireSound(machine);
       }
       if (run != Run.FAILING
           && !troubles.contains(Trouble.CLOCKS)
@@ -250,8 +328,7 @@ class RepositoryModelPropertyTest {
       String history = pick(machines).history();
       if (site.restore(oneIn(2) ? new Moment.Latest() : someRevision(), Optional.of(history))
           instanceof Answer.Point point) {
-        log.add(
-            "restore of " + point.route().revision() + " from " + point.route().folder().path());
+        log.add("restore of " + point.revision() + " from " + point.route().folder().path());
         ModelCluster made = site.restored(point, oneIn(2) ? 0 : 1_000);
         machines.forEach(machine -> machine.cluster = made);
         site.pass(Duration.ofSeconds(10));
@@ -262,17 +339,20 @@ class RepositoryModelPropertyTest {
     private void expire() throws IOException {
       log.add(site.now + ": expire");
       boolean wasRefused = site.latest() instanceof Answer.Refused;
-      boolean wasAlarm = site.monitor().lines().size() > 1;
+      boolean wasAlarm = isAlarm();
       boolean wasOfLoss = isRefusedFor("what would show it");
       site.expire(1 + random.nextInt(2), oneIn(3) ? change -> change : Expiry.Change::atOnce);
       if (!wasOfLoss && !troubles.contains(Trouble.CLOCKS)) {
         assertThat(site.latest() instanceof Answer.Refused)
             .as("a refusal, after expiry")
             .isEqualTo(wasRefused);
-        assertThat(site.monitor().lines().size() > 1)
-            .as("an alarm, after expiry")
-            .isEqualTo(wasAlarm);
+        assertThat(isAlarm()).as("an alarm, after expiry").isEqualTo(wasAlarm);
       }
+    }
+
+    private boolean isAlarm() throws IOException {
+      return site.monitor().problems().stream()
+          .anyMatch(text -> text.startsWith(Overview.SEVERAL_HISTORIES));
     }
 
     private List<String> someNames() {
@@ -310,6 +390,7 @@ class RepositoryModelPropertyTest {
       Answer latest = site.latest();
       if (latest instanceof Answer.Point point) {
         site.saved.keySet().forEach(other -> requireNoRival(point, other));
+        requireNoRivalTicks(point);
       }
       if (site.points().problems().isEmpty()) {
         assertThat(isWhole(latest))
@@ -319,10 +400,27 @@ class RepositoryModelPropertyTest {
       // Without an identity, no list shows that rows differ.
       if (site.writing.keys().hasRecipient()
           && site.monitor().problems().isEmpty()
-          && !(latest instanceof Answer.Refused)) {
+          && !(latest instanceof Answer.Refused)
+          && !told(latest).contains("have other rows")) {
         assertThat(isWhole(latest))
             .as("the monitor is content, and a restore gives %s", told(latest))
             .isTrue();
+      }
+    }
+
+    /// Fails if a tick at the end of a folder of its line wrote something else than a whole point.
+    private void requireNoRivalTicks(Answer.Point point) {
+      for (Folder other : isWhole(point) ? point.line().folders() : List.<Folder>of()) {
+        for (ObjectName tick : other.online().all(ObjectKind.TICK)) {
+          long shared = Math.min(tick.to(), point.revision());
+          if (tick.to() > site.saved.get(other.path()).getLast().to()
+              && other.sizeBytes(List.of(tick)) > 0
+              && shared > Math.max(tick.from(), point.route().base().to())) {
+            assertThat(site.sourceOf(point.way()).at(shared))
+                .as("%s is given, although %s has something else", told(point), tick)
+                .isEqualTo(site.tickSources.get(other.path() + tick).at(shared));
+          }
+        }
       }
     }
 
@@ -397,6 +495,7 @@ class RepositoryModelPropertyTest {
         return;
       }
       String own = point.route().folder().path();
+      requireNoRivalTicks(point);
       long revision = point.route().revision();
       long named = site.saved.get(machine.path()).getLast().to();
       boolean isAncestor =
@@ -415,8 +514,8 @@ class RepositoryModelPropertyTest {
     }
 
     /// {@return whether a lower revision was read well after all that dates the point to a time}
-    private static boolean isRefuted(Answer.Point point, Instant time) {
-      long revision = point.route().revision();
+    private boolean isRefuted(Answer.Point point, Instant time) {
+      long revision = point.revision();
       List<Head> heads =
           point.line().folders().stream().flatMap(one -> one.head().stream()).toList();
       Instant lower =
@@ -429,15 +528,20 @@ class RepositoryModelPropertyTest {
                   heads.stream().filter(head -> head.revision() < revision).map(Head::reached))
               .max(Comparator.naturalOrder())
               .orElse(Instant.EPOCH);
-      return Stream.concat(
+      return Stream.of(
               point.line().data().filter(name -> name.to() >= revision).map(ObjectName::time),
-              heads.stream().filter(head -> head.revision() >= revision).map(Head::written))
+              heads.stream().filter(head -> head.revision() >= revision).map(Head::written),
+              point.line().folders().stream()
+                  .flatMap(one -> site.sightings.getOrDefault(one.path(), List.of()).stream())
+                  .filter(seen -> seen.getKey() >= revision)
+                  .map(Map.Entry::getValue))
+          .flatMap(some -> some)
           .filter(seen -> !seen.isAfter(time))
           .allMatch(seen -> seen.plusSeconds(60).isBefore(lower));
     }
 
     private ModelCluster.Write state(Answer.Point point) {
-      return site.sources.get(point.route().folder().path()).at(point.route().revision());
+      return site.sourceOf(point.way()).at(point.revision());
     }
 
     private static boolean isWhole(Answer answer) {
@@ -447,7 +551,7 @@ class RepositoryModelPropertyTest {
     private static String told(Answer answer) {
       return answer instanceof Answer.Point point
           ? "revision "
-              + point.route().revision()
+              + point.revision()
               + " of "
               + point.route().folder().path()
               + " "

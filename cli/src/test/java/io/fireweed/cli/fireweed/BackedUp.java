@@ -54,7 +54,7 @@ final class BackedUp {
   Optional<Keep> keep = Optional.empty();
 
   /// That of the last run; the next is 30 seconds later.
-  Instant now = Instant.now().minus(Duration.ofHours(1)).truncatedTo(ChronoUnit.SECONDS);
+  volatile Instant now = Instant.now().minus(Duration.ofHours(1)).truncatedTo(ChronoUnit.SECONDS);
 
   BackedUp(Path root) {
     this.root = root;

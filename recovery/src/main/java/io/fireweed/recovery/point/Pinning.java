@@ -1,13 +1,13 @@
 package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Pin;
 import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.point.BuiltPoint;
@@ -39,6 +39,9 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
 
   /// How much later than planned an agent's next segment may come.
   private static final Duration SLACK = Duration.ofSeconds(15);
+
+  /// A restore was only a rehearsal if the backups of its history went on for so long.
+  private static final Duration REHEARSAL = Duration.ofMinutes(1);
 
   /// What to pin.
   ///
@@ -135,6 +138,7 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
             .orElseThrow()
             .folder()
             .head()
+            .filter(head -> head.revision() < way.revision())
             .map(
                 head ->
                     Collections.min(
@@ -165,9 +169,15 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
 
   private static void requireFoldable(Catalog catalog, Way way) throws IOException {
     Keys keys = catalog.repository().keys();
+    Folder folder = way.route().folder();
+    // A history that grows after its restore would contradict the new cluster.
     boolean isEnded =
-        new Lines(catalog).isReplaced(way.route().folder())
-            || !way.route().folder().all(ObjectKind.RESTORE).isEmpty();
+        new Lines(catalog).isReplaced(folder)
+            || catalog.restores().entrySet().stream()
+                .anyMatch(
+                    restore ->
+                        restore.getValue().saw().contains(folder.id())
+                            && restore.getKey().time().plus(REHEARSAL).isAfter(folder.reached()));
     if (isEnded
         || (way.route().base().isEncrypted() && !(keys.hasIdentity() && keys.hasRecipient()))) {
       throw new RefusedException(

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.point.Audit;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.host.Progress;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// What a whole repository is worth.
 ///
@@ -76,9 +78,17 @@ public record RepositoryAudit(
   private static List<List<String>> conflicts(Catalog catalog) throws IOException {
     List<List<String>> conflicts = new ArrayList<>();
     for (String cluster : catalog.clusters()) {
-      List<Line> lines = new Lines(catalog.ofCluster(Optional.of(cluster))).current();
+      Catalog own = catalog.ofCluster(Optional.of(cluster));
+      List<Line> lines = new Lines(own).current();
       if (lines.size() > 1) {
         conflicts.add(lines.stream().map(Line::id).toList());
+      }
+      for (Line line : lines) {
+        new TickDisputes(own, line)
+            .strangersAt(line.lastRevision()).stream()
+                .map(pair -> Stream.of(pair.one().id(), pair.other().id()).sorted().toList())
+                .distinct()
+                .forEach(conflicts::add);
       }
     }
     return conflicts;

@@ -1,0 +1,214 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Tips;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Where the ticks of a line hold other rows than its segments, or than each other. Restores and
+/// monitoring both ask here, so that they cannot differ.
+///
+/// Two rows of objects are compared at the highest revision that both hold. Where these keys do not
+/// open them, names and heads may still tell. A tick that cannot be read disputes nothing.
+public final class TickDisputes {
+  /// Of the runs of ticks in a folder, the newest are looked at: older ones lie in holes.
+  private static final int MAX_RUNS = 4;
+
+  private final Catalog catalog;
+  private final List<Stray> strays = new ArrayList<>();
+  private final List<Strangers> strangers = new ArrayList<>();
+  private final Map<String, Optional<Position>> positions = new HashMap<>();
+
+  /// Ticks that their own folder speaks against, as those of a machine's clone.
+  public record Stray(TickRun run, long revision) {
+    /// {@return whether a point may lack what they hold, or have it in place of the right rows}
+    public boolean concerns(Route route, long point) {
+      return point > run.from() && run.last().to() >= route.base().to();
+    }
+
+    public String told() {
+      return "ticks of %s are left out: its segments or its other ticks have other rows at revision %d, as those of a clone do"
+          .formatted(run.folder().told(), revision);
+    }
+  }
+
+  /// Two folders whose ticks show that they went on with different clusters.
+  ///
+  /// @param revision which wrote different rows
+  /// @param points those that may differ
+  public record Strangers(Folder one, Folder other, long revision, Span points) {
+    public boolean has(Folder folder) {
+      return one.isSameAs(folder) || other.isSameAs(folder);
+    }
+
+    public String told() {
+      return "the histories %s and %s have other rows at revision %d, which ticks of %s hold"
+          .formatted(Bytes.ofUtf8(one.id()), Bytes.ofUtf8(other.id()), revision, one.told());
+    }
+  }
+
+  public TickDisputes(Catalog catalog, Line line) throws IOException {
+    this.catalog = catalog;
+    List<TickRun> trusted = new ArrayList<>();
+    for (Folder folder : line.folders()) {
+      trusted.addAll(withoutStrays(TickRun.newest(folder, MAX_RUNS)));
+    }
+    for (int i = 0; i < trusted.size(); i++) {
+      TickRun run = trusted.get(i);
+      for (Folder other : line.folders()) {
+        if (!other.isSameAs(run.folder())) {
+          findDifference(run, other)
+              .ifPresent(at -> strangers.add(new Strangers(run.folder(), other, at, doubted(run))));
+        }
+      }
+      for (TickRun other : trusted.subList(0, i)) {
+        if (!other.folder().isSameAs(run.folder())) {
+          Span both =
+              new Span(
+                  Math.min(doubted(run).first(), doubted(other).first()),
+                  Math.min(doubted(run).last(), doubted(other).last()));
+          findDifference(run, other)
+              .ifPresent(
+                  at -> strangers.add(new Strangers(run.folder(), other.folder(), at, both)));
+        }
+      }
+    }
+  }
+
+  public List<Stray> strays() {
+    return List.copyOf(strays);
+  }
+
+  /// {@return the pairs of folders that may have different keys at a revision}
+  public List<Strangers> strangersAt(long revision) {
+    return strangers.stream().filter(pair -> pair.points().contains(revision)).toList();
+  }
+
+  /// {@return the objects of a folder with which the ticks at the end of another are compared}
+  static List<ObjectName> evidence(Folder ticking, Folder folder) {
+    return TickRun.newest(ticking, MAX_RUNS).stream()
+        .filter(
+            run -> run.last().to() > ticking.savedRevision() && meeting(run, folder) >= run.from())
+        .flatMap(run -> folder.holders(meeting(run, folder)).stream().limit(1))
+        .toList();
+  }
+
+  /// Segments decide between two runs of one folder. Where they do not, neither counts.
+  private List<TickRun> withoutStrays(List<TickRun> runs) throws IOException {
+    List<TickRun> fitting = new ArrayList<>();
+    for (TickRun run : runs) {
+      findDifference(run, run.folder())
+          .ifPresentOrElse(at -> strays.add(new Stray(run, at)), () -> fitting.add(run));
+    }
+    List<TickRun> trusted = new ArrayList<>(fitting);
+    for (TickRun run : fitting) {
+      for (TickRun other : fitting) {
+        Optional<Long> at = run.equals(other) ? Optional.empty() : findDifference(run, other);
+        if (at.isPresent() && trusted.remove(run)) {
+          strays.add(new Stray(run, at.get()));
+        }
+      }
+    }
+    return trusted;
+  }
+
+  /// {@return the points on which a run has a say} One in a hole has none on what came after it.
+  private static Span doubted(TickRun run) {
+    long saved = run.folder().savedRevision();
+    return new Span(
+        Math.min(run.from(), saved) + 1,
+        run.last().to() > saved ? Long.MAX_VALUE : run.last().to());
+  }
+
+  /// {@return a revision at which a run differs from the bases and segments of a folder}
+  private Optional<Long> findDifference(TickRun run, Folder folder) throws IOException {
+    Tips known = folder.head().map(Head::tips).orElse(Tips.NONE);
+    for (ObjectName tick : run.ticks()) {
+      if (known.find(tick.to()).filter(tick::contradicts).isPresent()) {
+        return Optional.of(tick.to());
+      }
+    }
+    long revision = meeting(run, folder);
+    if (revision < run.from()
+        || (revision == run.last().to() && known.find(revision).isPresent())) {
+      return Optional.empty();
+    }
+    Optional<Position> saved =
+        folder.findHeadAt(revision).map(Head::position).filter(head -> !head.tip().isEmpty());
+    if (saved.isEmpty() && !folder.holders(revision).isEmpty()) {
+      saved = findPosition(folder, folder.holders(revision).getFirst(), revision);
+    }
+    return findDifference(run, revision, saved);
+  }
+
+  /// {@return the highest revision up to the end of a run that a folder has saved; or 0}
+  private static long meeting(TickRun run, Folder folder) {
+    long end = run.last().to();
+    return !folder.holders(end).isEmpty()
+        ? end
+        : Stream.concat(
+                folder.data().stream().map(ObjectName::to),
+                folder.head().map(Head::revision).stream())
+            .filter(revision -> revision <= end)
+            .max(Comparator.naturalOrder())
+            .orElse(0L);
+  }
+
+  private Optional<Long> findDifference(TickRun run, TickRun other) throws IOException {
+    Map<Long, Bytes> named = new HashMap<>();
+    other.ticks().forEach(tick -> named.put(tick.to(), tick.tip()));
+    for (ObjectName tick : run.ticks()) {
+      if (tick.contradicts(named.getOrDefault(tick.to(), Bytes.EMPTY))) {
+        return Optional.of(tick.to());
+      }
+    }
+    long revision = Math.min(run.last().to(), other.last().to());
+    return revision < Math.max(run.from(), other.from())
+        ? Optional.empty()
+        : findDifference(run, revision, findPosition(other, revision));
+  }
+
+  private Optional<Long> findDifference(TickRun run, long revision, Optional<Position> other)
+      throws IOException {
+    return other.isEmpty()
+        ? Optional.empty()
+        : findPosition(run, revision)
+            .flatMap(other.get()::hasRowsOf)
+            .filter(isSame -> !isSame)
+            .map(_ -> revision);
+  }
+
+  private Optional<Position> findPosition(TickRun run, long revision) throws IOException {
+    return findPosition(
+        run.folder(),
+        run.ticks().stream().filter(tick -> tick.to() >= revision).findFirst().orElseThrow(),
+        revision);
+  }
+
+  private Optional<Position> findPosition(Folder folder, ObjectName name, long revision)
+      throws IOException {
+    String key = folder.path() + name + revision;
+    Optional<Position> position = positions.getOrDefault(key, Optional.empty());
+    if (!positions.containsKey(key) && catalog.canOpen(name)) {
+      try {
+        position = Optional.of(catalog.position(folder, name, revision));
+      } catch (CorruptException | NotFoundException | RefusedException unread) {
+        // Whoever needs its rows finds that out.
+      }
+      positions.put(key, position);
+    }
+    return position;
+  }
+}

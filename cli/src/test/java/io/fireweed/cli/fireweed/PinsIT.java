@@ -1,0 +1,142 @@
+package io.fireweed.cli.fireweed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.cli.fireweed.BackedUp.Due;
+import io.fireweed.fixtures.GateCases;
+import io.fireweed.fixtures.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `fireweed pin`, and what retention makes of a pin.
+class PinsIT extends TickScene {
+  private FireweedRun expire(String... more) {
+    return repo.run(
+            "expire",
+            "",
+            Stream.concat(Stream.of("--keep-last=1", "--now"), Stream.of(more)).toArray())
+        .requireExit(0);
+  }
+
+  /// Goes on to a chain that has none of the revisions so far.
+  private void startChain(RecordedCluster etcd) throws IOException {
+    repo.save(etcd.write(2), "a");
+    repo.save(etcd.compact(etcd.revision()), "a", Due.BASE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @GateCases(1)
+  void aPinKeepsItsChainUntilItIsRemoved(boolean isEncrypted) throws IOException {
+    encryptIf(isEncrypted);
+    RecordedCluster etcd = only("etcd").write(2);
+    String history = repo.save(etcd, "a");
+    repo.save(etcd.write(2), "a");
+    repo.run("pin", "rev:4", "--name=before").requireExit(0);
+
+    startChain(etcd);
+    startChain(etcd);
+    expire("--confirm");
+    assertThat(repo.files("base-")).hasSize(2);
+    etcd.requireShown(repo.ls("pin:before").requireExit(0), 4);
+    assertThat(monitor().requireExit(0).out()).contains("before: revision 4");
+    repo.run("expire", "", "--history=" + history, "--confirm").requireExit(4);
+
+    repo.run("pin", "", "--remove=before").requireExit(0);
+    expire("--confirm");
+    repo.ls("pin:before").requireExit(5);
+    repo.ls("rev:4").requireExit(5);
+    requireSound(etcd);
+  }
+
+  @Test
+  @Slow
+  void anEndedPinGoesAsTheDryRunSays() throws IOException {
+    RecordedCluster etcd = only("etcd").write(2);
+    repo.save(etcd, "a");
+    repo.run("pin", "latest", "--name=brief", "--for=1ms").requireExit(0);
+    startChain(etcd);
+    String told = expire().out();
+    assertThat(repo.files("pin-")).hasSize(1);
+    FireweedRun done = expire("--confirm");
+    assertThat(done.err()).contains("the pin brief has ended");
+    assertThat(done.out())
+        .isEqualTo(told.replace("would delete", "deleted").replace("would mark", "marked"));
+    assertThat(repo.files("pin-")).isEmpty();
+    assertThat(repo.files("base-")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {5, 6})
+  @Slow
+  void aPointInTheTicksOfADeadAgentBecomesASegment(long revision) throws IOException {
+    RecordedCluster etcd = only("etcd").write(2);
+    agent(etcd, "a").write(1, 2).close();
+    repo.run("pin", "rev:" + revision, "--name=last").requireExit(0);
+    assertThat(repo.files("pin-").getFirst())
+        .content()
+        .contains("segment-")
+        .doesNotContain("tick-");
+    requireSound(etcd);
+
+    // Its machine comes back, and saves the same revisions again.
+    startChain(etcd);
+    startChain(etcd);
+    expire("--confirm");
+    assertThat(repo.files("tick-")).isEmpty();
+    etcd.requireShown(repo.ls("pin:last").requireExit(0), revision);
+    requireSound(etcd);
+  }
+
+  @Test
+  @Slow
+  void encryptedTicksBecomeASegmentOnlyWithTheRecipients() throws IOException {
+    Keys.Pair pair = Keys.newPair();
+    repo.encrypted(pair);
+    RecordedCluster etcd = only("etcd").write(2);
+    agent(etcd, "a").write(1).close();
+    assertThat(repo.run("pin", "latest", "--name=last").requireExit(4).err())
+        .contains("only in ticks", "@rev:3");
+    Path settings =
+        Files.writeString(
+            folder.resolve("fireweed.yaml"),
+            """
+            repository: %s
+            cluster: {name: prod, endpoints: "%s"}
+            backup: {work-dir: work}
+            encryption: {recipients: %s, identity-file: %s}
+            """
+                .formatted(repo.root, plan.endpoints(), pair.recipient(), repo.kit));
+    repo.run("pin", "rev:4", "--name=last", "-c", settings).requireExit(0);
+    Files.delete(tick("a", 4));
+    etcd.requireShown(repo.ls("pin:last").requireExit(0), 4);
+  }
+
+  @Test
+  @Slow
+  void ticksOfALineThatWasRestoredBecomeNoSegment() throws IOException {
+    RecordedCluster old = only("old").write(2);
+    repo.save(old, "b");
+    TickingMachine a = agent(old, "a");
+    repo.save(old.write(1), "b");
+    a.step().write(1).close();
+    repo.restore("latest", plan, folder.resolve("new"), "--bump=1000").requireExit(0);
+    // The record lies with the route of the restore, which need not be that of the pin.
+    Path record = repo.files("restore-").getFirst();
+    String other = record.toString().contains("/prod/a/") ? "b" : "a";
+    Files.move(
+        record,
+        repo.files("/" + other + "/.*/history-").getFirst().resolveSibling(record.getFileName()));
+    assertThat(repo.run("pin", "latest", "--name=last").requireExit(4).err())
+        .contains("of a history that was restored");
+    RecordedCluster next = only("new");
+    repo.save(next, "a");
+    requireSound(next);
+  }
+}
