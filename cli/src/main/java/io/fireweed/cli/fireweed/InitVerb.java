@@ -27,8 +27,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// `fireweed init`.
@@ -41,7 +42,8 @@ final class InitVerb {
       Tries to write, read, list and delete in REPO, makes it a repository, and prints the recovery
       kit: what to keep elsewhere so that a restore needs nothing from the dead cluster. REPO is a
       directory, s3://bucket/prefix, azblob://container/prefix or rclone:remote:path. Without REPO,
-      or with -c, the configuration gives place, credentials and keys.
+      or with -c, the configuration gives place, credentials and keys. Without REPO, both of its
+      repositories: are tried and made, with one kit.
 
       With --encrypt the kit holds the only copy of a new secret key, and is an identity file for
       age. A repository that exists stays as it is; if it has other keys, the exit code is 4.
@@ -51,6 +53,8 @@ final class InitVerb {
   private static final String OUTPUT = "output";
   private static final String RECIPIENT = "recipient";
   private static final String WRITE_CONFIG = "write-config";
+
+  private record Place(Repository repository, boolean isNew) {}
 
   private InitVerb() {}
 
@@ -89,43 +93,81 @@ final class InitVerb {
         settings.filter(given -> given.keys().hasLinkKey()).isPresent()
             ? Configuration.read(call, WritingKeys::find)
             : Optional.empty();
-    try (ObjectStore store =
-        Stores.open(
-            location, settings.map(Settings::environment).orElse(call.terminal().environment()))) {
-      RecoveryKit kit = kit(call, store.location(), configured);
-      Repository repository = new Repository(store, keys(kit));
-      if (configured.isEmpty() && kit.keys().isPresent()) {
-        requireUnused(store);
+    // The keys of a configuration are those of both its repositories.
+    Optional<String> second =
+        settings
+            .filter(given -> given.repository().equals(location))
+            .filter(_ -> call.arguments().isEmpty() || call.isOn(WRITE_CONFIG))
+            .flatMap(Settings::second);
+    Map<String, String> environment =
+        settings.map(Settings::environment).orElse(call.terminal().environment());
+    try (ObjectStore store = Stores.open(location, environment);
+        ObjectStore other = second.isPresent() ? Stores.open(second.get(), environment) : null) {
+      List<ObjectStore> stores = other == null ? List.of(store) : List.of(store, other);
+      RecoveryKit kit = kit(call, stores.stream().map(ObjectStore::location).toList(), configured);
+      Keys keys = keys(kit);
+      boolean hasNewKeys = configured.isEmpty() && kit.keys().isPresent();
+      if (hasNewKeys) {
+        for (ObjectStore each : stores) {
+          requireUnused(each);
+        }
       }
       Optional<KeysAddition> addition =
           call.isOn(WRITE_CONFIG) && configured.isEmpty()
               ? Optional.of(addition(call, kit, settings.orElseThrow(), location))
               : Optional.empty();
-      boolean isNew = !repository.isInitialized();
-      RepositoryFlags.probe(call, store);
-      handOver(call, format, kit, isNew);
+      List<Place> places = new ArrayList<>();
+      for (ObjectStore each : stores) {
+        Repository repository = new Repository(each, keys);
+        places.add(new Place(repository, !repository.isInitialized()));
+        RepositoryFlags.probe(call, each);
+      }
+      handOver(call, format, kit, places);
+      PrintStream err = call.terminal().err();
       if (addition.isPresent()) {
         addition.get().write();
-        call.terminal()
-            .err()
-            .println("added the keys for writing to " + call.text(Configuration.FLAG));
+        err.println("added the keys for writing to " + call.text(Configuration.FLAG));
       }
-      repository.initialize(Instant.now());
-      call.terminal()
-          .err()
-          .println(
-              (isNew ? "made the repository " : "kept the repository ")
-                  + store.location()
-                  + (kit.keys().isPresent() ? ", encrypted" : ", not encrypted")
-                  + "; keep "
-                  + (call.isGiven(OUTPUT) ? call.text(OUTPUT) : "the recovery kit")
-                  + " away from this machine");
+      for (Place place : places) {
+        initialize(call, place, kit);
+      }
+      if (call.arguments().isEmpty() && places.getFirst().isNew()) {
+        err.println(
+            nextStep(
+                call,
+                hasNewKeys && addition.isEmpty()
+                    ? "add the kit's lines that begin with #> to the configuration, and "
+                    : ""));
+      }
     }
     return ExitCode.DONE;
   }
 
+  private static void initialize(Invocation call, Place place, RecoveryKit kit) throws IOException {
+    place.repository().initialize(Instant.now());
+    call.terminal()
+        .err()
+        .println(
+            (place.isNew() ? "made the repository " : "kept the repository ")
+                + place.repository().store().location()
+                + (kit.keys().isPresent() ? ", encrypted" : ", not encrypted")
+                + "; keep "
+                + (call.isGiven(OUTPUT) ? call.text(OUTPUT) : "the recovery kit")
+                + " away from this machine");
+  }
+
+  /// The unit reads the usual configuration only.
+  private static String nextStep(Invocation call, String before) {
+    return "next: "
+        + before
+        + "start the agent"
+        + (call.isGiven(Configuration.FLAG)
+            ? " with this configuration"
+            : ": systemctl enable --now fireweed-agent");
+  }
+
   private static RecoveryKit kit(
-      Invocation call, String location, Optional<WritingKeys> configured) {
+      Invocation call, List<String> locations, Optional<WritingKeys> configured) {
     if (call.isGiven(RECIPIENT)) {
       if (configured.isPresent() || call.list(RECIPIENT).isEmpty()) {
         throw new CommandFailure(
@@ -134,16 +176,16 @@ final class InitVerb {
                 + (configured.isPresent() ? "both" : "none"));
       }
       return new RecoveryKit(
-          location,
+          locations,
           Optional.of(new WritingKeys(call.list(RECIPIENT), Keys.newLinkKey())),
           Optional.empty());
     }
     if (configured.isPresent() || !call.isOn("encrypt")) {
-      return new RecoveryKit(location, configured, Optional.empty());
+      return new RecoveryKit(locations, configured, Optional.empty());
     }
     Keys.Pair pair = Keys.newPair();
     return new RecoveryKit(
-        location,
+        locations,
         Optional.of(new WritingKeys(List.of(pair.recipient()), Keys.newLinkKey())),
         Optional.of(pair.identity()));
   }
@@ -182,28 +224,30 @@ final class InitVerb {
     }
   }
 
-  private static void handOver(Invocation call, WriteOut format, RecoveryKit kit, boolean isNew)
-      throws IOException {
+  private static void handOver(
+      Invocation call, WriteOut format, RecoveryKit kit, List<Place> places) throws IOException {
     boolean toFile = call.isGiven(OUTPUT);
     String text =
         kit.text(toFile ? String.valueOf(call.pathFlag(OUTPUT).getFileName()) : "recovery-kit.txt");
     if (toFile) {
-      write(call.pathFlag(OUTPUT), text.getBytes(UTF_8));
+      write(call.pathFlag(OUTPUT), kit, text);
     }
     PrintStream out = call.terminal().out();
     if (format == WriteOut.JSON) {
-      out.println(
-          new Json()
-              .beginObject()
-              .name("repository")
-              .value(kit.location())
-              .name("created")
-              .value(isNew)
-              .name("encrypted")
-              .value(kit.keys().isPresent())
-              .name(toFile ? OUTPUT : "kit")
-              .value(toFile ? call.text(OUTPUT) : text)
-              .end());
+      for (Place place : places) {
+        out.println(
+            new Json()
+                .beginObject()
+                .name("repository")
+                .value(place.repository().store().location())
+                .name("created")
+                .value(place.isNew())
+                .name("encrypted")
+                .value(kit.keys().isPresent())
+                .name(toFile ? OUTPUT : "kit")
+                .value(toFile ? call.text(OUTPUT) : text)
+                .end());
+      }
     } else if (!toFile) {
       out.print(text);
     }
@@ -213,13 +257,13 @@ final class InitVerb {
     }
   }
 
-  private static void write(Path file, byte[] kit) throws IOException {
+  private static void write(Path file, RecoveryKit kit, String text) throws IOException {
     if (!Files.exists(file)) {
       try (AtomicFile atomic = AtomicFile.create(new LocalDisk(), file)) {
-        atomic.file().write(ByteBuffer.wrap(kit), 0);
+        atomic.file().write(ByteBuffer.wrap(text.getBytes(UTF_8)), 0);
         atomic.publish();
       }
-    } else if (Files.size(file) != kit.length || !Arrays.equals(Files.readAllBytes(file), kit)) {
+    } else if (!kit.isIn(file)) {
       throw new RefusedException(
           file + ": expected a new file, found one that may hold other keys",
           "name another with --output");

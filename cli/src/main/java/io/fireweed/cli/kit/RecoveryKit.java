@@ -2,29 +2,60 @@ package io.fireweed.cli.kit;
 
 import io.fireweed.archive.settings.WritingKeys;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// What a restore needs besides the repository, as an age identity file with comments.
 ///
+/// @param locations of the repository, and of a second if there is one
 /// @param keys absent without encryption
 /// @param identity absent if the operator has their own
-public record RecoveryKit(String location, Optional<WritingKeys> keys, Optional<String> identity) {
+public record RecoveryKit(
+    List<String> locations, Optional<WritingKeys> keys, Optional<String> identity) {
+  private static final String BACKING_UP =
+      """
+      Then back up the new cluster, on each machine:
+        systemctl enable --now fireweed-agent
+
+      """;
+
+  public RecoveryKit {
+    locations = List.copyOf(locations);
+  }
+
+  /// {@return whether a file holds this kit, as this release or one without the agent wrote it}
+  public boolean isIn(Path file) throws IOException {
+    String text = text(String.valueOf(file.getFileName()));
+    Bytes whole = Bytes.ofUtf8(text);
+    if (Files.size(file) > whole.length()) {
+      return false;
+    }
+    Bytes found = Bytes.of(Files.readAllBytes(file));
+    return found.equals(whole)
+        || found.equals(Bytes.ofUtf8(text.replace(comments(BACKING_UP), "")));
+  }
+
   /// @param fileName what its commands call the kit
   public String text(String fileName) {
+    String location = locations.getFirst();
     String file = ShellWord.of(fileName);
     String reading = keys.isPresent() ? " --identity " + file : "";
     String text =
         """
         Fireweed recovery kit. Keep it away from the cluster and from the repository.
 
-        Repository: %s
+        Repository: %s%s
 
         To restore, with the names and peer URLs of the new members and their release of etcd:
           fireweed points %s
           fireweed restore %s%s --members m1=http://10.0.0.1:2380 --format 3.x --output-dir restored
 
-        Keep these with it; no backup holds them:
+        %sKeep these with it; no backup holds them:
           - %s
           - fireweed.yaml, and the package or tarball of Fireweed
           - etcd's settings, its TLS certificates and keys, and the password of its user root
@@ -34,10 +65,18 @@ public record RecoveryKit(String location, Optional<WritingKeys> keys, Optional<
         """
             .formatted(
                 location,
+                locations.stream()
+                    .skip(1)
+                    .map(second -> "\nSecond repository, if that is lost: " + second)
+                    .collect(Collectors.joining()),
                 ShellWord.of(location),
                 ShellWord.of(location + "@latest"),
                 reading,
-                access());
+                BACKING_UP,
+                locations.stream()
+                    .map(RecoveryKit::access)
+                    .distinct()
+                    .collect(Collectors.joining("\n  - ")));
     return comments(text)
         + keys.map(writing -> encryption(writing, file))
             .orElseGet(
@@ -46,7 +85,7 @@ public record RecoveryKit(String location, Optional<WritingKeys> keys, Optional<
                         "Not encrypted: whoever can read the repository can read every key and value."));
   }
 
-  private String access() {
+  private static String access(String location) {
     return switch (location.split(":", 2)[0]) {
       case "rclone" -> "rclone.conf with this remote, and its password if it has one";
       case "s3" -> "the store's endpoint and region, and credentials that can read the bucket";
@@ -88,6 +127,6 @@ public record RecoveryKit(String location, Optional<WritingKeys> keys, Optional<
 
   @Override
   public String toString() {
-    return "recovery kit of " + location;
+    return "recovery kit of " + locations.getFirst();
   }
 }

@@ -119,6 +119,56 @@ class InitVerbTest {
     FireweedRun.of("init", "-c", configuration("#> kep: 1")).requireExit(2);
   }
 
+  @Test
+  void twoRepositoriesGetTheSameKeysAndOneKit() throws IOException {
+    Path file = withTwoRepositories();
+    assertThat(
+            FireweedRun.of("init", "-c", file, "--encrypt", "--write-config", "-o", kit)
+                .requireExit(0)
+                .err())
+        .contains(
+            "repository file:" + folder.resolve("near"), "repository file:" + folder.resolve("far"))
+        .contains("\nnext: start the agent");
+    assertThat(kit)
+        .content()
+        .contains("near@latest", "is lost: file:" + folder.resolve("far"), "fireweed-agent");
+    FireweedRun.of("init", folder.resolve("far")).requireExit(4);
+    assertThat(FireweedRun.of("init", "-c", file, "-w", "json").requireExit(0).out().lines())
+        .hasSize(2)
+        .allMatch(line -> line.contains("\"created\":false,\"encrypted\":true"));
+  }
+
+  @Test
+  void aSecondRepositoryThatIsUnfitLeavesNothingBehind() throws IOException {
+    Path file = withTwoRepositories();
+    FireweedRun.of("init", folder.resolve("far"), "-c", file).requireExit(0);
+    FireweedRun.of("init", "-c", file, "--encrypt", "--write-config", "-o", kit).requireExit(4);
+    assertThat(file).content().doesNotContain("encryption");
+
+    Files.delete(folder.resolve("far/repository"));
+    Files.delete(folder.resolve("far"));
+    Files.writeString(folder.resolve("far"), "no folder");
+    assertThat(FireweedRun.of("init", "-c", file, "-o", kit).err()).contains("far");
+    assertThat(kit).doesNotExist();
+    assertThat(folder.resolve("near/repository")).doesNotExist();
+  }
+
+  @Test
+  void theKitOfAReleaseWithoutTheAgentIsStillItsOwn() throws IOException {
+    FireweedRun.of("init", repository, "-o", kit).requireExit(0);
+    String older = Files.readString(kit).replaceFirst("# Then back up.*\n.*\n#\n", "");
+    assertThat(older).doesNotContain("agent");
+    Files.writeString(kit, older);
+    FireweedRun.of("init", repository, "-o", kit).requireExit(0);
+    assertThat(kit).hasContent(older);
+  }
+
+  private Path withTwoRepositories() throws IOException {
+    return Files.writeString(
+        folder.resolve("two.yaml"),
+        "repositories: [near, far]\ncluster: {name: c, endpoints: h}\n");
+  }
+
   private Path configuration(String kitText) throws IOException {
     return Files.writeString(
         folder.resolve("fireweed.yaml"),
