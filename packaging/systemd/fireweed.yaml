@@ -1,10 +1,13 @@
 # Backups of etcd. Remove the # before repository and cluster, fill them in, and run:
 #
 #     fireweed init --output recovery-kit.txt
-#     systemctl enable --now fireweed-backup.timer
+#     systemctl enable --now fireweed-agent
+#     fireweed status
 #
-# Paths start at this folder. ${NAME} is a variable, for the timer from /etc/default/fireweed.
-# The manual: /usr/share/doc/fireweed/docs/backup.md
+# For a run every 30 s in place of the agent, enable fireweed-backup.timer.
+#
+# Paths start at this folder. ${NAME} is a variable, for the units from /etc/default/fireweed.
+# The manual: backup.md and agent.md in /usr/share/doc/fireweed/docs
 
 # Or s3://bucket/prefix, azblob://container/prefix, rclone:remote:path.
 #repository: file:/mnt/backup/etcd
@@ -17,9 +20,13 @@
 #  # user: root
 #  # password-file: password.txt
 
-# How often there is a run (change fireweed-backup.timer with it), a full snapshot, and a
-# comparison with another member.
-#backup: {every: 30s, full: 6h, witness: 4m}
+# How often the agent stores new revisions, and how often there is a segment (with the timer, change
+# fireweed-backup.timer too), a full snapshot, and a comparison with another member.
+#backup: {tick: 500ms, every: 30s, full: 6h, witness: 4m}
+
+# Where the agent serves /metrics and /healthz, and whom it calls.
+#listen: 127.0.0.1:9479
+#notify: {webhook: "https://chat.example.org/hooks/secret", heartbeat: "https://ping.example.org/secret"}
 
 # Which full snapshots stay, each with the revisions up to the next. Without it, all do.
 #keep: {last: 10, hourly: 24, daily: 7}

@@ -26,7 +26,9 @@ final class KitVerb {
       Packs the programs, a Java runtime, the configuration, the systemd units and, if the
       repository needs it, rclone. On each machine, unpack the archive and run ./install as root:
       it needs no network, package manager or JDK, and starts nothing. It enables the guard of etcd;
-      ./install --name NAME gives the machine its own member.name.
+      ./install --name NAME gives the machine its own member.name. It installs both the agent and the
+      timer; ./install --enable agent, or --enable timer, chooses one. An agent that runs is
+      restarted with the new programs.
 
       The archive holds the configuration's passwords and credentials, but never an age identity.
 

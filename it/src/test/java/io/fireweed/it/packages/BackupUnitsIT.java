@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupUnitsIT {
   private static final Unit SERVICE = Unit.shipped("fireweed-backup.service");
   private static final Unit TIMER = Unit.shipped("fireweed-backup.timer");
+  private static final Unit AGENT = Unit.shipped("fireweed-agent.service");
   private static final String INSTALL = "./install --root machine";
   private static final String PROGRAMS = "machine/usr/local/lib/fireweed";
 
@@ -47,6 +48,18 @@ class BackupUnitsIT {
             run(
                 "systemd-analyze verify --man=no '%s' '%s' 2>&1"
                     .formatted(SERVICE.file(), TIMER.file())))
+        .doesNotContain("fireweed");
+  }
+
+  @Test
+  void systemdAcceptsTheAgentInTheSandboxOfTheBackup() throws IOException {
+    String backup = Files.readString(SERVICE.file());
+    assertThat(AGENT.file())
+        .content()
+        .contains(backup.substring(backup.indexOf("CapabilityBoundingSet=")));
+    assertThat(AGENT.value("Conflicts")).isEqualTo("fireweed-backup.timer");
+    assumeTrue(attempt("command -v systemd-analyze").exitCode() == 0, "no systemd");
+    assertThat(run("systemd-analyze verify --man=no '%s' 2>&1".formatted(AGENT.file())))
         .doesNotContain("fireweed");
   }
 
@@ -74,6 +87,7 @@ class BackupUnitsIT {
     assertThat(folder.resolve(PROGRAMS + "/share/doc/fireweed/copyright")).exists();
     assertThat(run("cd machine/etc/systemd/system; find * ! -type d").lines())
         .containsExactlyInAnyOrder(
+            "fireweed-agent.service",
             "fireweed-backup.service",
             "fireweed-backup.timer",
             "fireweed-recover.service",
@@ -117,6 +131,25 @@ class BackupUnitsIT {
     assertThat(run("%s --uninstall; %<s; %<s --uninstall".formatted(INSTALL))).contains("enabled");
     assertThat(run("find machine ! -type d -printf '%f\\n'").lines())
         .containsExactlyInAnyOrder("fireweed.yaml", "rclone.conf", "rclone");
+  }
+
+  @Test
+  void aKitEnablesTheAgentOrTheTimerAndKeepsThatChoice() throws IOException {
+    kitOfASmallPackage().write(folder.resolve("kit.tar.gz"));
+    run("tar -xzf kit.tar.gz");
+    assertThat(attempt(INSTALL + " --enable both").exitCode()).isEqualTo(2);
+    assertThat(attempt(INSTALL + " --enable").exitCode()).isEqualTo(2);
+    assertThat(folder.resolve("machine")).doesNotExist();
+    assertThat(run(INSTALL)).contains("--now fireweed-agent", "--now fireweed-backup.timer");
+
+    String enabled = "find machine/etc -type l ! -name '*guard*' -printf %P";
+    assertThat(run("%s --enable timer; %<s".formatted(INSTALL))).doesNotContain("fireweed-agent");
+    assertThat(run(enabled)).isEqualTo("systemd/system/timers.target.wants/fireweed-backup.timer");
+    assertThat(run("%s --enable=agent; %<s".formatted(INSTALL))).doesNotContain(".timer");
+    assertThat(run(enabled))
+        .isEqualTo("systemd/system/multi-user.target.wants/fireweed-agent.service");
+    run(INSTALL + " --uninstall");
+    assertThat(run(enabled)).isEmpty();
   }
 
   @Test

@@ -78,16 +78,20 @@ class PackagesIT {
     machine.run(DEBIANS);
     follow(InstallPage.TOOLS);
     assertThat(machine.run("stat -c %a /etc/fireweed/fireweed.yaml")).isEqualTo("600");
-    assertThat(machine.run("systemd-analyze verify --man=no fireweed-backup.{service,timer} 2>&1"))
+    assertThat(
+            machine.run(
+                "systemd-analyze verify --man=no fireweed-{agent.service,backup.{service,timer}} 2>&1"))
         .isEmpty();
-    machine.run("! systemctl is-enabled fireweed-backup.timer");
+    machine.run("! systemctl is-enabled fireweed-backup.timer fireweed-agent");
+    assertThat(machine.run("ls /usr/share/fireweed").lines())
+        .containsExactly("alerts.yaml", "dashboard.json");
     machine.run(
         """
         sed -i -E 's/^#(repository|cluster|  name|  endpoints)/\\1/' /etc/fireweed/fireweed.yaml
         echo 'machine-id: m' >>/etc/fireweed/fireweed.yaml
         fireweed init --encrypt --output /srv/recovery-kit.txt
         sed -n 's/^#> //p' /srv/recovery-kit.txt >>/etc/fireweed/fireweed.yaml
-        systemctl enable fireweed-backup.timer
+        systemctl enable fireweed-backup.timer fireweed-agent
         fireweed kit --output /srv/kit.tar.gz
         """);
     requireBackupBy("/lib/systemd/system");
@@ -102,6 +106,7 @@ class PackagesIT {
     machine.run("rm -r /usr/local/{bin,lib}/fireweed");
     follow(InstallPage.TARBALL);
     requireBackupBy("/opt/fireweed/share/systemd");
+    machine.run("cd /opt/fireweed/share; ls systemd/fireweed-agent.service fireweed/alerts.yaml");
   }
 
   @Test
