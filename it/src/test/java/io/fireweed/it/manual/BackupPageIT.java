@@ -11,6 +11,7 @@ import io.fireweed.it.packages.Unit;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.NavigableMap;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
@@ -43,9 +44,10 @@ class BackupPageIT {
                 .replace("/etc/fireweed/", "")
                 .replace("/mnt/", folder + "/")
                 .replace("--max-age 2m", "--max-age 2h")
-                .replace("systemctl enable", "#")
+                .replace("systemctl enable --now fireweed-backup.timer", "fireweed backup")
                 .replace("./install", "./install --root machine")
-                .replaceAll("(?m)^fireweed (init|backup|kit|points|expire)", "$0 -c fireweed.yaml")
+                .replaceAll(
+                    "(?m)^fireweed (init|backup|kit|points|expire|status)", "$0 -c fireweed.yaml")
                 .replace(
                     "\nfireweed kit",
                     "\nFIREWEED_ARCHIVE=off FIREWEED_JAVA_HOME=$JDK checkout/bin/fireweed kit"));
@@ -71,6 +73,44 @@ class BackupPageIT {
 
   @Test
   @Slow
+  void whatStatusCalledStoredOutlivesTheDeathOfEverything() throws Exception {
+    start(listing("A disk"));
+    long stored;
+    NavigableMap<Long, String> written;
+    try (Writes load = new Writes(operator.addresses().here("http://10.0.0.1:2379"))) {
+      operator.await("ticks under load", () -> status().contains("\"ticking\":true"));
+      long enough = storedRevision() + 1000;
+      operator.await("revision " + enough + " is stored", () -> storedRevision() >= enough);
+      stored = storedRevision();
+      operator.type("kill -KILL " + operator.agent().pid());
+      operator.machine(1).kill();
+      written = load.end();
+    }
+    assertThat(operator.agent().awaitEnd()).isEqualTo(137);
+    operator.type("rm -r $DATA state");
+
+    operator.follow(page, "Restore");
+    operator.type("mv restored/m1 $DATA");
+    operator.type("systemctl start etcd");
+    operator.install(Kind.GO_3_4, Kind.GO_3_4);
+    assertThat(operator.type("etcdctl get --prefix /load/ --print-value-only").lines())
+        .containsAll(written.headMap(stored, true).values())
+        .hasSizeGreaterThanOrEqualTo(1000);
+  }
+
+  @Test
+  @Slow
+  void theTimerGoesOnWhereTheAgentStopped() throws Exception {
+    start(listing("A disk"));
+    put("again");
+    assertThat(operator.follow(page, "The timer in place of the agent"))
+        .contains("saved up to revision 3");
+    assertThat(status()).contains("\"source\":\"repository\",\"covered\":true");
+    assertThat(greetingIn("backup/etcd")).contains("again");
+  }
+
+  @Test
+  @Slow
   void aKitFromACheckoutSavesThroughRcloneWithItsOwnRuntime() throws Exception {
     operator.assumeInstalled("rclone");
     Files.writeString(
@@ -78,6 +118,7 @@ class BackupPageIT {
     start(listing("An rclone remote"));
     makeCheckout();
     operator.follow(page, "Back up from several machines");
+    operator.type("systemctl disable --now fireweed-agent");
     operator.type("rm -r checkout fireweed-kit rclone.conf");
     assertThat(
             operator.type(
@@ -120,6 +161,17 @@ class BackupPageIT {
     // A container may have no id of its own.
     Files.writeString(folder.resolve("fireweed.yaml"), yaml + "machine-id: m1\n");
     operator.follow(page, "Start the backups");
+  }
+
+  /// A busy machine may raise an alarm, and with it the exit code.
+  private String status() {
+    return operator.attempt("fireweed status -c fireweed.yaml -w json").out();
+  }
+
+  private long storedRevision() {
+    String status = status();
+    assertThat(status).contains("\"source\":\"agent\"");
+    return Long.parseLong(status.replaceFirst("(?s).*\"stored\":\\{\"revision\":(\\d+).*", "$1"));
   }
 
   private String greetingIn(String directory) throws Exception {

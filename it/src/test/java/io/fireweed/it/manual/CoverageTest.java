@@ -21,6 +21,7 @@ class CoverageTest {
   @CsvSource({
     "README.md, ToolPagesIT",
     "CONTRIBUTING.md, WorkedExampleTest",
+    "docs/agent.md, AgentPageIT",
     "docs/backup.md, BackupPageIT",
     "docs/discovery.md, DiscoveryPageIT",
     "docs/emergency.md, EmergencyPageIT KubernetesObjectIT RecoverPageIT",

@@ -13,12 +13,14 @@ import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -105,6 +107,31 @@ class JsonFieldsIT {
     aVerbPrintsItsFields(
         "pin", "~/fresh@latest --name one; ~/fresh@latest --name two; ~/fresh --remove two");
     aVerbPrintsItsFields("points", "~/fresh; ~/backups");
+  }
+
+  /// The repository has an alarm, since its backups are old. The agent has all else.
+  @Slow
+  @Test
+  void statusPrintsItsFields() throws IOException {
+    EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
+    try (RealEtcd etcd = RealEtcd.start(programs, folder.resolve("watched"))) {
+      etcd.etcdctl("put", "greeting", "hello").requireSuccess();
+      Path file =
+          Files.writeString(
+              folder.resolve("agent.yaml"),
+              """
+              repository: ticked
+              machine-id: a
+              cluster: {name: prod, endpoints: ['%s']}
+              backup: {work-dir: agent}
+              drill: {etcd: '%s'}
+              """
+                  .formatted(etcd.clientUrl(), programs.etcd()));
+      try (RunningAgent agent = new RunningAgent(file, Map.of())) {
+        agent.await(coverage -> coverage.drill().isPresent());
+        aVerbPrintsItsFields("status", "-c ~/agent.yaml; ~/backups");
+      }
+    }
   }
 
   @Slow

@@ -3,14 +3,17 @@ package io.fireweed.it.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.it.cluster.Cluster;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +29,8 @@ import org.junit.jupiter.api.Assumptions;
 ///
 /// A server stays in the background, and takes the place of the one on its machine. `etcdctl` and
 /// `curl` are repeated until members are there. `systemctl` is never called: the service is a
-/// process with the variables of `$CONFIG`, and its user is the test's.
+/// process with the variables of `$CONFIG`, and its user is the test's. The agent is one with the
+/// configuration `fireweed.yaml`.
 final class Operator implements AutoCloseable {
   private static final Duration COMMAND_LIMIT = Duration.ofMinutes(5);
   private static final Pattern ID = Pattern.compile("# of (m\\d)");
@@ -38,6 +42,7 @@ final class Operator implements AutoCloseable {
   private final Map<Integer, Machine> machines = new ConcurrentSkipListMap<>();
   private final Map<String, String> exported = new ConcurrentHashMap<>();
   private Optional<Process> network = Optional.empty();
+  private Optional<LoggedProcess> agent = Optional.empty();
   private Kind servers = Kind.OURS;
   private Kind tools = Kind.OURS;
 
@@ -181,8 +186,31 @@ final class Operator implements AutoCloseable {
         machine.stop();
         service(machine, "systemctl start etcd");
       }
+      case "systemctl enable --now fireweed-agent" -> startAgent(machine);
+      case "systemctl disable --now fireweed-agent" -> {
+        agent().terminate();
+        assertThat(agent().awaitEnd()).as(agent()::lastWords).isZero();
+      }
       default -> throw new AssertionError("nothing stands in for: " + command);
     }
+  }
+
+  private void startAgent(Machine machine) throws IOException {
+    if (agent.filter(LoggedProcess::isAlive).isEmpty()) {
+      agent =
+          Optional.of(
+              LoggedProcess.start(
+                  List.of("bash", "-c", "exec " + entrance() + "fireweed run -c fireweed.yaml"),
+                  Files.createTempFile(folder, "agent", ".log"),
+                  folder,
+                  environment(machine, Kind.OURS)));
+      agent().awaitLog("started as machine");
+    }
+  }
+
+  /// {@return the one that was started last}
+  LoggedProcess agent() {
+    return agent.orElseThrow();
   }
 
   /// A member that joins ends if it asks one that has not heard of it yet.
@@ -260,11 +288,13 @@ final class Operator implements AutoCloseable {
   }
 
   private String lastWords() {
-    return machines.values().stream().map(Machine::lastWords).collect(Collectors.joining());
+    return machines.values().stream().map(Machine::lastWords).collect(Collectors.joining())
+        + agent.map(process -> "\n--- the agent\n" + process.lastWords()).orElse("");
   }
 
   @Override
   public void close() {
+    agent.ifPresent(LoggedProcess::close);
     machines.values().forEach(Machine::kill);
     network.ifPresent(Process::destroy);
   }

@@ -1,0 +1,150 @@
+package io.fireweed.it.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.agent.status.Trouble;
+import io.fireweed.fixtures.ProgramRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `promtool test rules` over two agents of one cluster, of which the first has some trouble.
+///
+/// Series are in promtool's notation, with a sample a minute; `1x9` is ten ones.
+class AlertRulesIT {
+  private static final String UP = "up{job=\"fireweed\",instance=\"m1\"}";
+  private static final String STARTED = UP.replace("up", "process_start_time_seconds");
+  private static final String FAILURES = UP.replace("up", "fireweed_notify_failures_total");
+  private static final String BURSTS = series("delete_bursts_total", "");
+
+  private static final Map<Trouble.Kind, String> ALERTS =
+      Map.ofEntries(
+          Map.entry(Trouble.Kind.BEHIND, "Behind"),
+          Map.entry(Trouble.Kind.FAILING, "Failing"),
+          Map.entry(Trouble.Kind.SPOOL, "Spooling"),
+          Map.entry(Trouble.Kind.SPOOL_ASIDE, "SpoolAside"),
+          Map.entry(Trouble.Kind.CONTRADICTION, "Contradiction"),
+          Map.entry(Trouble.Kind.MEMBERS_DIFFER, "MembersDiffer"),
+          Map.entry(Trouble.Kind.CLUSTER, "WrongCluster"),
+          Map.entry(Trouble.Kind.REPOSITORY, "Repository"),
+          Map.entry(Trouble.Kind.HOLE, "Hole"),
+          Map.entry(Trouble.Kind.DRILL_FAILED, "DrillFailed"),
+          Map.entry(Trouble.Kind.DRILL_OVERDUE, "DrillOverdue"),
+          Map.entry(Trouble.Kind.SETTINGS, "SettingsRefused"));
+
+  @TempDir Path folder;
+  private final StringBuilder cases = new StringBuilder();
+  private final Set<String> fired = new TreeSet<>();
+
+  @Test
+  void eachRuleFiresForItsTroubleAndNoOtherDoes() throws IOException {
+    Monitoring.assume("promtool");
+    expect("an idle cluster of one member", well());
+    assertThat(ALERTS).containsOnlyKeys(Trouble.Kind.values());
+    ALERTS.forEach((kind, alert) -> expect(kind.word(), with(alarm(kind), "0x19 1x10"), alert));
+    expect("an alarm that has ended", with(alarm(Trouble.Kind.BEHIND), "1x25 0x4"));
+    expect("an alarm of a moment", with(alarm(Trouble.Kind.BEHIND), "0x29 1"));
+    Map<String, String> both = with(alarm(Trouble.Kind.HOLE), "1x30");
+    both.put(alarm(Trouble.Kind.HOLE).replace("m1", "m2"), "1x30");
+    expect("one alert for what both agents see", both, "Hole");
+
+    expect("a burst", with(BURSTS, "0x25 1x4"), "DeleteBurst");
+    expect("a burst long ago, and a restart", with(BURSTS, "0x4 1x20 0x4"));
+    expect("restarts", with(STARTED, "1x20 2+1x9"), "AgentRestarting");
+    expect("one restart", with(STARTED, "1x25 2x4"));
+    expect("a webhook that is away", with(FAILURES, "0+1x30"), "NotifyFailing");
+    expect("one failed call", with(FAILURES, "0x21 1x8"));
+
+    expect("a dead agent", with(UP, "1x25 0x4"), "AgentDown");
+    expect("one failed scrape", with(UP, "1x29 0"));
+    expect("an agent that was taken away", ended(name -> name.contains("m1")));
+    expect("a cluster that no agent has", ended(name -> name.contains("prod")), "ClusterUnwatched");
+    expect("no target", Map.of(), "AgentAbsent");
+
+    assertThat(fired).containsExactlyInAnyOrderElementsOf(Monitoring.alerts());
+    Path file =
+        Files.writeString(
+            folder.resolve("cases.yaml"),
+            "rule_files: ['%s']\nevaluation_interval: 1m\ntests:\n%s"
+                .formatted(Monitoring.RULES, cases));
+    ProgramRun.of(
+            List.of("promtool", "test", "rules", file.toString()), Map.of(), Duration.ofMinutes(5))
+        .requireSuccess();
+  }
+
+  @Test
+  void theManualListsWhatRulesAndDashboardUse() throws IOException {
+    assertThat(Monitoring.metrics()).isNotEmpty().isSubsetOf(Monitoring.documentedMetrics());
+    Stream<String> listed =
+        Page.of("docs/agent.md").table("| alert |").stream()
+            .map(row -> Page.code(row.getFirst()).getFirst());
+    assertThat(Stream.concat(listed, ALERTS.values().stream().map(name -> "Fireweed" + name)))
+        .containsExactlyInAnyOrderElementsOf(Monitoring.alerts());
+  }
+
+  /// After half an hour these alerts fire, each once, and no others.
+  private void expect(String name, Map<String, String> series, String... alerts) {
+    cases.append("- name: %s\n  interval: 1m\n  input_series:\n".formatted(name));
+    series.forEach(
+        (one, values) -> cases.append("  - {series: '%s', values: '%s'}\n".formatted(one, values)));
+    cases.append(
+        """
+          promql_expr_test:
+          - expr: count by (alertname) (ALERTS{alertstate="firing"})
+            eval_time: 30m
+            exp_samples:
+        """);
+    for (String alert : alerts) {
+      fired.add("Fireweed" + alert);
+      cases.append("    - {labels: '{alertname=\"Fireweed%s\"}', value: 1}\n".formatted(alert));
+    }
+  }
+
+  /// Nothing is written, so the base grows old; nothing is proven or drilled.
+  private static Map<String, String> well() {
+    Map<String, String> first = new TreeMap<>();
+    first.put(UP, "1x30");
+    first.put(STARTED, "1x30");
+    first.put(FAILURES, "0x30");
+    first.put(BURSTS, "0x30");
+    first.put(series("ticking", ""), "0x30");
+    first.put(series("base_age_seconds", ""), "900000+60x30");
+    first.put(series("point_revision", ",point=\"stored\""), "7x30");
+    Stream.of(Trouble.Kind.values()).forEach(kind -> first.put(alarm(kind), "0x30"));
+    Map<String, String> both = new TreeMap<>(first);
+    first.forEach((name, values) -> both.put(name.replace("m1", "m2"), values));
+    return both;
+  }
+
+  private static Map<String, String> with(String name, String values) {
+    Map<String, String> series = well();
+    series.put(name, values);
+    return series;
+  }
+
+  private static Map<String, String> ended(Predicate<String> which) {
+    Map<String, String> series = well();
+    series.replaceAll(
+        (name, values) -> which.test(name) ? values.replace("x30", "x20 stale") : values);
+    return series;
+  }
+
+  private static String alarm(Trouble.Kind kind) {
+    return series("alarm", ",kind=\"" + kind.word() + "\"");
+  }
+
+  private static String series(String name, String labels) {
+    return "fireweed_%s{job=\"fireweed\",instance=\"m1\",cluster=\"prod\",repository=\"r\"%s}"
+        .formatted(name, labels);
+  }
+}
