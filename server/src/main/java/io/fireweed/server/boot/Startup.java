@@ -187,7 +187,8 @@ final class Startup {
 
   private Inbox gate(
       LiveMember member, DurableLog durable, LiveState state, PeerTransport transport) {
-    boolean isRestored = durable.snapshot().isPresent();
+    // A log that began empty has a snapshot too, at index 0.
+    boolean isRestored = durable.snapshot().filter(first -> first.index() > 0).isPresent();
     return new NewcomerGate(
         member,
         durable.lastIndex(),
