@@ -103,7 +103,7 @@ public record Folder(
   }
 
   /// {@return the highest revision that it has saved, even if only its head is left to tell}
-  long savedRevision() {
+  public long savedRevision() {
     return Math.max(
         findNewest().map(ObjectName::to).orElse(0L), head.map(Head::revision).orElse(0L));
   }

@@ -209,7 +209,7 @@ public record Overview(
     List<String> losses = new ArrayList<>(shortfall.losses());
     losses.addAll(Alarms.unheard(catalog, line));
     disputes.strays().stream()
-        .filter(stray -> stray.concerns(route, revision))
+        .filter(stray -> stray.concerns(route, line.lastRevision()))
         .forEach(stray -> losses.add(stray.told()));
     disputes.strangersAt(revision).stream()
         .limit(1)

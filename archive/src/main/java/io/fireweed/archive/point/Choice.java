@@ -412,8 +412,9 @@ final class Choice {
     Route route = way.route();
     long revision = way.revision();
     List<String> losses = new ArrayList<>(splits(revision));
+    long wanted = moment instanceof Moment.Latest ? line.lastRevision() : revision;
     disputes.strays().stream()
-        .filter(stray -> stray.concerns(route, revision))
+        .filter(stray -> stray.concerns(route, wanted))
         .forEach(stray -> losses.add(stray.told()));
     boolean lacksAccounts = hasOtherAccounts;
     switch (moment) {

@@ -109,8 +109,8 @@ public final class TickRows {
     }
   }
 
-  /// A revision without rows shows nothing. Then the segments of the ticks' own folder must reach
-  /// it, by which that was found to be of this line.
+  /// A revision without rows shows nothing. Then the head or the segments of the ticks' own folder
+  /// must reach it, by which that was found to be of this line.
   private void requireJoined(Position joint, Folder folder, String where) {
     Position end = Position.of(before);
     Optional<Boolean> isSame =
@@ -118,8 +118,7 @@ public final class TickRows {
     if (isSame.equals(Optional.of(false))) {
       throw new Foreign();
     }
-    if (isSame.isEmpty()
-        && folder.findNewest().filter(name -> name.to() >= end.revision()).isEmpty()) {
+    if (isSame.isEmpty() && folder.savedRevision() < end.revision()) {
       throw new CorruptException(
           where
               + ": expected to compare revision "

@@ -2,13 +2,25 @@ package io.fireweed.cli.fireweed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Pin;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.recovery.point.Pinning;
+import io.fireweed.recovery.point.ScratchFolders;
+import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +104,45 @@ class PinsIT extends TickScene {
     assertThat(repo.files("tick-")).isEmpty();
     etcd.requireShown(repo.ls("pin:last").requireExit(0), revision);
     requireSound(etcd);
+  }
+
+  @Test
+  @Slow
+  void aPinWaitsForTheSegmentOfAnAgentThatLivesAndTakesItsName() throws IOException {
+    // So that its head is fresh however long this takes.
+    repo.now = repo.now.plusSeconds(7200);
+    RecordedCluster etcd = only("etcd").write(2);
+    TickingMachine a = agent(etcd, "a").write(1);
+    Consumer<String> stepping =
+        _ -> {
+          try {
+            a.write(1).step();
+          } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+          }
+        };
+    try (OpenRepository access =
+        new OpenRepository(
+            new Repository(Stores.open(repo.root.toString(), Map.of()), repo.keys),
+            Optional.empty())) {
+      Pinning.Wish wish =
+          new Pinning.Wish(
+              new Moment.Latest(),
+              Optional.empty(),
+              "last",
+              Pin.Maker.OPERATOR,
+              repo.now,
+              Optional.empty(),
+              Optional.empty());
+      assertThat(
+              new Pinning(access, new ScratchFolders(Map.of(), List.of(folder)), stepping)
+                  .pin(wish)
+                  .revision())
+          .isEqualTo(4);
+    }
+    assertThat(repo.files("segment-")).singleElement().asString().contains("-000000000005-");
+    etcd.requireShown(repo.ls("pin:last").requireExit(0), 4);
+    repo.run("pin", "latest", "--name=last").requireExit(4);
   }
 
   @Test
