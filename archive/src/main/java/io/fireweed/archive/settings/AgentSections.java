@@ -1,6 +1,7 @@
 package io.fireweed.archive.settings;
 
 import io.fireweed.net.PortUrl;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -88,7 +89,9 @@ final class AgentSections {
   private static PortUrl listen(Setting setting) {
     Matcher address = ADDRESS.matcher(setting.text().strip());
     int port = address.matches() ? Integer.parseInt(address.group(3)) : 0;
-    if (port == 0 || port > PortUrl.LARGEST_PORT) {
+    if (port == 0
+        || port > PortUrl.LARGEST_PORT
+        || (address.group(1) != null && !isAddress(address.group(1)))) {
       throw setting.mistake("an address such as 127.0.0.1:9479");
     }
     return new PortUrl(
@@ -98,6 +101,15 @@ final class AgentSections {
             .findFirst()
             .orElse("127.0.0.1"),
         port);
+  }
+
+  private static boolean isAddress(String literal) {
+    try {
+      InetAddress _ = InetAddress.ofLiteral(literal);
+      return true;
+    } catch (IllegalArgumentException mistyped) {
+      return false;
+    }
   }
 
   private static AgentSettings.Notify notifications(Setting setting) {
@@ -130,23 +142,25 @@ final class AgentSections {
         isOn(setting) || isOff(setting)
             ? new Section(setting, Map.of())
             : Section.of(setting, "every", "command", "etcd", "timeout");
-    if (isOff(setting) || drill.find("every").filter(AgentSections::isOff).isPresent()) {
-      return Optional.empty();
-    }
+    Optional<Setting> every = drill.find("every");
     AgentSettings.Drill usual = AgentSettings.Drill.USUAL;
     return Optional.of(
-        new AgentSettings.Drill(
-            drill.find("every").map(Setting::duration).orElse(usual.every()),
-            drill.find("command").map(Setting::literal),
-            drill.find("etcd").map(Setting::path),
-            drill.find("timeout").map(Setting::duration).orElse(usual.timeout()),
-            setting.where()));
+            new AgentSettings.Drill(
+                every.filter(span -> !isOff(span)).map(Setting::duration).orElse(usual.every()),
+                drill.find("command").map(Setting::literal),
+                drill.find("etcd").map(Setting::path),
+                drill.find("timeout").map(Setting::duration).orElse(usual.timeout()),
+                setting.where()))
+        .filter(_ -> !isOff(setting) && every.filter(AgentSections::isOff).isEmpty());
   }
 
   private static AgentSettings.AutoPins pins(Setting setting) {
     AgentSettings.AutoPins usual = AgentSettings.USUAL.pins();
     if (isOff(setting)) {
       return new AgentSettings.AutoPins(Map.of(), usual.lifetime(), usual.maxCount());
+    }
+    if (isOn(setting)) {
+      return usual;
     }
     Section pins = Section.of(setting, "deletes", "prefixes", "for", "max");
     Map<String, Integer> thresholds = new HashMap<>(usual.thresholds());

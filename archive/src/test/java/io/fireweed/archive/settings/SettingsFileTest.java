@@ -10,12 +10,18 @@ import io.fireweed.client.UserLogin;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.net.PortUrl;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +136,36 @@ class SettingsFileTest {
       `encryption:` | names with values
       encryption: {recipients: [hunter2]} | a public key
       encryption: {link-key: hunter2} | found neither
+      capture: maybe | capture: expected on or off, found 'maybe'
+      capture: [off] | found a list
+      backup: {tick: 99ms} | backup.tick: expected at least 100ms, or off
+      backup: {tick: 500} | a duration such as
+      backup: {spool: 1000} | backup.spool: expected a size such as 500MB
+      backup: {spool: -1GB} | a size such as
+      listen: localhost | listen: expected an address such as
+      listen: 0 | an address such as
+      listen: 65536 | an address such as
+      listen: https://h:9479 | an address such as
+      listen: "[1:2:3]:9479" | an address such as
+      notify: https://hunter2.example | names with values
+      notify: {hook: x} | did you mean 'webhook'?
+      notify: {webhook: ftp://hunter2.example} | notify.webhook: expected a URL
+      notify: {webhook: "https://h/hunter 2"} | a URL
+      notify: {heartbeat: "https://h:65536/hunter2"} | notify.heartbeat: expected a URL
+      notify: {heartbeat: hunter2} | a URL
+      notify: {every: often} | notify.every: expected a duration
+      drill: daily | names with values
+      drill: {every: 24} | drill.every: expected a duration
+      drill: {every: off, timeout: long} | drill.timeout: expected a duration
+      drill: {command: [a, b]} | found a list
+      pins: some | names with values
+      pins: {deletes: many} | pins.deletes: expected a whole number
+      pins: {prefixes: [/a]} | names with values
+      pins: {prefixes: {/a: -1}} | a whole number
+      pins: {prefixes: {/a: 1, /a: 2}} | twice
+      pins: {for: ever} | pins.for: expected a duration
+      pins: {max: 0} | write pins: off
+      repositories: [a, b] | either repository or repositories
       """)
   void aMistakeIsToldWithItsLineAndNoSecret(String line, String message) {
     assertThatThrownBy(() -> read(LEAST + line))
@@ -138,6 +174,97 @@ class SettingsFileTest {
         .hasMessageContaining("fireweed.yaml: line " + (message.equals("'user'") ? 3 : 5))
         .hasMessageContaining(message)
         .hasMessageNotContaining("hunter");
+  }
+
+  @Test
+  void theSettingsOfTheAgentAreRead() throws IOException {
+    assertThat(read(LEAST).agent()).isEqualTo(AgentSettings.USUAL);
+    AgentSettings agent =
+        read(LEAST
+                + """
+            backup: {tick: 100ms, spool: 1.5 GiB}
+            listen: "[::1]:9479"
+            notify: {webhook: "https://u:p@h/x", heartbeat: "http://h:8080/y", every: 5m}
+            drill: {every: 12h, command: 'test ${X}', etcd: bin/etcd, timeout: 1m}
+            pins:
+              deletes: off
+              prefixes: {/registry/Secrets/: 50, /cache/: off}
+              for: 2d
+              max: 1
+            """)
+            .agent();
+    assertThat(agent.tick()).contains(Duration.ofMillis(100));
+    assertThat(agent.spoolBytes()).isEqualTo(3L << 29);
+    assertThat(agent.listen()).contains(new PortUrl(PortUrl.Scheme.HTTP, "::1", 9479));
+    assertThat(agent.notifications())
+        .isEqualTo(
+            new AgentSettings.Notify(
+                Optional.of(URI.create("https://u:p@h/x")),
+                Optional.of(URI.create("http://h:8080/y")),
+                Duration.ofMinutes(5)));
+    assertThat(agent.toString()).doesNotContain("u:p@");
+    assertThat(agent.drill())
+        .contains(
+            new AgentSettings.Drill(
+                Duration.ofHours(12),
+                Optional.of("test ${X}"),
+                Optional.of(folder.resolve("bin/etcd")),
+                Duration.ofMinutes(1),
+                folder.resolve("fireweed.yaml") + ": line 8: drill"));
+    assertThat(agent.pins())
+        .isEqualTo(
+            new AgentSettings.AutoPins(
+                Map.of("", 0, "/registry/Secrets/", 50, "/cache/", 0), Duration.ofDays(2), 1));
+  }
+
+  @Test
+  void partsOfTheAgentAreTurnedOnAndOff() throws IOException {
+    AgentSettings off = read(LEAST + "backup: {tick: off, spool: off}\npins: off\n").agent();
+    assertThat(off.tick()).isEmpty();
+    assertThat(off.spoolBytes()).isZero();
+    assertThat(off.pins().thresholds()).isEmpty();
+    assertThat(read(LEAST + "pins: on").agent()).isEqualTo(AgentSettings.USUAL);
+    assertThat(read(LEAST + "drill: on").agent().drill()).isPresent();
+    assertThat(read(LEAST + "capture: off").agent().drill()).contains(AgentSettings.Drill.USUAL);
+    assertThat(read(LEAST + "capture: off\ndrill: off").agent().drill()).isEmpty();
+    assertThat(read(LEAST + "capture: off\ndrill: {every: off}").agent().drill()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9479, 127.0.0.1, 9479", ":1, '', 1", "http://h.example:65535/, h.example, 65535"})
+  void aPortAloneIsOneOfThisMachine(String typed, String host, int port) throws IOException {
+    assertThat(read(LEAST + "listen: " + typed).agent().listen())
+        .contains(new PortUrl(PortUrl.Scheme.HTTP, host, port));
+  }
+
+  @Test
+  void atMostAHundredPrefixesHaveAThreshold() throws IOException {
+    String full =
+        LEAST
+            + "pins:\n  prefixes:\n"
+            + IntStream.range(0, 100)
+                .mapToObj(i -> "    /p" + i + ": 1\n")
+                .collect(Collectors.joining());
+    assertThat(read(full).agent().pins().thresholds()).hasSize(101);
+    assertThatThrownBy(() -> read(full + "    /q: 1\n"))
+        .hasMessageContainingAll("line 7", "at most 100 prefixes");
+  }
+
+  @Test
+  void aSecondRepositoryIsAnotherPlace() throws IOException {
+    String cluster = LEAST.replace("repository: repo\n", "");
+    Settings two = read(cluster + "repositories: [s3://b/etcd, s3://b/etcd2]");
+    assertThat(two.repository()).isEqualTo("s3://b/etcd");
+    assertThat(two.second()).contains("s3://b/etcd2");
+    assertThat(read(cluster + "repositories: s3://b/etcd").second()).isEmpty();
+    assertThatThrownBy(() -> read(cluster + "repositories: []"))
+        .hasMessageContainingAll("line 4", "at least one");
+    assertThatThrownBy(() -> read(cluster + "repositories:\n- a\n- b\n- c"))
+        .hasMessageContainingAll("line 7", "one or two places");
+    for (String places : List.of("a\n- a/", "a\n- file:a", "a/b\n- a", "s3://b\n- s3://b/p")) {
+      assertThatThrownBy(() -> read(cluster + "repositories:\n- " + places), places)
+          .hasMessageContainingAll("line 6", "one twice, or one within the other");
+    }
   }
 
   @Test
