@@ -108,13 +108,17 @@ final class BackedUp {
 
   /// @param point empty for the whole repository
   FireweedRun run(String verb, String point, Object... more) {
+    return FireweedRun.of(words(verb, point, more).toArray());
+  }
+
+  List<Object> words(String verb, String point, Object... more) {
     List<Object> words =
         new ArrayList<>(List.of(verb, root + (point.isEmpty() ? "" : "@" + point)));
     words.addAll(List.of(more));
     if (Files.exists(kit)) {
       words.add("--identity=" + kit);
     }
-    return FireweedRun.of(words.toArray());
+    return words;
   }
 
   FireweedRun ls(String point) {

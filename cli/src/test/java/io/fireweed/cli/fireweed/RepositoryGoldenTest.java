@@ -11,13 +11,9 @@ import io.fireweed.fixtures.TestTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,13 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// on each line a point, and the keys that the living cluster gave there.
 class RepositoryGoldenTest extends BackupScene {
   private void unpack(String kind) throws IOException {
-    try (ZipInputStream zip =
-        new ZipInputStream(RepositoryGoldenTest.class.getResourceAsStream("repository-1.zip"))) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Files.createDirectories(folder.resolve(entry.getName()).getParent());
-        Files.copy(zip, folder.resolve(entry.getName()));
-      }
-    }
+    RecordedFiles.unpack("repository-1.zip", folder);
     repo = new BackedUp(folder.resolve(kind));
   }
 
@@ -137,16 +127,7 @@ class RepositoryGoldenTest extends BackupScene {
             "rev:17 " + old.at(17),
             "proven " + next.at(1019),
             "latest " + next.at(1021)));
-    try (ZipOutputStream zip =
-        new ZipOutputStream(
-            Files.newOutputStream(
-                Path.of(System.getProperty("record")), StandardOpenOption.CREATE_NEW))) {
-      for (Path file :
-          new BackedUp(folder).files("^(plain/|encrypted/|encrypted.kit|expected.txt)")) {
-        zip.putNextEntry(new ZipEntry(folder.relativize(file).toString()));
-        Files.copy(file, zip);
-      }
-    }
+    RecordedFiles.pack(folder, Path.of(System.getProperty("record")));
   }
 
   private static void save(List<BackedUp> both, RecordedCluster etcd, Due due) throws IOException {
