@@ -29,7 +29,9 @@ class BehindMemberIT {
   /// More than a leader sends without an answer. They wait in the socket, so they must hold little.
   private static final int MESSAGES = 520;
 
-  private static final String SENT = "sent database snapshot";
+  /// A pattern. The second words are those of etcd 3.4.
+  private static final String SENT =
+      "sent database snapshot|database snapshot .* sent out successfully";
 
   @TempDir Path temporary;
 
