@@ -103,6 +103,34 @@ class SystemdIT {
     }
   }
 
+  @Test
+  void aKitTakesOverARunningAgentAndHandsItBack() throws IOException {
+    try (BootedDebian machine = new BootedDebian(packages.root(), packages.folder(), folder)) {
+      String script =
+          """
+          program() { readlink /proc/$(show MainPID)/exe; }
+          apt-get install -y ./fireweed_*.deb >&2
+          sed -i -E 's/^#(repository|cluster|  name|  endpoints)/\\1/' /etc/fireweed/fireweed.yaml
+          # It is ready without a cluster.
+          systemctl enable --now fireweed-agent
+          cd /srv
+          fireweed kit >&2
+          tar -xzf kit.tar.gz
+          ./install --enable agent | tail -n 1
+          program
+          ./install --uninstall >&2
+          program
+          systemctl is-enabled fireweed-agent
+          """;
+      assertThat(machine.run(WORDS + script).lines())
+          .containsExactly(
+              "restarted fireweed-agent.service",
+              "/usr/local/lib/fireweed/runtime/bin/java",
+              "/usr/lib/fireweed/runtime/bin/java",
+              "enabled");
+    }
+  }
+
   private static void winsAtBootAndIsReadyInItsSandbox(BootedDebian machine) throws IOException {
     assertThat(
             machine.run(
