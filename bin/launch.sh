@@ -302,10 +302,10 @@ choose_flags() {
     agent)
       # It lasts, and is to stay small: a young generation that caches hold, an old one that shrinks
       # again, and what the compilers took goes back to the system.
-      choose_flags timer
-      tuning="$tuning -Xms32m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40 -XX:-ShrinkHeapInSteps
-        -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=10000 -XX:FreqInlineSize=100
-        -Dio.netty.leakDetection.level=disabled"
+      choose_flags long
+      tuning="$tuning -Xmn12m -Xms24m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40
+        -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=10000
+        -XX:FreqInlineSize=100 -Dio.netty.allocator.type=pooled -Dio.netty.leakDetection.level=disabled"
       export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
       ;;
     long) tuning="-XX:+UseSerialGC -Xmx256m -XX:InlineSmallCode=500 $no_log" ;;
@@ -513,7 +513,7 @@ add_cache_flags() {
 delay_compilers() {
   first='-XX:Tier0InvokeNotifyFreqLog=10 -XX:Tier0BackedgeNotifyFreqLog=12'
   case $mode in
-    short | timer | agent) tuning="$tuning $first -XX:-AOTReplayTraining" ;;
+    short | timer) tuning="$tuning $first -XX:-AOTReplayTraining" ;;
     server) tuning="$tuning $first -XX:Tier2InvokeNotifyFreqLog=14 -XX:Tier2BackedgeNotifyFreqLog=19" ;;
   esac
 }

@@ -196,11 +196,13 @@ public final class Agent {
   /// Tells of the alarms that have begun or ended. {@return how all stands, in one line}
   private String review() throws IOException {
     List<String> raised = new ArrayList<>();
+    boolean isInformed = true;
     for (Post post : posts) {
       if (!post.isAlive()) {
         throw new IOException("a thread of the agent has died; see the lines above");
       }
       Coverage coverage = coverage(post);
+      isInformed &= post.isInformed(coverage);
       post.alarms()
           .changes(coverage, host.clock().instant())
           .forEach(event -> tell(post.place(), event));
@@ -208,7 +210,7 @@ public final class Agent {
           .troubles()
           .forEach(trouble -> raised.add(coverage.cluster() + ": " + trouble.kind().word()));
     }
-    boolean isWell = raised.isEmpty() && posts.stream().allMatch(Post::isInformed);
+    boolean isWell = raised.isEmpty() && isInformed;
     if (isWell) {
       notifier.beat();
     }

@@ -116,8 +116,7 @@ final class Lookout {
       return;
     }
     Pins pins = new Pins(open.repository());
-    pins.removeExpired(place.now())
-        .forEach(pin -> place.log().accept("note: the pin " + pin.name() + " has ended"));
+
     for (Burst burst = bursts.peek(); burst != null; burst = bursts.peek()) {
       String text =
           burst.deleteCount()
@@ -139,6 +138,8 @@ final class Lookout {
       bursts.remove();
       wake();
     }
+    pins.removeExpired(place.now())
+        .forEach(pin -> place.log().accept("note: the pin " + pin.name() + " has ended"));
   }
 
   private void tell(String text, String hint) {

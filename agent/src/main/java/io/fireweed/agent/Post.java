@@ -65,10 +65,10 @@ final class Post {
   }
 
   /// {@return whether it knows enough to say that all is well}
-  boolean isInformed() {
+  boolean isInformed(Coverage coverage) {
     return lookout.hasLooked()
-        && coverage().stored().isPresent()
-        && coverage().capture().filter(own -> !own.isWatching()).isEmpty();
+        && coverage.stored().isPresent()
+        && coverage.capture().filter(own -> !own.isWatching()).isEmpty();
   }
 
   AlarmWatch alarms() {
