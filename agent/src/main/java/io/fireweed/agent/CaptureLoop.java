@@ -11,6 +11,7 @@ import io.fireweed.archive.capture.Problem;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Retry;
@@ -92,6 +93,7 @@ final class CaptureLoop {
         Stream.generate(letters::poll).takeWhile(Objects::nonNull).toList();
     Duration every = place.settings().schedule().every();
     boolean mayPass = true;
+    boolean isCostly = false;
     try {
       LastingCapture capture = opened();
       LastingCapture.Standing before = capture.standing();
@@ -114,12 +116,16 @@ final class CaptureLoop {
       stepping.failed(failure);
       asked.forEach(letter -> letter.answer().accept(Answers.of(failure)));
       mayPass = failure instanceof UnavailableException;
+      isCostly = open.filter(one -> one.capture().hasTakenSnapshot()).isPresent();
     }
     open.ifPresent(one -> one.capture().takeBursts().forEach(lookout::pin));
     Optional<LastingCapture.Standing> now = standing();
     boolean isAway = now.filter(one -> one.store() != LastingCapture.Store.THERE).isPresent();
     boolean isBlind = now.filter(LastingCapture.Standing::isWatching).isEmpty();
     Duration pause = every.minusNanos(System.nanoTime() - start);
+    if (isCostly) {
+      return every;
+    }
     return isAway || (isBlind && mayPass)
         ? Collections.min(List.of(every, isAway ? LONGEST_RETRY : Duration.ofSeconds(1)))
         : pause;
@@ -132,6 +138,7 @@ final class CaptureLoop {
       MachineBackup backup = setup.backup(place.cluster());
       ObjectStore store = backup.open(place.location(), place.log());
       try {
+        finishQuietly();
         close();
         open =
             Optional.of(
@@ -151,9 +158,21 @@ final class CaptureLoop {
     return open.orElseThrow().capture();
   }
 
+  /// What the old watch has told, the new one would have to ask for again.
+  private void finishQuietly() {
+    try {
+      if (open.isPresent()) {
+        open.get().capture().finish();
+      }
+    } catch (Fault | IOException outdated) {
+      // The old credentials may be what was renewed.
+    }
+  }
+
   private void close() throws IOException {
     Optional<Open> old = open;
     earlier = standing();
+    old.ifPresent(one -> one.capture().takeBursts().forEach(lookout::pin));
     open = Optional.empty();
     if (old.isPresent()) {
       try (ObjectStore _ = old.get().store()) {

@@ -50,7 +50,7 @@ final class Lookout {
 
   private final Place place;
   private final Consumer<Event> events;
-  private final Worker worker = new Worker("lookout", this::look, () -> {});
+  private final Worker worker = new Worker("lookout", this::look, this::pinTheLast);
   private final Queue<Burst> bursts = new ConcurrentLinkedQueue<>();
   private final Failing failing;
   private volatile Coverage coverage;
@@ -73,8 +73,20 @@ final class Lookout {
     worker.wake();
   }
 
-  void stop() {
+  /// Ends it, with the bursts of the last segment pinned.
+  void stop(Duration limit) {
     worker.stop();
+    boolean _ = bursts.isEmpty() || worker.endsWithin(limit);
+  }
+
+  private void pinTheLast() {
+    if (!bursts.isEmpty()) {
+      try (OpenRepository open = place.open(Persistence.NONE)) {
+        tendPins(open);
+      } catch (IOException | RuntimeException failure) {
+        failing.failed(failure);
+      }
+    }
   }
 
   boolean isAlive() {

@@ -103,7 +103,6 @@ final class Post {
 
   void stop() {
     capture.ifPresent(CaptureLoop::stop);
-    lookout.stop();
     drills.stop();
   }
 
@@ -111,6 +110,7 @@ final class Post {
   void awaitEnd(Supplier<Duration> left) throws IOException {
     try (presence) {
       capture.ifPresent(loop -> loop.awaitEnd(left.get()));
+      lookout.stop(left.get());
       drills.awaitEnd(left.get());
     }
   }

@@ -70,6 +70,10 @@ public final class CaptureSession implements AutoCloseable {
     return workspace;
   }
 
+  OwnTicks spooledTicks() {
+    return spooled;
+  }
+
   Spool spool() {
     return spool;
   }

@@ -3,6 +3,9 @@ package io.fireweed.archive.capture;
 import io.fireweed.api.rpc.WatchCreateRequest;
 import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.Event;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.tick.Journal;
 import io.fireweed.client.EtcdClient;
@@ -242,8 +245,21 @@ final class Feed implements AutoCloseable {
     return revision;
   }
 
-  /// {@return the cluster's revision by a linearizable read, if it answers}
-  Optional<Long> findRevisionNow() {
+  /// {@return whether the cluster is known not to have a revision, or to have other rows there}
+  boolean lacks(Position claimed, Keys keys) throws IOException {
+    if (claimed.revision() > journal.newest()) {
+      return findRevisionNow().filter(now -> now < claimed.revision()).isPresent();
+    }
+    try {
+      return !Chain.tip(keys, journal.reader(Duration.ZERO), claimed.revision(), () -> 0)
+          .hasRowsOf(claimed)
+          .orElse(true);
+    } catch (Journal.Gone saved) {
+      return false;
+    }
+  }
+
+  private Optional<Long> findRevisionNow() {
     try {
       return isAlive() ? Optional.of(read()) : Optional.empty();
     } catch (MemberFailure | Fault | RejectedExecutionException silent) {

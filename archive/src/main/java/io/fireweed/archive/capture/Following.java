@@ -2,8 +2,10 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.tick.Anchor;
 import io.fireweed.archive.tick.Journal;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +57,10 @@ final class Following {
         return Optional.empty();
       }
       if (now.compactRevision() > saved) {
+        saveEnded();
+        saved = writer.head().revision();
+      }
+      if (now.compactRevision() > saved) {
         throw Overtaken.by(now.compactRevision(), saved);
       }
       if (now.revision() - saved > MAX_WATCHED_REVISIONS && present.hasRoomForSnapshot()) {
@@ -76,6 +82,27 @@ final class Following {
       present.unsee();
       present.readsDifferently(untrue.revision);
       return Optional.empty();
+    }
+  }
+
+  /// Saves what a watch had told before it ended, as when its member is compacted and then
+  /// defragmented. The member of now is compared with that afterwards.
+  private void saveEnded() throws IOException {
+    Optional<Anchor> ended =
+        run.findLasting().flatMap(lasting -> lasting.findBeyond(writer.head()));
+    long revision = ended.map(anchor -> anchor.journal().newest()).orElse(Long.MAX_VALUE);
+    if (revision > now.revision()) {
+      return;
+    }
+    present.leases().survey(run.workspace());
+    writer.change(head -> head.withSource(ended.orElseThrow().member()));
+    try {
+      writer.saveSegments(
+          ended.orElseThrow().journal().reader(Duration.ZERO),
+          new HistoryWriter.Goal(
+              now, revision, Instant.EPOCH, this::surroundingsWith, () -> 0, present.notes()));
+    } catch (Journal.Gone dropped) {
+      // The hole is recorded next.
     }
   }
 

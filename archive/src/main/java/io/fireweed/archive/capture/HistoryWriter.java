@@ -332,7 +332,7 @@ final class HistoryWriter {
                     .withTips(chain.tips())
                     .withSurroundings(label.bytes("content")));
         if (held.isEmpty()) {
-          ticks.cover(name.from(), name.to());
+          ticks.cover(head().history(), name);
         }
       }
     }
@@ -468,7 +468,7 @@ final class HistoryWriter {
         try (segment) {
           stored.add(segment.putInto(repository.store(), path()));
           if (segment.name().kind() == ObjectKind.SEGMENT) {
-            ticks.cover(segment.name().from(), segment.name().to());
+            ticks.cover(head().history(), segment.name());
           }
         }
       }

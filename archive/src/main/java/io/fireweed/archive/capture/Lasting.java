@@ -42,7 +42,7 @@ final class Lasting {
 
   /// {@return the watch at a member} To be called before that is read.
   Feed attach(AnsweringMember member) throws IOException {
-    Feed feed = watch.at(member, directory);
+    Feed feed = watch.at(this, member, directory);
     if (joined.isEmpty()) {
       watch.keep(this, feed, feed.journal().newest());
     }
@@ -53,13 +53,7 @@ final class Lasting {
   boolean goesOn(Feed feed, Head head) {
     return feed.isAlive()
         && feed.journal().goesOnFrom(head.revision())
-        && joined
-            .filter(
-                last ->
-                    last.feed().equals(feed)
-                        && last.anchor().head().history().equals(head.history())
-                        && last.anchor().head().position().equals(head.position()))
-            .isPresent();
+        && joined.filter(last -> last.feed().equals(feed) && isAt(last.anchor(), head)).isPresent();
   }
 
   /// Notes a head whose objects are stored, and that the member of a watch was found to go on from.
@@ -74,6 +68,36 @@ final class Lasting {
                   feed, new Anchor(ticks, head, feed.journal(), feed.member(), feed.leases())));
       watch.keep(this, feed, head.revision());
     }
+  }
+
+  /// Has ticks go to another place, from the same head on.
+  void turnTo(OwnTicks ticks) throws IOException {
+    Optional<Joined> last = joined;
+    if (last.isPresent()) {
+      Anchor old = last.get().anchor();
+      ticks.turnTo(old.head().history());
+      joined =
+          Optional.of(
+              new Joined(
+                  last.get().feed(),
+                  new Anchor(ticks, old.head(), old.journal(), old.member(), old.leases())));
+    }
+  }
+
+  /// {@return the anchor of a watch that has told revisions after a head, even if it has ended}
+  Optional<Anchor> findBeyond(Head head) {
+    return joined
+        .map(Joined::anchor)
+        .filter(
+            last ->
+                isAt(last, head)
+                    && last.journal().goesOnFrom(head.revision())
+                    && last.journal().newest() > head.revision());
+  }
+
+  private static boolean isAt(Anchor anchor, Head head) {
+    return anchor.head().history().equals(head.history())
+        && anchor.head().position().equals(head.position());
   }
 
   Optional<Joined> findJoined() {

@@ -2,21 +2,26 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.tick.Anchor;
 import io.fireweed.archive.tick.OwnTicks;
 import io.fireweed.archive.tick.TickClaim;
 import io.fireweed.archive.tick.TickWriter;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Room;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -35,7 +40,7 @@ public final class LastingCapture implements AutoCloseable {
   private final CaptureSession session;
   private final Lasting lasting;
   private final TickWriter writer;
-  private final TickClaim claim;
+  private final String owner;
   private final ReentrantLock ticking = new ReentrantLock();
 
   /// The last head whose objects the store has.
@@ -47,6 +52,10 @@ public final class LastingCapture implements AutoCloseable {
   private volatile long spoolBytes;
   private volatile Store store = Store.THERE;
   private long spooledNanos;
+  private boolean hasTakenSnapshot;
+
+  /// By the id of its history: what was claimed for another says nothing of this one.
+  private Map.Entry<String, TickClaim> claim;
 
   private record Ticked(Feed feed, String history, long revision, boolean isOwn) {}
 
@@ -91,9 +100,8 @@ public final class LastingCapture implements AutoCloseable {
       workspace.keep(TICKED, Bytes.ofLong(1));
       this.lasting = new Lasting(watch, own, settings);
       this.writer = new TickWriter(own);
-      this.claim =
-          new TickClaim(
-              job.repository(), job.cluster().name(), workspace.owner(), System::nanoTime);
+      this.owner = workspace.owner();
+      this.claim = newClaim("");
       this.spoolBytes = session.spool().sizeBytes();
     } catch (IOException | RuntimeException failure) {
       session.close();
@@ -120,11 +128,17 @@ public final class LastingCapture implements AutoCloseable {
       }
       throw failure;
     } finally {
+      hasTakenSnapshot = run.hasTakenSnapshot();
       if (run.writer().isPublished()) {
         head = run.writer().findHead();
       }
       spoolBytes = session.spool().sizeBytes();
     }
+  }
+
+  /// {@return whether the last step has cost the cluster a snapshot} For the thread that steps.
+  public boolean hasTakenSnapshot() {
+    return hasTakenSnapshot;
   }
 
   private void spoolIfDue() throws IOException {
@@ -137,6 +151,10 @@ public final class LastingCapture implements AutoCloseable {
       boolean hasRoom =
           session.spool().sizeBytes() < settings.spoolBytes() && Room.fits(job.workspace(), 0);
       store = hasRoom && last.isPresent() ? Store.SPOOLING : Store.AWAY;
+      if (store == Store.SPOOLING) {
+        // The cluster may be gone too, and then no step saves what the watch has told.
+        lasting.turnTo(session.spooledTicks());
+      }
       if (store == Store.AWAY
           || !session.stepBriefly(
               session.run(
@@ -183,14 +201,17 @@ public final class LastingCapture implements AutoCloseable {
       writer.write(anchor);
       return;
     }
+    if (!claim.getKey().equals(anchor.head().history())) {
+      claim = newClaim(anchor.head().history());
+    }
+    TickClaim present = claim.getValue();
+    TickClaim.Cluster cluster = claimed -> feed.lacks(claimed, job.repository().keys());
     long clusterId = anchor.head().clusterId();
     long seen = anchor.journal().newest();
-    boolean isOurs =
-        seen > writer.reached(anchor)
-            ? isLast || claim.isOurs(clusterId, seen, feed::findRevisionNow)
-            : claim.isHeld();
     try {
-      if (isOurs) {
+      if (seen > writer.reached(anchor).revision()
+          && (isLast || present.isOurs(clusterId, seen, cluster))) {
+        requireMounted();
         writer.write(anchor);
       }
     } finally {
@@ -199,10 +220,35 @@ public final class LastingCapture implements AutoCloseable {
               new Ticked(
                   feed,
                   anchor.head().history(),
-                  Math.max(writer.reached(anchor), Math.min(seen, claim.claimed())),
-                  claim.isHeld()));
+                  Math.max(writer.reached(anchor).revision(), Math.min(seen, present.claimed())),
+                  present.isHeld()));
     }
-    claim.renew(clusterId, writer.reached(anchor));
+    if (present.isDue(writer.reached(anchor).revision())) {
+      requireMounted();
+      present.renew(clusterId, writer.reached(anchor), cluster);
+    }
+  }
+
+  private Map.Entry<String, TickClaim> newClaim(String history) {
+    return Map.entry(
+        history,
+        new TickClaim(
+            job.repository(),
+            job.cluster().name(),
+            owner,
+            settings.tick().orElse(Duration.ZERO),
+            System::nanoTime));
+  }
+
+  /// A write below an empty mount point would succeed, on another disk.
+  private void requireMounted() throws IOException {
+    ObjectStore place = job.repository().store();
+    if (place.location().startsWith("file:") && !place.exists(Repository.MARK)) {
+      throw new NotFoundException(
+          place.location()
+              + ": expected the repository that this machine has saved to, found nothing",
+          "is its disk mounted?");
+    }
   }
 
   private boolean isInStore(Anchor anchor) {
@@ -217,6 +263,9 @@ public final class LastingCapture implements AutoCloseable {
     if (anchor.isPresent() && last.isPresent() && isWatching()) {
       HistoryWriter.Place place =
           isInStore(anchor.get()) ? HistoryWriter.Place.STORE : HistoryWriter.Place.SPOOL;
+      if (place == HistoryWriter.Place.STORE) {
+        requireMounted();
+      }
       Run run = session.run(BackupJob.Scope.WHAT_IS_DUE, place, Optional.of(lasting));
       if (session.stepBriefly(run, last.get(), OwnTicks.Haste.AT_ONCE)
           && place == HistoryWriter.Place.STORE) {
@@ -233,7 +282,7 @@ public final class LastingCapture implements AutoCloseable {
       Optional<Anchor> anchor =
           lasting.findJoined().map(Lasting.Joined::anchor).filter(this::isInStore);
       if (anchor.isPresent()) {
-        claim.resign(anchor.get().head().clusterId());
+        claim.getValue().resign(anchor.get().head().clusterId());
       }
     } finally {
       ticking.unlock();

@@ -37,6 +37,7 @@ final class Run {
 
   private Optional<StatusHash> base = Optional.empty();
   private boolean hasTriedBase;
+  private boolean hasTakenSnapshot;
   private int presentCount;
 
   /// @param ticks of the place that it saves to: the job's repository, or the spool
@@ -131,6 +132,14 @@ final class Run {
   void tryBase(Instant time) {
     hasTriedBase = true;
     writer.change(head -> head.withBaseTriedAt(time));
+  }
+
+  void tookSnapshot() {
+    hasTakenSnapshot = true;
+  }
+
+  boolean hasTakenSnapshot() {
+    return hasTakenSnapshot;
   }
 
   boolean hasTriedBase() {

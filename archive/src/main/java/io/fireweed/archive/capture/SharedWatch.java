@@ -34,18 +34,27 @@ public final class SharedWatch {
   /// {@return the watch at a member, which takes the place of one elsewhere}
   ///
   /// @param directory for the journal of a new one
-  Feed at(AnsweringMember member, Path directory) throws IOException {
+  Feed at(Object user, AnsweringMember member, Path directory) throws IOException {
     synchronized (opening) {
       Optional<Feed> old = current;
       if (old.filter(feed -> feed.isAlive() && feed.isAt(member)).isEmpty()) {
         current = Optional.of(Feed.open(member, directory, clock, whenEnded));
         if (old.isPresent()) {
+          boolean isMissed = old.get().isAlive() && isNeededByOther(user, old.get());
           old.get().close();
           tidy(old.get());
+          if (isMissed) {
+            whenEnded.accept("the watch has moved to " + member);
+          }
         }
       }
       return current.orElseThrow();
     }
+  }
+
+  private synchronized boolean isNeededByOther(Object user, Feed feed) {
+    return needs.entrySet().stream()
+        .anyMatch(need -> !need.getKey().equals(user) && need.getValue().getKey().equals(feed));
   }
 
   /// Keeps the revisions of a watch after one for a user, and nothing else.

@@ -76,6 +76,7 @@ final class Snapshotting {
     LiveSnapshot live;
     try (SnapshotTurn turn = run.turn(now.status().getDbSize())) {
       turn.await();
+      run.tookSnapshot();
       live = GuardedSnapshot.take(now.member(), run.workspace().disk(), file, run.progress());
     } catch (MemberFailure failure) {
       if (failure.fault() instanceof CorruptException) {

@@ -214,6 +214,16 @@ public final class Head {
     return numbers("source");
   }
 
+  /// {@return this head with one more of its [#sources]}
+  public Head withSource(long member) {
+    return new Head(
+        label.withAll(
+            "source",
+            Stream.concat(label.all("source").stream(), Stream.of(Long.toUnsignedString(member)))
+                .distinct()
+                .toList()));
+  }
+
   private Set<Long> numbers(String field) {
     return label.all(field).stream()
         .map(text -> label.with(field, text).number(field))

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Reads `fireweed.yaml`. A setting that cannot be honoured is refused with its line.
@@ -91,6 +92,15 @@ public final class SettingsFile {
         .orElseGet(() -> List.of(top.require("repository")));
   }
 
+  /// Two servers may each have a bucket of one name.
+  private static String endpointOf(String location) {
+    return Pattern.compile("[?&](?:endpoint|account)=([^&]*)")
+        .matcher(location)
+        .results()
+        .map(found -> found.group(1))
+        .collect(Collectors.joining(" "));
+  }
+
   private static List<String> locations(Section top) {
     List<Setting> items = repositoriesOf(top);
     if (items.size() > 2) {
@@ -98,8 +108,10 @@ public final class SettingsFile {
     }
     List<String> places = items.stream().map(SettingsFile::location).toList();
     List<String> bare =
-        places.stream().map(place -> place.replaceFirst("/*$", "/")).sorted().toList();
-    if (places.size() == 2 && bare.getLast().startsWith(bare.getFirst())) {
+        places.stream().map(place -> place.replaceFirst("/*(\\?.*)?$", "/")).sorted().toList();
+    if (places.size() == 2
+        && bare.getLast().startsWith(bare.getFirst())
+        && places.stream().map(SettingsFile::endpointOf).distinct().count() == 1) {
       throw items.getLast().mistake("two places", "one twice, or one within the other");
     }
     return places;

@@ -46,6 +46,7 @@ public final class Journal {
   private final Deque<Chunk> chunks = new ArrayDeque<>();
   private final NavigableMap<Long, Instant> times = new TreeMap<>();
   private Instant grainBegan = Instant.EPOCH;
+  private long grainFirst;
   private long oldest;
   private long newest;
   private boolean isEnded;
@@ -77,10 +78,12 @@ public final class Journal {
     rows.forEach(row -> row.writeTo(bytes));
     chunk.file.write(bytes.flip(), chunk.sizeBytes);
     synchronized (this) {
-      if (Duration.between(grainBegan, seen).abs().compareTo(GRAIN) < 0) {
-        times.remove(newest);
-      } else {
+      // The first and the last of each grain stay.
+      if (Duration.between(grainBegan, seen).abs().compareTo(GRAIN) >= 0) {
         grainBegan = seen;
+        grainFirst = rows.getLast().main();
+      } else if (newest != grainFirst) {
+        times.remove(newest);
       }
       newest = rows.getLast().main();
       times.put(newest, seen);

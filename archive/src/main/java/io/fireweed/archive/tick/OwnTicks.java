@@ -115,9 +115,11 @@ public final class OwnTicks {
     return times;
   }
 
-  /// Notes that the revisions after `from` up to `to` are in segments.
-  public synchronized void cover(long from, long to) {
-    if (from < to) {
+  /// Notes that a segment of a history is stored.
+  public synchronized void cover(String of, ObjectName segment) {
+    long from = segment.from();
+    long to = segment.to();
+    if (isAt(of) && from < to) {
       inSegments =
           Span.joined(
               Stream.concat(inSegments.stream(), Stream.of(new Span(from + 1, to))).toList());

@@ -1,14 +1,17 @@
 package io.fireweed.archive.tick;
 
 import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /// Which agent of a cluster writes ticks. Only the number of requests depends on it: two at once
 /// harm nothing, so no store needs to lock and no clocks need to agree.
@@ -24,6 +27,7 @@ public final class TickClaim {
   private final Repository repository;
   private final String path;
   private final String owner;
+  private final Duration patience;
   private final LongSupplier nanoTime;
   private boolean isHeld;
 
@@ -37,8 +41,18 @@ public final class TickClaim {
 
   private long awaitedNanos;
 
+  /// Tells a claim that is of a clone, or from before a restore.
+  @FunctionalInterface
+  public interface Cluster {
+    /// {@return whether it is known not to have a revision, or to have other rows there}
+    boolean lacks(Position claimed) throws IOException;
+  }
+
   /// @param owner the same in every run of a machine
-  public TickClaim(Repository repository, String cluster, String owner, LongSupplier nanoTime) {
+  /// @param tick how often the writer gets to renew it
+  public TickClaim(
+      Repository repository, String cluster, String owner, Duration tick, LongSupplier nanoTime) {
+    this.patience = Collections.max(List.of(PATIENCE, tick.plus(RENEWAL).plus(LOOK)));
     this.repository = repository;
     this.path = cluster + "/turns/ticks";
     this.owner = owner;
@@ -47,39 +61,37 @@ public final class TickClaim {
   }
 
   /// {@return whether this agent is to write the revisions that it has seen}
-  ///
-  /// @param revisionNow the cluster's by a linearizable read, if it answers
-  public boolean isOurs(long clusterId, long seen, Supplier<Optional<Long>> revisionNow)
-      throws IOException {
+  public boolean isOurs(long clusterId, long seen, Cluster cluster) throws IOException {
     if (isHeld || seen <= claimed || !hasPassed(LOOK, askedNanos)) {
       return isHeld;
     }
     askedNanos = nanoTime.getAsLong();
-    // A claim beyond the cluster is of a clone, or from before a restore.
-    Optional<Long> other =
-        findOther(clusterId)
-            .filter(
-                revision ->
-                    revision <= seen || revisionNow.get().filter(now -> now < revision).isEmpty());
+    Optional<Long> other = findOther(clusterId, cluster);
     claimed = other.orElse(0L);
     if (awaited <= claimed) {
       awaited = seen;
       awaitedNanos = askedNanos;
     }
-    isHeld = other.isEmpty() || (awaited > claimed && hasPassed(PATIENCE, awaitedNanos));
+    isHeld = other.isEmpty() || (awaited > claimed && hasPassed(patience, awaitedNanos));
     if (isHeld) {
       askedNanos -= RENEWAL.toNanos();
     }
     return isHeld;
   }
 
+  /// {@return whether [#renew] has anything to do}
+  public boolean isDue(long stored) {
+    return isHeld && stored != claimed && hasPassed(RENEWAL, askedNanos);
+  }
+
   /// Tells the others how far the store is, or steps back for one that has taken over.
-  public void renew(long clusterId, long stored) throws IOException {
-    if (!isHeld || stored == claimed || !hasPassed(RENEWAL, askedNanos)) {
+  public void renew(long clusterId, Position reached, Cluster cluster) throws IOException {
+    long stored = reached.revision();
+    if (!isDue(stored)) {
       return;
     }
     askedNanos = nanoTime.getAsLong();
-    Optional<Long> other = findOther(clusterId).filter(revision -> revision > claimed);
+    Optional<Long> other = findOther(clusterId, cluster).filter(revision -> revision > claimed);
     if (other.isPresent()) {
       isHeld = false;
       claimed = Math.min(other.get(), stored);
@@ -94,13 +106,14 @@ public final class TickClaim {
                 .with("owner", owner)
                 .with("cluster-id", clusterId)
                 .with("revision", stored)
+                .with("tip", reached.tip())
                 .encode(repository.keys()));
     claimed = stored;
   }
 
   /// Lets another take over at once.
   public void resign(long clusterId) throws IOException {
-    if (isHeld && findOther(clusterId).isEmpty()) {
+    if (isHeld && findOther(clusterId, _ -> false).isEmpty()) {
       repository.store().delete(path);
     }
     isHeld = false;
@@ -116,14 +129,24 @@ public final class TickClaim {
   }
 
   /// {@return the revision in another agent's claim for this cluster}
-  private Optional<Long> findOther(long clusterId) throws IOException {
+  private Optional<Long> findOther(long clusterId, Cluster cluster) throws IOException {
     try {
-      return repository
-          .findLabel(path, KIND)
-          .filter(
-              claim ->
-                  !claim.text("owner").equals(owner) && claim.number("cluster-id") == clusterId)
-          .map(claim -> claim.number("revision"));
+      Optional<Position> other =
+          repository
+              .findLabel(path, KIND)
+              .filter(
+                  claim ->
+                      !claim.text("owner").equals(owner) && claim.number("cluster-id") == clusterId)
+              .map(
+                  claim ->
+                      new Position(
+                          claim.number("revision"),
+                          Bytes.EMPTY,
+                          claim.find("tip").isPresent() ? claim.bytes("tip") : Bytes.EMPTY,
+                          Bytes.EMPTY));
+      return other.isEmpty() || cluster.lacks(other.get())
+          ? Optional.empty()
+          : other.map(Position::revision);
     } catch (CorruptException | UnsupportedException unread) {
       return Optional.empty();
     }

@@ -41,9 +41,9 @@ public final class TickWriter {
     this.scratch = scratch;
   }
 
-  /// {@return the newest revision that segments and ticks have from an anchor on}
-  public long reached(Anchor anchor) {
-    return from(anchor).position().revision();
+  /// {@return where segments and ticks end, from an anchor on}
+  public Position reached(Anchor anchor) {
+    return from(anchor).position();
   }
 
   /// Stores all that the journal has now.

@@ -66,7 +66,7 @@ final class ModelWatch {
     ticks.turnTo(head.history());
     site.saved.get(machinePath + head.history() + "/").stream()
         .filter(name -> name.kind() == ObjectKind.SEGMENT)
-        .forEach(name -> ticks.cover(name.from(), name.to()));
+        .forEach(name -> ticks.cover(head.history(), name));
     boolean _ = ticks.sweep(OwnTicks.Haste.AT_THE_NEXT_SWEEP);
   }
 }

@@ -142,16 +142,16 @@ class JournalTest {
   }
 
   @Test
-  void theLastTimeOfEachHalfSecondIsKept() throws IOException {
+  void theFirstAndLastTimeOfEachHalfSecondAreKept() throws IOException {
     long revision = 10;
     // The last is of a clock that was put back.
-    for (long millis : List.of(0L, 499L, 500L, 700L, 5000L, 1000L)) {
+    for (long millis : List.of(0L, 200L, 499L, 500L, 5000L, 1000L)) {
       journal.append(List.of(row(++revision, 0, 1)), BEGIN.plusMillis(millis));
     }
     assertThat(journal.times().times())
-        .containsOnlyKeys(12L, 14L, 15L, 16L)
-        .contains(entry(14L, BEGIN.plusMillis(700)));
-    assertThat(journal.findTime(11)).contains(BEGIN.plusMillis(499));
+        .containsOnlyKeys(11L, 13L, 14L, 15L, 16L)
+        .contains(entry(14L, BEGIN.plusMillis(500)));
+    assertThat(journal.findTime(12)).contains(BEGIN.plusMillis(499));
     assertThat(journal.findTime(17)).isEmpty();
   }
 }

@@ -3,9 +3,11 @@ package io.fireweed.archive.tick;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -14,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,20 +43,24 @@ class TickClaimTest {
     }
 
     Agent(String owner, long clusterId) {
-      this.claim = new TickClaim(repository, "prod", owner, () -> nanos);
+      this.claim = new TickClaim(repository, "prod", owner, Duration.ofMillis(500), () -> nanos);
       this.clusterId = clusterId;
     }
 
     boolean ask() throws IOException {
       boolean isOurs =
-          revision > stored && claim.isOurs(clusterId, revision, () -> Optional.of(revision));
+          revision > stored
+              && claim.isOurs(clusterId, revision, claimed -> claimed.revision() > revision);
       stored = isOurs ? revision : stored;
       return isOurs;
     }
 
     boolean tick() throws IOException {
       boolean isOurs = ask();
-      claim.renew(clusterId, stored);
+      claim.renew(
+          clusterId,
+          new Position(stored, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY),
+          claimed -> claimed.revision() > revision);
       return isOurs;
     }
   }
@@ -184,13 +189,14 @@ class TickClaimTest {
   void aClaimBeyondTheClusterIsTakenAtOnce() throws IOException {
     pass(1, 1000, new Agent("clone"));
     revision = 2;
-    assertThat(new Agent("a").ask()).isTrue();
+    assertThat(pass(20, 1, new Agent("a"))).isEqualTo(20);
   }
 
   @Test
   void aClaimBeyondAWatchThatIsBehindStands() throws IOException {
     pass(1, 9, new Agent("a"));
-    assertThat(new Agent("b").claim.isOurs(CLUSTER, 5, () -> Optional.of(revision))).isFalse();
-    assertThat(new Agent("c").claim.isOurs(CLUSTER, 5, Optional::empty)).isFalse();
+    assertThat(new Agent("b").claim.isOurs(CLUSTER, 5, claimed -> claimed.revision() > revision))
+        .isFalse();
+    assertThat(new Agent("c").claim.isOurs(CLUSTER, 5, _ -> false)).isFalse();
   }
 }

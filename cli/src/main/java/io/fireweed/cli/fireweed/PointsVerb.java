@@ -95,7 +95,7 @@ final class PointsVerb {
           ExitCode.DAMAGED,
           String.join("\nError: ", problems)
               + String.join("", hints)
-              + "\nhint: look at the runs on the machines (journalctl -u fireweed-backup), and at: fireweed verify REPO");
+              + "\nhint: look at the runs on the machines (journalctl -u fireweed-agent -u fireweed-backup), and at: fireweed verify REPO");
     }
     return ExitCode.DONE;
   }

@@ -246,7 +246,7 @@ final class RecoverVerb {
                 () ->
                     new CommandFailure(
                         ExitCode.USAGE,
-                        "--at expected latest, proven, rev:N or a time, found "
+                        "--at expected latest, proven, rev:N, pin:NAME or a time, found "
                             + at
                             + Moment.findMistake(word).map("; "::concat).orElse("")));
     if (moment instanceof Moment.AtTime(Instant time)) {

@@ -163,6 +163,49 @@ class AgentIT {
 
   @Test
   @Slow
+  void aCompactionBeforeTheWatchEndsLeavesNoHole() throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      Saver saver = saver(site);
+      try (RunningAgent agent = saver.agent().awaitWatching(1)) {
+        site.client().put("a", "1");
+        agent.await(stored(site.client().put("a", "2")));
+        site.etcdctl("compact --physical 3");
+        site.close();
+        site.start();
+        agent.awaitWatching(site.client().put("a", "3"));
+        assertThat(agent.log()).doesNotContain("a new base");
+      }
+      assertThat(saver.contents("@rev:2").pairs()).containsExactly("a=1");
+    }
+  }
+
+  /// The dead writer's claim is of the same cluster id, and beyond the new cluster.
+  @Test
+  @Slow
+  void theClaimOfAnEarlierHistoryStoresNothing() throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      Saver one = saver(site);
+      Saver two = saver(site);
+      two.id = "two";
+      try (LoggedProcess first = one.agentProcess();
+          RunningAgent second = two.agent().awaitWatching(1)) {
+        first.awaitLog("watching");
+        IntStream.range(0, 30).forEach(i -> site.client().put("old", "" + i));
+        second.await(stored(31));
+        first.close();
+        site.lose();
+        site.start();
+        second.awaitLog("the revision went back");
+        second.await(
+            coverage -> coverage.capture().orElseThrow().isWatching() && !stored(2).test(coverage));
+        second.await(stored(site.client().put("new", "1")));
+        assertThat(two.current().lastRevision()).isEqualTo(2);
+      }
+    }
+  }
+
+  @Test
+  @Slow
   void anotherAgentTakesTheTicksOver() throws IOException {
     try (Site site = new Site(folder, GO, 1)) {
       Saver one = saver(site);

@@ -106,6 +106,30 @@ class SpoolIT {
   }
 
   @Test
+  void nothingIsWrittenBelowAnEmptyMountPointAndADeadClustersLastWritesAreSpooled()
+      throws IOException {
+    saver.backupSettings = ", every: 1h, tick: 2s";
+    try (RunningAgent agent = saver.agent().awaitWatching(1)) {
+      unmount();
+      Files.createDirectory(folder.resolve("disk"));
+      long revision = site.client().put("last", "1");
+      agent.await(coverage -> coverage.capture().orElseThrow().lagRevisions() == 1);
+      site.close();
+      Eventually.within(
+          Member.PATIENCE,
+          agent::log,
+          () ->
+              spooled().stream()
+                  .anyMatch(file -> file.toString().matches(".*-\\d+-0*" + revision + "-.*")));
+    }
+    assertThat(folder.resolve("disk")).isEmptyDirectory();
+    Files.delete(folder.resolve("disk"));
+    mount();
+    assertThat(saver.command().exitCode()).as("the cluster is down").isEqualTo(6);
+    assertThat(saver.contents("@latest").pairs()).containsExactly("last=1");
+  }
+
+  @Test
   void beyondItsLimitAHoleIsRecorded() throws IOException {
     saver.backupSettings += ", spool: 10kB";
     try (RunningAgent agent = saver.agent().awaitWatching(1)) {

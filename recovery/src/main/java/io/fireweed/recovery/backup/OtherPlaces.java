@@ -6,20 +6,26 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
-import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /// The plans and the other repository, as one capture sees them.
 ///
 /// @param other the location of that, if the settings have two
 record OtherPlaces(Settings settings, String cluster, Repository own, Optional<String> other)
     implements Elsewhere {
-  /// The other place must not hold this one up: a store that fails tells nothing.
+  /// The other place must not hold this one up. A store that fails, or takes longer, tells nothing.
+  private static final Duration LIMIT = Duration.ofSeconds(20);
+
   @Override
   public boolean isRecovered(long clusterId) throws IOException {
     return hasPoint(own, clusterId)
@@ -51,9 +57,20 @@ record OtherPlaces(Settings settings, String cluster, Repository own, Optional<S
     if (other.isEmpty()) {
       return Optional.empty();
     }
-    try (ObjectStore store = Stores.open(other.get(), settings.environment())) {
-      return Optional.of(question.ask(new Repository(store, settings.keys())));
-    } catch (Fault | IOException away) {
+    FutureTask<T> asking =
+        new FutureTask<>(
+            () -> {
+              try (ObjectStore store = Stores.open(other.get(), settings.environment())) {
+                return question.ask(new Repository(store, settings.keys()));
+              }
+            });
+    Thread.ofPlatform().daemon().start(asking);
+    try {
+      return Optional.of(asking.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (ExecutionException | TimeoutException away) {
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
       return Optional.empty();
     }
   }
