@@ -24,6 +24,7 @@
     <module>server</module>
     <module>client</module>
     <module>archive</module>
+    <module>kubernetes</module>
     <module>recovery</module>
     <module>agent</module>
     <module>cli</module>
@@ -122,6 +123,11 @@
       <dependency>
         <groupId>io.fireweed</groupId>
         <artifactId>fireweed-archive</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-kubernetes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

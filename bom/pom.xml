@@ -78,6 +78,11 @@
       </dependency>
       <dependency>
         <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-kubernetes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
         <artifactId>fireweed-recovery</artifactId>
         <version>${project.version}</version>
       </dependency>

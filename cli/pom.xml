@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-kubernetes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
       <artifactId>fireweed-storage</artifactId>
     </dependency>
     <dependency>

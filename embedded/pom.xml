@@ -54,6 +54,7 @@
               <exclude>org.junit.*:*</exclude>
               <exclude>org.opentest4j:*</exclude>
               <exclude>io.fireweed:fireweed-archive</exclude>
+              <exclude>io.fireweed:fireweed-kubernetes</exclude>
               <!-- Annotations that nothing reads at run time. -->
               <exclude>org.apiguardian:*</exclude>
               <exclude>org.jspecify:*</exclude>

@@ -56,6 +56,11 @@ public record Flag(
     return new Flag(name, "", FlagKind.STRINGS, fallback, Requirement.OPTIONAL, usage);
   }
 
+  /// {@return a flag that takes one text, commas and blanks included, each time it is given}
+  public static Flag repeated(String name, String usage) {
+    return new Flag(name, "", FlagKind.REPEATED, "", Requirement.OPTIONAL, usage);
+  }
+
   /// {@return this flag, also spelled as one letter}
   public Flag orShort(String letter) {
     return new Flag(name, letter, kind, fallback, requirement, usage);
@@ -79,7 +84,7 @@ public record Flag(
   Optional<String> toldDefault() {
     boolean zero =
         switch (kind) {
-          case STRING, STRINGS -> fallback.isEmpty();
+          case STRING, STRINGS, REPEATED -> fallback.isEmpty();
           case SWITCH -> !FlagKind.isTrue(fallback);
           case UINT, INT -> fallback.equals("0");
           case DURATION, SPAN -> FlagKind.findDuration(fallback).orElseThrow().isZero();

@@ -19,7 +19,9 @@ public enum FlagKind {
   /// The same, and as the settings of fireweed have them: `2d`, `5 min`.
   SPAN("duration"),
   /// Values separated by commas; the flag may be repeated.
-  STRINGS("strings");
+  STRINGS("strings"),
+  /// A text as it is; the flag may be repeated. A zero parts the values, since no word has one.
+  REPEATED("string");
 
   private static final Pattern SWITCH_VALUE =
       Pattern.compile("1|t|T|TRUE|true|True|0|f|F|FALSE|false|False");
@@ -39,7 +41,7 @@ public enum FlagKind {
   /// {@return what is wrong with `value`, as etcd's tools say it, or an empty text}
   String complaint(String value) {
     return switch (this) {
-      case STRING, STRINGS -> "";
+      case STRING, STRINGS, REPEATED -> "";
       case SWITCH ->
           SWITCH_VALUE.matcher(value).matches() ? "" : strconv("ParseBool", value, SYNTAX);
       case UINT -> complaint("ParseUint", value, GoInteger.unsigned(value), Long.SIZE);

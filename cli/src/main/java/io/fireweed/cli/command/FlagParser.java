@@ -194,6 +194,8 @@ final class FlagParser {
     }
     if (flag.kind() == FlagKind.STRINGS && given.containsKey(flag.name())) {
       given.merge(flag.name(), value, (a, b) -> a + "," + b);
+    } else if (flag.kind() == FlagKind.REPEATED) {
+      given.merge(flag.name(), value, (a, b) -> a + "\0" + b);
     } else {
       given.put(flag.name(), value);
     }

@@ -123,6 +123,11 @@ public record Invocation(
         : Arrays.stream(value.split(",", -1)).map(String::strip).toList();
   }
 
+  /// {@return each value of a flag, if it is one that is [repeated][Flag#repeated]}
+  public List<String> all(String flag) {
+    return isGiven(flag) ? List.of(text(flag).split("\0", -1)) : List.of();
+  }
+
   /// {@return an argument as a path}
   public Path pathArgument(int index) {
     return toPath(arguments.get(index));

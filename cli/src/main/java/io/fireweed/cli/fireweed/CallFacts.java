@@ -112,7 +112,8 @@ record CallFacts(Invocation call) {
     for (String name : new TreeSet<>(call.flags().given().keySet())) {
       Flag flag = call.flags().known().get(name);
       boolean isSwitch = flag != null && flag.kind() == FlagKind.SWITCH;
-      flags.add("--" + name + (isSwitch ? "=" : " ") + ShellWord.of(call.text(name)));
+      call.all(name)
+          .forEach(value -> flags.add("--" + name + (isSwitch ? "=" : " ") + ShellWord.of(value)));
     }
     List<String> words = new ArrayList<>();
     call.path().forEach(command -> words.add(command.name()));

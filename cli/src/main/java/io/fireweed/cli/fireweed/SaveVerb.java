@@ -16,27 +16,22 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.print.Json;
 import io.fireweed.client.ClientOptions;
-import io.fireweed.client.Endpoint;
-import io.fireweed.client.UserLogin;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.text.Humanize;
-import io.fireweed.format.text.RawWords;
-import io.fireweed.net.tls.TlsFiles;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// `fireweed save REPO|FILE`.
 final class SaveVerb {
-  private static final String ENDPOINTS = "endpoints";
+
   private static final String DETAILS =
       """
       Takes one full snapshot from a follower that has every acknowledged write, else from the leader.
@@ -66,21 +61,16 @@ final class SaveVerb {
         "REPO|FILE",
         "Takes one checked snapshot of a living cluster",
         DETAILS,
-        List.of(
-            Flag.strings(
-                ENDPOINTS,
-                "",
-                "client `URLs` (default those of the configuration, or 127.0.0.1:2379)"),
-            Flag.string("cacert", "", "trust servers by this CA `file`"),
-            Flag.string("cert", "", "the client's certificate `file`"),
-            Flag.string("key", "", "the client's key `file`"),
-            Flag.string("user", "", "act as this `name`, with the password in ETCDCTL_PASSWORD"),
-            Flag.string(
-                RepositoryFlags.CLUSTER,
-                "",
-                "the cluster's `name`, in REPO and in the configuration"),
-            Configuration.flag(),
-            MachineFlag.flag()),
+        Stream.concat(
+                ClusterFlags.USUAL.flags().stream(),
+                Stream.of(
+                    Flag.string(
+                        RepositoryFlags.CLUSTER,
+                        "",
+                        "the cluster's `name`, in REPO and in the configuration"),
+                    Configuration.flag(),
+                    MachineFlag.flag()))
+            .toList(),
         new Command.Body.Leaf(ArgumentCount.exactly(1), SaveVerb::run));
   }
 
@@ -89,24 +79,13 @@ final class SaveVerb {
     WriteOut format = WriteOut.of(call);
     String target = call.arguments().getFirst();
     boolean isRepository = OpenRepository.isRepository(target);
-    boolean isConfigured =
-        call.isGiven(Configuration.FLAG)
-            || (told(call, ENDPOINTS).isEmpty() && Configuration.isFilledIn(call))
-            || (!call.isGiven(ENDPOINTS)
-                && RepositoryFlags.usualSettings(call, target).isPresent());
+    boolean isConfigured = ClusterFlags.USUAL.isConfigured(call, target);
     Settings settings =
         isConfigured ? Configuration.read(call) : unconfigured(call, target, isRepository);
-    List<Settings.Cluster> clusters = BackupVerb.clusters(call, settings);
-    if (clusters.size() > 1) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--cluster expected, since the configuration has several, found none");
-    }
     Settings.Cluster cluster =
-        new Settings.Cluster(
-            clusters.getFirst().name(),
-            isConfigured
-                ? client(call, clusters.getFirst().client(), _ -> Optional.empty())
-                : clusters.getFirst().client());
+        isConfigured
+            ? ClusterFlags.USUAL.configured(call, settings)
+            : settings.clusters().getFirst();
     Outcome outcome =
         isRepository
             ? Outcome.of(BackupVerb.run(call, settings, target, cluster, BackupJob.Scope.WITH_BASE))
@@ -175,13 +154,7 @@ final class SaveVerb {
           "a REPO expected the cluster's name, found none\nhint: add --cluster NAME, or -c FILE");
     }
     try {
-      ClientOptions client =
-          client(
-              call,
-              ClientOptions.of("127.0.0.1:2379"),
-              flag ->
-                  told(call, flag)
-                      .or(() -> Optional.of("127.0.0.1:2379").filter(_ -> flag.equals(ENDPOINTS))));
+      ClientOptions client = ClusterFlags.USUAL.unconfigured(call);
       return new Settings(
           target,
           Optional.empty(),
@@ -199,84 +172,5 @@ final class SaveVerb {
     } catch (RefusedException mistake) {
       throw Configuration.usage(mistake);
     }
-  }
-
-  /// {@return `usual`, changed by the flags}
-  ///
-  /// @param fallback for a flag that is not given
-  private static ClientOptions client(
-      Invocation call, ClientOptions usual, Function<String, Optional<String>> fallback) {
-    Function<String, Optional<String>> value =
-        flag -> call.isGiven(flag) ? Optional.of(call.text(flag)) : fallback.apply(flag);
-    Optional<Path> certificate = value.apply("cert").map(RawWords::path);
-    if (certificate.isPresent() != value.apply("key").isPresent()) {
-      throw new CommandFailure(ExitCode.USAGE, "--cert and --key expected together, found one");
-    }
-    TlsFiles tls =
-        new TlsFiles(
-            value.apply("cacert").map(RawWords::path).or(usual.tls()::authority),
-            certificate
-                .map(
-                    file ->
-                        new TlsFiles.Identity(
-                            file, RawWords.path(value.apply("key").orElseThrow())))
-                .or(usual.tls()::identity),
-            usual.tls().proof(),
-            usual.tls().serverName());
-    String scheme = tls.equals(TlsFiles.system()) ? "http://" : "https://";
-    try {
-      ClientOptions options =
-          ClientOptions.of(
-                  value
-                      .apply(ENDPOINTS)
-                      .map(
-                          all ->
-                              Stream.of(all.split(","))
-                                  .map(String::strip)
-                                  .map(
-                                      text ->
-                                          Endpoint.parse(
-                                              text.contains("://") ? text : scheme + text))
-                                  .toList())
-                      .orElse(usual.endpoints()))
-              .withTls(tls);
-      return value
-          .apply("user")
-          .map(user -> login(call, user))
-          .or(usual::login)
-          .map(options::withLogin)
-          .orElse(options);
-    } catch (IllegalArgumentException mistake) {
-      throw new CommandFailure(ExitCode.USAGE, "--endpoints: " + mistake.getMessage());
-    }
-  }
-
-  private static UserLogin login(Invocation call, String user) {
-    String[] parts = user.split(":", 2);
-    if (parts.length == 2 && call.isGiven("user")) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "--user expected a name, found a password too, which every user of this machine can read\nhint: put it into ETCDCTL_PASSWORD");
-    }
-    return new UserLogin(
-        parts[0],
-        parts.length == 2
-            ? parts[1]
-            : variable(call, "password")
-                .orElseThrow(
-                    () ->
-                        new CommandFailure(
-                            ExitCode.USAGE,
-                            "--user expected a password in ETCDCTL_PASSWORD, found none")));
-  }
-
-  private static Optional<String> told(Invocation call, String flag) {
-    return call.isGiven(flag) ? Optional.of(call.text(flag)) : variable(call, flag);
-  }
-
-  private static Optional<String> variable(Invocation call, String name) {
-    return Optional.ofNullable(
-            call.terminal().environment().get("ETCDCTL_" + name.toUpperCase(Locale.ROOT)))
-        .filter(text -> !text.isEmpty());
   }
 }

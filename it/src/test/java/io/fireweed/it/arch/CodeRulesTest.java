@@ -38,6 +38,7 @@ class CodeRulesTest {
               "server",
               "client",
               "archive",
+              "kubernetes",
               "recovery",
               "agent",
               "cli",

@@ -46,8 +46,10 @@ class ModulesTest {
         new Arrows("fixtures", List.of()),
         new Arrows("client", List.of("net", "host", "format", "api")),
         new Arrows("archive", List.of("net", "host", "format", "client", "api")),
+        new Arrows("kubernetes", List.of("format")),
         new Arrows(
-            "recovery", List.of("net", "archive", "host", "storage", "format", "client", "api")),
+            "recovery",
+            List.of("net", "kubernetes", "archive", "host", "storage", "format", "client", "api")),
         new Arrows("agent", List.of("net", "recovery", "archive", "host", "format", "client")),
         new Arrows(
             "cli",
@@ -55,6 +57,7 @@ class ModulesTest {
                 "net",
                 "agent",
                 "recovery",
+                "kubernetes",
                 "archive",
                 "host",
                 "server",
@@ -114,7 +117,13 @@ class ModulesTest {
     return List.of(
         new Fence(
             "com.fasterxml.jackson..",
-            Set.of("format.schema..", "archive.store..", "server..", "it.manual..")),
+            Set.of(
+                "format.schema..",
+                "kubernetes..",
+                "it.kubernetes..",
+                "archive.store..",
+                "server..",
+                "it.manual..")),
         new Fence(
             "com.google.protobuf..",
             Set.of(
@@ -127,6 +136,7 @@ class ModulesTest {
                 "recovery.node..",
                 "recovery.inspect..",
                 "recovery.drill..",
+                "recovery.putback..",
                 "cli.etcdctl..",
                 "server..",
                 "testkit..",

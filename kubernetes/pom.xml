@@ -1,0 +1,45 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.fireweed</groupId>
+    <artifactId>fireweed</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>fireweed-kubernetes</artifactId>
+  <packaging>jar</packaging>
+  <name>fireweed-kubernetes</name>
+  <description>The keys and values of Kubernetes; no network</description>
+  <properties>
+    <test.forks>1</test.forks>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-format</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+  <profiles>
+    <profile>
+      <id>only-kubernetes</id>
+      <activation>
+        <property>
+          <name>only</name>
+          <value>kubernetes</value>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+      </properties>
+    </profile>
+  </profiles>
+</project>

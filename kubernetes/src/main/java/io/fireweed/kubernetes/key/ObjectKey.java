@@ -1,0 +1,129 @@
+package io.fireweed.kubernetes.key;
+
+import io.fireweed.format.wire.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What the key of a Kubernetes object says.
+///
+/// The form is `ROOT[GROUP/]RESOURCE/[NAMESPACE/]NAME`. Only custom resources, their definitions
+/// and APIServices have a group there, which has a dot. Five resources are stored under other names
+/// than they have in the API.
+///
+/// Source: kube-apiserver 1.34; the roots of OpenShift are from its documentation.
+///
+/// @param group empty if the key has none
+/// @param resource the plural, as the API has it
+/// @param namespace empty for an object of the whole cluster
+public record ObjectKey(String root, String group, String resource, String namespace, String name) {
+  /// What every such key begins with.
+  public static final List<Bytes> ROOTS =
+      Stream.of("/registry/", "/kubernetes.io/", "/openshift.io/").map(Bytes::ofUtf8).toList();
+
+  private static final String DEFINITIONS = "customresourcedefinitions";
+  private static final String DEFINITIONS_GROUP = "apiextensions.k8s.io";
+  private static final Map<String, String> STORED_AS =
+      Map.of(
+          "services", "services/specs",
+          "endpoints", "services/endpoints",
+          "nodes", "minions",
+          "replicationcontrollers", "controllers",
+          "ingresses", "ingress");
+  private static final Map<String, String> RESOURCES =
+      STORED_AS.entrySet().stream()
+          .collect(Collectors.toUnmodifiableMap(Map.Entry::getValue, Map.Entry::getKey));
+
+  /// {@return what a key says, if it has that form}
+  public static Optional<ObjectKey> find(Bytes key) {
+    for (Bytes root : ROOTS) {
+      if (key.startsWith(root)) {
+        return key.findUtf8().flatMap(text -> find(text.substring(0, root.length()), text));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<ObjectKey> find(String root, String key) {
+    List<String> parts = List.of(key.substring(root.length()).split("/", 5));
+    boolean hasGroup = parts.getFirst().contains(".");
+    int kindParts = hasGroup || parts.getFirst().equals("services") ? 2 : 1;
+    int nameParts = parts.size() - kindParts;
+    if (nameParts < 1 || nameParts > 2 || parts.contains("")) {
+      return Optional.empty();
+    }
+    String stored = String.join("/", parts.subList(hasGroup ? 1 : 0, kindParts));
+    return Optional.of(
+        new ObjectKey(
+            root,
+            hasGroup ? parts.getFirst() : "",
+            hasGroup ? stored : RESOURCES.getOrDefault(stored, stored),
+            nameParts == 2 ? parts.get(kindParts) : "",
+            parts.getLast()));
+  }
+
+  public Bytes key() {
+    return resourcePrefix().plus(Bytes.ofUtf8(namespace.isEmpty() ? name : namespace + "/" + name));
+  }
+
+  /// {@return what the keys of all objects of its resource begin with}
+  public Bytes resourcePrefix() {
+    return Bytes.ofUtf8(
+        root
+            + (group.isEmpty()
+                ? STORED_AS.getOrDefault(resource, resource)
+                : group + "/" + resource)
+            + "/");
+  }
+
+  /// {@return an object of the whole cluster, of a built-in resource}
+  public ObjectKey sibling(String otherResource, String otherName) {
+    return new ObjectKey(
+        root.equals("/openshift.io/") ? "/kubernetes.io/" : root, "", otherResource, "", otherName);
+  }
+
+  public Optional<ObjectKey> findNamespace() {
+    return namespace.isEmpty() ? Optional.empty() : Optional.of(sibling("namespaces", namespace));
+  }
+
+  /// {@return the key that its CustomResourceDefinition has, if it may have one}
+  public Optional<ObjectKey> findDefinition() {
+    return group.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new ObjectKey(root, DEFINITIONS_GROUP, DEFINITIONS, "", resource + "." + group));
+  }
+
+  /// {@return its name for `kubectl`, such as `deployment/web`} It is not yet fit for a terminal.
+  public String told() {
+    return (group.isEmpty() || isDefinition()
+            ? KindNames.singular(resource)
+            : resource + "." + group)
+        + "/"
+        + name;
+  }
+
+  /// {@return whether it is of a built-in resource}
+  public boolean is(String builtInResource) {
+    return group.isEmpty() && resource.equals(builtInResource);
+  }
+
+  /// {@return whether it is of those that change all the time}
+  public boolean isNoise() {
+    return is("leases") || is("events") || is("masterleases") || is("peerserverleases");
+  }
+
+  public boolean isNamespace() {
+    return is("namespaces") && namespace.isEmpty();
+  }
+
+  public boolean isDefinition() {
+    return group.equals(DEFINITIONS_GROUP) && resource.equals(DEFINITIONS);
+  }
+
+  public boolean isSecret() {
+    return is("secrets");
+  }
+}
