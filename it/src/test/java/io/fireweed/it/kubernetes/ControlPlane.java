@@ -1,0 +1,265 @@
+package io.fireweed.it.kubernetes;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.fireweed.fixtures.Authority;
+import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.LoggedProcess;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.it.Checkout;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/// Go's etcd 3.5, `kube-apiserver` and, if asked for, `kube-controller-manager`, on loopback ports.
+///
+/// It needs no privileges. There is no scheduler and no kubelet, so pods stay pending. The API
+/// server never compacts, and gives Services addresses in `127.1.0.0/16`. The logs are in the
+/// folder, as `NAME.log`.
+public final class ControlPlane implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final String SERVICE_RANGE = "--service-cluster-ip-range=127.1.0.0/16";
+
+  /// What a plain API server on its etcd lacks.
+  public enum Option {
+    CONTROLLERS,
+    /// With `aesgcm`, by a key named `k1`.
+    ENCRYPTED_SECRETS,
+    /// All versions of all groups, and all feature gates. Custom resources are then stored as CBOR.
+    EVERY_FEATURE
+  }
+
+  private final Path programs;
+  private final Path folder;
+  private final Authority authority;
+  private final Authority.Identity identity;
+  private final String token = UUID.randomUUID().toString();
+  private final int port = FreePorts.one();
+  private final HttpClient http;
+  private final RealEtcd etcd;
+  private @Nullable LoggedProcess apiServer;
+  private @Nullable LoggedProcess controllers;
+
+  private ControlPlane(Path programs, EtcdPrograms etcdPrograms, Path folder) throws IOException {
+    this.programs = programs;
+    this.folder = Files.createDirectories(folder).toAbsolutePath();
+    this.authority = Authority.create(this.folder, "kubernetes");
+    this.identity = authority.issue("kube-apiserver");
+    this.http = HttpClient.newBuilder().sslContext(trusting(authority)).build();
+    this.etcd = RealEtcd.start(etcdPrograms, this.folder.resolve("etcd"));
+  }
+
+  /// Starts the programs and waits until they work. Without them the calling test is skipped.
+  public static ControlPlane start(Path folder, Option... options) throws IOException {
+    Path programs = Checkout.root().resolve(".fireweed/kubernetes/bin");
+    assumeTrue(
+        Files.isExecutable(programs.resolve("kube-apiserver")),
+        "Kubernetes is not here; .ci/kubernetes installs it");
+    ControlPlane plane = new ControlPlane(programs, EtcdPrograms.assume("3.5"), folder);
+    try {
+      plane.startApiServer(Set.of(options));
+      if (Set.of(options).contains(Option.CONTROLLERS)) {
+        plane.startControllers();
+      }
+      return plane;
+    } catch (IOException | RuntimeException | AssertionError failed) {
+      plane.close();
+      throw failed;
+    }
+  }
+
+  /// {@return the only member, which speaks plain HTTP}
+  public RealEtcd etcd() {
+    return etcd;
+  }
+
+  /// {@return the standard output of a `kubectl` that has to succeed}
+  public String kubectl(String... words) {
+    return kubectlReading("", words);
+  }
+
+  /// {@return the same, with a text on its standard input}
+  public String kubectlReading(String input, String... words) {
+    return run(input, words).requireSuccess().out();
+  }
+
+  /// {@return the run of a `kubectl` that may fail}
+  public ProgramRun attempt(String... words) {
+    return run("", words);
+  }
+
+  /// {@return the API server's answer to a GET, which costs no process}
+  public HttpResponse<byte[]> get(String path, String mediaType)
+      throws IOException, InterruptedException {
+    return http.send(
+        HttpRequest.newBuilder(URI.create(url() + path))
+            .header("Authorization", "Bearer " + token)
+            .header("Accept", mediaType)
+            .timeout(PATIENCE)
+            .build(),
+        HttpResponse.BodyHandlers.ofByteArray());
+  }
+
+  /// Starts the controller manager, and waits until its garbage collector knows every object.
+  public void startControllers() throws IOException {
+    if (controllers != null) {
+      throw new IllegalStateException("the controllers run already");
+    }
+    Files.deleteIfExists(folder.resolve("kube-controller-manager.log"));
+    LoggedProcess started =
+        launch(
+            "kube-controller-manager",
+            List.of(
+                "--kubeconfig=kubeconfig",
+                "--secure-port=0",
+                "--leader-elect=false",
+                "--kube-api-qps=2000",
+                "--kube-api-burst=4000",
+                "--root-ca-file=" + authority.certificateFile(),
+                "--service-account-private-key-file=" + identity.keyFile(),
+                "--flex-volume-plugin-dir=" + folder.resolve("volume-plugins"),
+                SERVICE_RANGE));
+    controllers = started;
+    started.await(
+        PATIENCE,
+        "the controllers work",
+        () ->
+            started.log().contains("Proceeding to collect garbage")
+                && answers("/api/v1/namespaces/default/serviceaccounts/default"));
+  }
+
+  /// Kills the controller manager, if it runs.
+  public void stopControllers() {
+    if (controllers != null) {
+      controllers.close();
+      controllers = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    try (RealEtcd _ = etcd;
+        LoggedProcess _ = apiServer) {
+      http.shutdownNow();
+      stopControllers();
+    }
+  }
+
+  private void startApiServer(Set<Option> options) throws IOException {
+    writeCredentials();
+    List<String> flags =
+        new ArrayList<>(
+            List.of(
+                "--etcd-servers=" + etcd.clientUrl(),
+                "--etcd-compaction-interval=0",
+                "--bind-address=127.0.0.1",
+                "--advertise-address=127.0.0.1",
+                "--secure-port=" + port,
+                // The reconciler refuses to publish a loopback address.
+                "--endpoint-reconciler-type=none",
+                SERVICE_RANGE,
+                "--tls-cert-file=" + identity.certificateFile(),
+                "--tls-private-key-file=" + identity.keyFile(),
+                "--token-auth-file=tokens.csv",
+                "--authorization-mode=RBAC",
+                "--allow-privileged",
+                "--service-account-issuer=tests",
+                "--service-account-key-file=" + identity.certificateFile(),
+                "--service-account-signing-key-file=" + identity.keyFile()));
+    if (options.contains(Option.ENCRYPTED_SECRETS)) {
+      flags.add("--encryption-provider-config=" + writeEncryption());
+    }
+    if (options.contains(Option.EVERY_FEATURE)) {
+      flags.add("--runtime-config=api/all=true");
+      flags.add("--feature-gates=AllAlpha=true,AllBeta=true");
+    }
+    apiServer = launch("kube-apiserver", flags);
+    apiServer.await(
+        PATIENCE,
+        "the API server is ready",
+        () -> answers("/readyz") && answers("/api/v1/namespaces/default"));
+  }
+
+  private void writeCredentials() throws IOException {
+    Files.writeString(folder.resolve("tokens.csv"), token + ",admin,admin,system:masters\n");
+    Files.writeString(
+        folder.resolve("kubeconfig"),
+        """
+        apiVersion: v1
+        kind: Config
+        current-context: tests
+        contexts: [{name: tests, context: {cluster: tests, user: admin}}]
+        clusters: [{name: tests, cluster: {server: "%s", certificate-authority: "%s"}}]
+        users: [{name: admin, user: {token: "%s"}}]
+        """
+            .formatted(url(), authority.certificateFile(), token));
+  }
+
+  private Path writeEncryption() throws IOException {
+    return Files.writeString(
+        folder.resolve("encryption.yaml"),
+        """
+        apiVersion: apiserver.config.k8s.io/v1
+        kind: EncryptionConfiguration
+        resources:
+          - resources: [secrets]
+            providers: [aesgcm: {keys: [{name: k1, secret: AAAAAAAAAAAAAAAAAAAAAA==}]}]
+        """);
+  }
+
+  private LoggedProcess launch(String program, List<String> flags) {
+    List<String> command = new ArrayList<>(List.of(programs.resolve(program).toString()));
+    command.addAll(flags);
+    return LoggedProcess.start(command, folder.resolve(program + ".log"), folder, Map.of());
+  }
+
+  private ProgramRun run(String input, String... words) {
+    List<String> command = new ArrayList<>();
+    command.add(programs.resolve("kubectl").toString());
+    command.add("--kubeconfig=" + folder.resolve("kubeconfig"));
+    command.add("--cache-dir=" + folder.resolve("cache"));
+    command.addAll(List.of(words));
+    // The preferences of whoever runs the tests do not count.
+    return ProgramRun.reading(input, command, Map.of("KUBERC", "off"), PATIENCE);
+  }
+
+  private boolean answers(String path) throws IOException, InterruptedException {
+    return get(path, "*/*").statusCode() == 200;
+  }
+
+  private String url() {
+    return "https://127.0.0.1:" + port;
+  }
+
+  private static SSLContext trusting(Authority authority) throws IOException {
+    try {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      store.setCertificateEntry("authority", authority.certificate());
+      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}
