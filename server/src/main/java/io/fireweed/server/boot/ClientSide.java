@@ -1,5 +1,7 @@
 package io.fireweed.server.boot;
 
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.http.RouteTable;
@@ -15,12 +17,14 @@ import io.fireweed.server.cluster.CorruptionTimer;
 import io.fireweed.server.cluster.RecoveryWatch;
 import io.fireweed.server.compact.AutoCompaction;
 import io.fireweed.server.compact.CompactionPlan;
+import io.fireweed.server.config.Bootstrap;
 import io.fireweed.server.config.Compaction;
 import io.fireweed.server.config.FeatureGates;
 import io.fireweed.server.config.MemberConfig;
 import io.fireweed.server.gateway.Gateway;
 import io.fireweed.server.guard.CallGuard;
 import io.fireweed.server.guard.LeaderWatch;
+import io.fireweed.server.guard.ReadOnlyGuard;
 import io.fireweed.server.guard.ReadableRequests;
 import io.fireweed.server.http.PeerRoutes;
 import io.fireweed.server.lease.LeaseRules;
@@ -122,12 +126,14 @@ final class ClientSide {
   }
 
   private Lessor lessor() {
-    boolean checkpoints = config.gates().enabled(FeatureGates.Gate.LEASE_CHECKPOINT);
+    boolean isReadOnly = config.limits().readOnly();
+    boolean checkpoints = config.gates().enabled(FeatureGates.Gate.LEASE_CHECKPOINT) && !isReadOnly;
     LeaseRules rules =
         new LeaseRules(
             config.raft().election(),
             checkpoints ? LeaseRules.Checkpointing.ON : LeaseRules.Checkpointing.OFF);
-    Lessor made = Lessor.of(member, rules, System::nanoTime);
+    // While the clock stands still, no lease ends.
+    Lessor made = Lessor.of(member, rules, isReadOnly ? () -> 0 : System::nanoTime);
     member.tell(readings.follow(made));
     return made;
   }
@@ -151,13 +157,17 @@ final class ClientSide {
     PeerRoutes.install(peerRoutes, Clock.systemUTC());
     List<ServerServiceDefinition> services = services(rights, tokens);
     metrics.calls().know(services);
+    RouteTable site = Site.whole(config, member, metrics, recovery);
+    if (config.limits().readOnly()) {
+      services.replaceAll(service -> ServerInterceptors.intercept(service, new ReadOnlyGuard()));
+      site.under("/v2/", ReadOnlyGuard.v2());
+    }
     CallGuard guard =
         new CallGuard(member, metrics.member(), leaderWatch, config.telemetry().warnUnary());
     services.replaceAll(
         service ->
             ReadableRequests.of(
                 ServerInterceptors.intercept(service, guard, CallOrigin.interceptor())));
-    RouteTable site = Site.whole(config, member, metrics, recovery);
     if (config.limits().gateway()) {
       gateway(services).install(site);
     }
@@ -232,11 +242,25 @@ final class ClientSide {
 
   /// Proves that the member holds what the others do, if it is to; before it begins.
   ///
-  /// @throws io.fireweed.format.fault.RefusedException if it does not
+  /// @throws RefusedException if it does not, or if it is read-only and there are others
   void checkAtStart() throws IOException {
+    if (config.limits().readOnly() && !isAlone()) {
+      throw new RefusedException(
+          "--fireweed-read-only expected a member that is alone, found one of several",
+          "it would apply the writes of the others, and end no lease while it leads");
+    }
     if (config.gates().enabled(FeatureGates.Gate.INITIAL_CORRUPT_CHECK)) {
       dialogue.corruption(state).requireEqual();
     }
+  }
+
+  /// Before a first start has applied anything, only the flags tell.
+  private boolean isAlone() {
+    int known = state.look(tables -> tables.members().members().size());
+    return known == 1
+        || (known == 0
+            && config.bootstrap().source() instanceof Bootstrap.Listed(InitialCluster listed)
+            && listed.members().size() == 1);
   }
 
   private void compareMembers() {
@@ -306,6 +330,9 @@ final class ClientSide {
   }
 
   private Optional<CompactionPlan> plan() {
+    if (config.limits().readOnly()) {
+      return Optional.empty();
+    }
     return switch (config.compaction().retention()) {
       case Compaction.Everything() -> Optional.empty();
       case Compaction.LastRevisions(long count) ->

@@ -229,7 +229,8 @@ final class Assembly {
         settings.span("grpc-keepalive-timeout"),
         settings.on("socket-reuse-port"),
         settings.on("socket-reuse-address"),
-        settings.on("enable-grpc-gateway"));
+        settings.on("enable-grpc-gateway"),
+        settings.on("fireweed-read-only"));
   }
 
   private Security security() {

@@ -13,6 +13,7 @@ import java.time.Duration;
 /// @param reusePort whether another process may listen on the same port
 /// @param reuseAddress whether a port may be taken while old connections linger
 /// @param gateway whether `/v3/` answers JSON
+/// @param readOnly whether every write is refused, and no lease ends
 public record CallLimits(
     int maxTxnOps,
     int maxRequestBytes,
@@ -22,4 +23,5 @@ public record CallLimits(
     Duration keepaliveTimeout,
     boolean reusePort,
     boolean reuseAddress,
-    boolean gateway) {}
+    boolean gateway,
+    boolean readOnly) {}

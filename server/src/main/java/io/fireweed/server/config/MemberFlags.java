@@ -76,6 +76,7 @@ final class MemberFlags {
           Flag.of(
               "socket-reuse-address", BOOL, "false", "Take ports on which old connections linger."),
           Flag.of("enable-grpc-gateway", BOOL, "true", "Answer JSON at /v3/."),
+          Flag.of("fireweed-read-only", BOOL, "false", "Refuse all writes; only a member alone."),
           Flag.of("raft-read-timeout", DURATION, "5s", "Of connections between members."),
           Flag.of("raft-write-timeout", DURATION, "5s", "Of connections between members."),
           Flag.of("feature-gates", GATES, "", "Features to switch: A=true,B=false."));
