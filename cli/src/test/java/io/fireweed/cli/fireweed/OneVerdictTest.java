@@ -113,6 +113,8 @@ class OneVerdictTest {
           "fireweed inspect FILE --pages",
           "fireweed inspect FILE --bucket key",
           "fireweed drill FILE --etcd none",
+          "fireweed extract FILE --output NEW",
+          "fireweed serve FILE",
           "fireweed restore FILE --skip-hash-check --members a=http://h:1 --output-dir NEW",
           "fireweed restore FILE --skip-hash-check --members a=http://h:1 --output-dir NEW --plan",
           "etcdutl hashkv FILE",

@@ -28,6 +28,7 @@ class CoverageTest {
     "docs/etcd.md, EtcdPageIT",
     "docs/etcdctl.md, ToolPagesIT",
     "docs/etcdutl.md, ToolPagesIT",
+    "docs/extract.md, ExtractPageIT",
     "docs/fireweed.md, ToolPagesIT",
     "docs/proxy.md, ProxyPageIT",
     "docs/recover.md, RecoverPageIT",

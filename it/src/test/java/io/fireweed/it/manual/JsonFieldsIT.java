@@ -60,6 +60,7 @@ class JsonFieldsIT {
     "get, ~/backup.db /registry/k1",
     "log, ~/backup.db /registry/k1",
     "diff, ~/backup.db@rev:4 ~/backup.db; ~/backup.db ~/backup.db@rev:4",
+    "extract, ~/backups@latest -o ~/extracted.db",
     "salvage, ~/old -o ~/saved.db --plan; ~/without-db -o ~/saved.db",
     "restore, ~/backups@latest --members m1=http://127.0.0.1:2380 --output-dir ~/restored",
     "inspect, ~/one-meta.db; ~/backup.db --pages; ~/backup.db --page 2; ~/backup.db --bucket key;"

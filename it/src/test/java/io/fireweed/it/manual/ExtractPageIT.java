@@ -1,0 +1,48 @@
+package io.fireweed.it.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.Slow;
+import io.fireweed.it.serve.Serving;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The page of `extract` and `serve`.
+@Slow
+class ExtractPageIT {
+  private static final Page PAGE = Page.of("docs/extract.md");
+
+  @TempDir Path folder;
+
+  @BeforeEach
+  void makeFiles() throws IOException {
+    Samples.memberAndBackup(folder);
+    Samples.repository(folder);
+  }
+
+  @Test
+  void snapshotsAreWritten() throws Exception {
+    try (Operator operator = new Operator(folder)) {
+      assertThat(operator.follow(PAGE, "Write a snapshot"))
+          .contains("moved up to", "3 keys", "1 key,");
+    }
+  }
+
+  @Test
+  void aPointIsServedAndAsked() throws Exception {
+    String[] words =
+        PAGE.steps().stream()
+            .filter(step -> step.heading().equals("Serve a point"))
+            .map(step -> step.command().replaceFirst("^fireweed serve ", "").split(" ", -1))
+            .findFirst()
+            .orElseThrow();
+    try (Operator operator = new Operator(folder);
+        Serving served = Serving.start(folder, words)) {
+      assertThat(served.process().log()).contains("read only");
+      assertThat(operator.follow(PAGE, "Ask it")).contains("k1", "Snapshot saved");
+    }
+  }
+}

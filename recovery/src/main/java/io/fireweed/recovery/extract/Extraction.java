@@ -1,0 +1,74 @@
+package io.fireweed.recovery.extract;
+
+import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.format.disk.AtomicFile;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.point.PointFile;
+import io.fireweed.recovery.point.PointName;
+import io.fireweed.recovery.point.PointOpener;
+import io.fireweed.recovery.restore.Bump;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// Makes a plain snapshot of a point.
+///
+/// @param bump nothing for the one that a restore would compute
+public record Extraction(PointName point, KeySelection keys, Optional<Bump> bump, Path output) {
+  /// Writes the snapshot in a hidden directory beside the output, proves it, and gives it its name.
+  ///
+  /// @throws FileAlreadyExistsException if the output exists
+  /// @throws io.fireweed.format.fault.CorruptException if the point is damaged
+  /// @throws io.fireweed.format.fault.NotFoundException if keys are selected, and there is none
+  /// @throws RefusedException if the log of a directory holds more than its db, if a bump cannot be
+  ///     computed, or if there is no room
+  public ExtractReport run(PointOpener opener) throws IOException {
+    Disk disk = opener.disk();
+    if (disk.exists(output)) {
+      throw new FileAlreadyExistsException(output.toString());
+    }
+    PointFile.requireWhole(opener, point);
+    boolean isAsItWas = keys.isAll() && bump.equals(Optional.of(new Bump.None()));
+    try (Scratch beside = new Scratch(output.toAbsolutePath().resolveSibling(""));
+        PointFile source =
+            PointFile.open(
+                opener,
+                point,
+                isAsItWas ? PointRequest.Shape.AS_IT_WAS : PointRequest.Shape.COMPACTED)) {
+      Cut cut = cut(source.revision(), bump.isPresent() ? bump.get() : source.autoBump());
+      Path file = beside.fresh("snapshot");
+      WrittenSnapshot snapshot;
+      try {
+        snapshot =
+            SnapshotWriter.write(disk, source.file(), cut, file, opener.listener().progress());
+      } finally {
+        opener.listener().stepsEnded();
+      }
+      AtomicFile.publish(disk, file, output);
+      // A cluster with some of the keys does not go on from the one that was saved.
+      boolean isRecorded =
+          cut.isBumped() && keys.isAll() && source.recordSnapshot(cut.startRevision());
+      return new ExtractReport(
+          output,
+          cut,
+          snapshot,
+          source.contents().hashKv().hashRevision(),
+          source.built(),
+          isRecorded);
+    }
+  }
+
+  private Cut cut(long revision, Bump chosen) {
+    long by = chosen.above(revision);
+    if (by > Long.MAX_VALUE - revision) {
+      throw new RefusedException(
+          "bump expected at most %d above revision %d, found %d"
+              .formatted(Long.MAX_VALUE - revision, revision, by),
+          "a bump of the writes that may be lost is enough; larger ones cannot be taken back");
+    }
+    return new Cut(revision, keys, revision + by);
+  }
+}
