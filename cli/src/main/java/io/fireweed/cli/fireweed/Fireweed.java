@@ -62,6 +62,7 @@ public final class Fireweed {
                     LogVerb.command(),
                     DiffVerb.command(),
                     ServeVerb.command(),
+                    PutBackVerb.command(),
                     DoctorVerb.command(),
                     InspectVerb.command(),
                     RestoreVerb.command(),

@@ -61,7 +61,9 @@ final class PastFlags {
   }
 
   private static History.Trust trust(Invocation call) {
-    return call.isOn(SKIP_HASH_CHECK) ? History.Trust.NONE : History.Trust.PROVEN;
+    return call.isGiven(SKIP_HASH_CHECK) && call.isOn(SKIP_HASH_CHECK)
+        ? History.Trust.NONE
+        : History.Trust.PROVEN;
   }
 
   private static PointName name(Disk disk, Invocation call, int argument) throws IOException {
@@ -91,7 +93,11 @@ final class PastFlags {
 
   /// {@return the key or prefix that an argument names}
   static Bytes key(Invocation call, int argument) {
-    String word = call.arguments().get(argument);
+    return key(call, call.arguments().get(argument));
+  }
+
+  /// {@return the key or prefix that a word names}
+  static Bytes key(Invocation call, String word) {
     if (!call.isOn(HEX)) {
       return Bytes.of(RawWords.bytes(word));
     }

@@ -141,6 +141,7 @@ class ModulesTest {
                 "server..",
                 "testkit..",
                 "it.node..",
+                "it.undo..",
                 "it.served..",
                 "it.script..",
                 "it.conformance..",

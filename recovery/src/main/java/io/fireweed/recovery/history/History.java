@@ -1,5 +1,6 @@
 package io.fireweed.recovery.history;
 
+import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.LeafPage;
@@ -117,6 +118,11 @@ public final class History implements AutoCloseable {
   /// {@return its hashes, keys and size, as the examination found them; nothing if it is damaged}
   public Optional<Examination.Contents> contents() {
     return findings.contents();
+  }
+
+  /// {@return the ids of the members that it lists}
+  public List<Long> memberIds() {
+    return Surroundings.of(tx).members().stream().map(member -> member.id().value()).toList();
   }
 
   /// {@return why what is shown may be wrong, or not the newest state of the file}

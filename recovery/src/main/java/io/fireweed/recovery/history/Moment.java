@@ -3,6 +3,7 @@ package io.fireweed.recovery.history;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.storage.mvcc.KeyIndex;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.util.Optional;
@@ -34,8 +35,13 @@ public final class Moment implements AutoCloseable {
 
   /// {@return a cursor before the first key}
   public MomentCursor cursor() {
+    return cursorFrom(range.first());
+  }
+
+  /// {@return a cursor before the first key that is not below one}
+  public MomentCursor cursorFrom(Bytes first) {
     Optional<Bucket> rows = tx.findBucket(EtcdBucket.KEY.bytes());
-    return new MomentCursor(tx.file(), index, range.first(), rows.map(Bucket::cursor));
+    return new MomentCursor(tx.file(), index, first, rows.map(Bucket::cursor));
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.fireweed.recovery.history.History;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 
 /// Turns the name of a point into a db that has been examined.
 ///
@@ -54,7 +55,11 @@ public record PointOpener(
       throws IOException {
     return name instanceof PointName.OnDisk onDisk && onDisk.file().equals(first.history().file())
         ? new OpenPoint(
-            first.history(), readable(first.history(), onDisk), Optional.empty(), () -> {})
+            first.history(),
+            readable(first.history(), onDisk),
+            Optional.empty(),
+            Set.of(),
+            () -> {})
         : open(name, trust);
   }
 
@@ -119,7 +124,8 @@ public record PointOpener(
     // An open file stays readable without its name, and so cannot be left behind.
     try (RepositoryPoint point = build(name, PointRequest.Shape.WITH_HISTORY, dissent)) {
       History db = History.open(disk, point.built().examination(), trust);
-      return new OpenPoint(db, db.revision(), Optional.of(point.built()), db::close);
+      return new OpenPoint(
+          db, db.revision(), Optional.of(point.built()), point.clusterIds(), db::close);
     }
   }
 
@@ -128,7 +134,7 @@ public record PointOpener(
     try {
       db.caveats().forEach(text -> listener.hear(new PointRemark.DbInDoubt(text)));
       remarkOnLog(name);
-      return new OpenPoint(db, readable(db, name), Optional.empty(), db::close);
+      return new OpenPoint(db, readable(db, name), Optional.empty(), Set.of(), db::close);
     } catch (IOException | RuntimeException refused) {
       db.close();
       throw refused;

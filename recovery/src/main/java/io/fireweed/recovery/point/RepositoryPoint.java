@@ -1,10 +1,17 @@
 package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// `REPO@…` as a snapshot file, which goes when this is closed.
 ///
@@ -12,6 +19,30 @@ import java.io.IOException;
 public record RepositoryPoint(
     OpenRepository repository, Catalog catalog, Scratch scratch, BuiltPoint built)
     implements AutoCloseable {
+  /// {@return the ids of its cluster, and of those that were restored from it and have backups}
+  Set<Long> clusterIds() {
+    List<Folder> heirs = new ArrayList<>(built.line().folders());
+    for (int i = 0; i < heirs.size(); i++) {
+      Folder ancestor = heirs.get(i);
+      catalog.folders().stream()
+          .filter(folder -> goesOnFrom(folder, ancestor) && !heirs.contains(folder))
+          .toList()
+          .forEach(heirs::add);
+    }
+    return heirs.stream()
+        .flatMap(folder -> folder.findClusterId().stream())
+        .collect(Collectors.toSet());
+  }
+
+  private boolean goesOnFrom(Folder folder, Folder ancestor) {
+    return folder
+        .record()
+        .filter(record -> record.continues().equals(Optional.of(ancestor.id())))
+        .flatMap(HistoryRecord::restore)
+        .filter(restore -> restore.from() >= built.revision())
+        .isPresent();
+  }
+
   @Override
   public void close() throws IOException {
     try (repository) {

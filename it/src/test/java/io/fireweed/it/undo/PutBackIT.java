@@ -1,0 +1,241 @@
+package io.fireweed.it.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.api.rpc.TxnRequest;
+import io.fireweed.fixtures.EtcdPrograms;
+import io.fireweed.fixtures.LoggedProcess;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.RealEtcd;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.it.served.Ask;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What `put-back` writes into Go's etcd, and what it leaves alone.
+class PutBackIT {
+  private static final String UNDO = "to take it back:";
+
+  @TempDir Path folder;
+
+  private RealEtcd start(String name, String... flags) {
+    return RealEtcd.start(EtcdPrograms.assume("3.4"), folder.resolve(name), flags);
+  }
+
+  @Test
+  void onlyWhatIsAllowedIsWrittenAndItsOwnCommandTakesItBack() {
+    try (RealEtcd etcd = start("m", "--max-txn-ops=2");
+        Desk desk = new Desk(folder, etcd)) {
+      List.of("a/gone", "a/gone,2", "a/gone3", "a/changed", "a/same", "b")
+          .forEach(key -> desk.put(key, "old"));
+      for (long lease : List.of(7L, 8L)) {
+        desk.client()
+            .put(
+                Bytes.ofUtf8("a/lease" + lease),
+                Bytes.EMPTY,
+                desk.client().grantLease(lease, Duration.ofHours(1)));
+      }
+      String point = desk.save();
+      desk.delete("a/gone", "a/gone,2", "a/gone3", "b", "a/lease7");
+      desk.client().revokeLease(8);
+      desk.put("a/changed", "new");
+      long revision = desk.put("a/newer\033[2J", "new");
+      Map<String, String> before = desk.values();
+
+      assertThat(
+              desk.putBack(point + " --prefix a/ --overwrite --delete-newer")
+                  .requireSuccess()
+                  .out())
+          .containsPattern("lease ended +a/lease8")
+          .containsPattern("delete +a/newer.x1b")
+          .contains(
+              "4 to create, 1 to overwrite, 1 to delete, 1 already as wanted",
+              "nothing was changed");
+      assertThat(desk.putBack(point + " --prefix a/ --prefix typo --confirm").exitCode())
+          .isEqualTo(5);
+      assertThat(desk.revision()).isEqualTo(revision);
+
+      assertThat(
+              desk.putBack(point + " --key a/gone,2 --key a/changed --confirm")
+                  .requireSuccess()
+                  .out())
+          .contains("before the first write is " + revision, "1 written and read back");
+      assertThat(desk.values())
+          .containsEntry("a/gone,2", "old")
+          .containsEntry("a/changed", "new")
+          .hasSize(before.size() + 1);
+      desk.delete("a/gone,2");
+
+      String out =
+          desk.putBack(point + " --prefix a/ --overwrite --delete-newer --confirm")
+              .requireSuccess()
+              .out();
+      assertThat(desk.values())
+          .containsOnlyKeys("a/gone", "a/gone,2", "a/gone3", "a/changed", "a/same", "a/lease7")
+          .doesNotContainValue("new");
+      assertThat(desk.rows().get("a/lease7").getLease()).isEqualTo(7);
+
+      desk.put("a/gone3", "somebody's");
+      assertThat(desk.follow(out, UNDO).exitCode()).isEqualTo(4);
+      before.put("a/gone3", "somebody's");
+      assertThat(desk.values()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  @Slow
+  void aPlanWritesOnlyWhatIsAsItsPreviewSawIt() throws IOException {
+    try (RealEtcd etcd = start("m");
+        Desk desk = new Desk(folder, etcd)) {
+      List.of("a", "b", "c", "d").forEach(key -> desk.put(key, "old"));
+      String point = desk.save();
+      desk.delete("a", "b");
+      List.of("c", "d", "e").forEach(key -> desk.put(key, "new"));
+      Path plan = Path.of(desk.newFile());
+      String out =
+          desk.putBack(point + " --prefix= --force --overwrite --delete-newer --output " + plan)
+              .requireSuccess()
+              .out();
+      assertThat(Files.getPosixFilePermissions(plan))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+      assertThat(desk.putBack(point + " --key a --output " + plan).exitCode()).isEqualTo(4);
+      List.of("b", "d", "e", "f").forEach(key -> desk.put(key, "new"));
+
+      byte[] bytes = Files.readAllBytes(plan);
+      bytes[bytes.length / 2] ^= 1;
+      Path damaged = Files.write(Path.of(desk.newFile()), bytes);
+      assertThat(desk.putBack("--confirm --plan " + damaged).exitCode()).isEqualTo(3);
+
+      for (int call = 0; call < 2; call++) {
+        ProgramRun run = desk.follow(out, "to run this plan:");
+        assertThat(run.exitCode()).isEqualTo(4);
+        assertThat(run.out()).contains("3 not written since they have changed meanwhile");
+        assertThat(desk.values())
+            .isEqualTo(
+                Map.of("a", "old", "b", "new", "c", "old", "d", "new", "e", "new", "f", "new"));
+      }
+      try (RealEtcd other = start("other");
+          Desk there = new Desk(Files.createDirectory(folder.resolve("there")), other)) {
+        assertThat(there.putBack("--confirm --plan " + plan).err()).contains("expected cluster");
+        assertThat(there.rows()).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  @Slow
+  void aClusterFoundedAgainWithTheSameIdsIsRefused() throws IOException {
+    try (RealEtcd etcd = start("m")) {
+      String point;
+      try (Desk desk = new Desk(folder, etcd)) {
+        List.of("a", "b", "c").forEach(key -> desk.put(key, "old"));
+        point = desk.save();
+        desk.delete("a", "b", "c");
+        desk.client().compact(desk.put("d", "new"));
+        assertThat(desk.putBack(point + " --key a").exitCode())
+            .as("known by its members alone")
+            .isZero();
+      }
+      etcd.stop();
+      new LocalDisk().deleteTree(etcd.dataDirectory());
+      etcd.restart();
+      try (Desk desk = new Desk(Files.createDirectory(folder.resolve("later")), etcd)) {
+        assertThat(desk.putBack(point + " --key a --confirm").err())
+            .contains("below the point's 4");
+        List.of("x", "y", "z", "z").forEach(key -> desk.put(key, "new"));
+        assertThat(desk.putBack(point + " --key a --confirm").exitCode()).isEqualTo(4);
+        desk.client().compact(5);
+        assertThat(desk.putBack(point + " --key a --confirm").exitCode()).isEqualTo(4);
+        assertThat(desk.values()).doesNotContainKey("a");
+        desk.putBack(point + " --key a --confirm --other-cluster").requireSuccess();
+        assertThat(desk.values()).containsEntry("a", "old");
+      }
+    }
+  }
+
+  @Test
+  @Slow
+  void aRestoredClusterIsKnownByItsRowsAndAnOlderCloneIsRefused() throws IOException {
+    try (RealEtcd etcd = start("m");
+        Desk desk = new Desk(folder, etcd)) {
+      List.of("a", "b").forEach(key -> desk.put(key, "old"));
+      String early = desk.save();
+      desk.put("c", "old");
+      String point = desk.save();
+      for (String source : List.of(early, point)) {
+        Path data = Path.of(desk.newFile());
+        etcd.programs()
+            .offlineTool(
+                List.of(
+                    "snapshot",
+                    "restore",
+                    source,
+                    "--data-dir",
+                    data.toString(),
+                    "--initial-cluster-token",
+                    source))
+            .requireSuccess();
+        try (RealEtcd restored = RealEtcd.start(etcd.programs(), data);
+            Desk there = new Desk(Files.createDirectory(Path.of(desk.newFile())), restored)) {
+          there.delete("a");
+          there.client().compact(there.put("d", "new"));
+          assertThat(there.putBack(point + " --key a --confirm").exitCode())
+              .isEqualTo(source.equals(point) ? 0 : 4);
+        }
+      }
+    }
+  }
+
+  @Test
+  @Slow
+  void whatIsRefusedForItsSizeIsHalvedAndOneKeyTooLargeStopsNoOther() {
+    try (RealEtcd etcd = start("m");
+        Desk desk = new Desk(folder, etcd);
+        RealEtcd small = start("small", "--max-request-bytes=20000");
+        Desk there = new Desk(small.dataDirectory(), small)) {
+      IntStream.range(0, 40).forEach(i -> desk.put("k" + i, "v".repeat(i == 17 ? 900_000 : 9_000)));
+      ProgramRun run = there.putBack(desk.save() + " --prefix k --other-cluster --confirm");
+      assertThat(run.exitCode()).as(run.toString()).isEqualTo(4);
+      assertThat(run.out()).containsPattern("too large +k17");
+      assertThat(there.rows()).hasSize(39);
+    }
+  }
+
+  @Test
+  @Slow
+  void manyKeysGoBackOnASmallHeapThroughARestartOfTheMember() {
+    int count = Integer.getInteger("keys", 100_000);
+    try (RealEtcd etcd = start("m", "--quota-backend-bytes=8000000000");
+        Desk desk = new Desk(folder, etcd)) {
+      for (int first = 0; first < count; first += 100) {
+        TxnRequest.Builder puts = TxnRequest.newBuilder();
+        IntStream.range(first, first + 100)
+            .forEach(i -> puts.addSuccess(Ask.op(Ask.put("k" + i, "v".repeat(1_000)))));
+        desk.client().txn(puts.build());
+      }
+      String point = desk.save();
+      etcd.etcdctl("del", "--prefix", "k", "--command-timeout=5m").requireSuccess();
+      long revision = desk.revision();
+      try (LoggedProcess process = desk.startPutBack(point + " --prefix k --confirm")) {
+        process.await(Duration.ofMinutes(10), "some writes", () -> desk.revision() > revision + 20);
+        etcd.kill();
+        etcd.restart();
+        assertThat(process.endsWithin(Duration.ofMinutes(20))).isTrue();
+        assertThat(process.exitCode()).as(process.log()).isZero();
+        assertThat(process.log()).contains("done: " + count + " written and read back");
+      }
+      assertThat(desk.client().range(Ask.prefix("k").setCountOnly(true).build()).getCount())
+          .isEqualTo(count);
+    }
+  }
+}

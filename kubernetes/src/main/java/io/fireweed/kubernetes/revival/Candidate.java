@@ -1,0 +1,91 @@
+package io.fireweed.kubernetes.revival;
+
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.key.ObjectKey;
+import io.fireweed.kubernetes.meta.Metadata;
+import java.util.List;
+import java.util.Optional;
+
+/// An object of the point that may go back, and what has become of it.
+final class Candidate {
+  /// Why it is looked at.
+  enum Role {
+    CHOSEN,
+    DEPENDANT,
+    /// An owner or a CRD without which another would not stay.
+    NEEDED
+  }
+
+  /// What the living cluster has under its key.
+  enum Standing {
+    ABSENT,
+    /// The same object, or one whose metadata cannot be read.
+    LIVES,
+    /// The same object, whose key was created after the point: it was put back before.
+    RETURNED,
+    /// Another object of that name.
+    REPLACED,
+    TERMINATING
+  }
+
+  final Bytes key;
+  final ObjectKey name;
+  final Role role;
+  final String reason;
+
+  /// Nothing if it is encrypted.
+  final Optional<Metadata> metadata;
+
+  private Standing standing = Standing.ABSENT;
+  private boolean lacksOwners;
+
+  Candidate(ObjectKey name, KeyValue row, Role role, String reason) {
+    this.key = row.key();
+    this.name = name;
+    this.role = role;
+    this.reason = reason;
+    this.metadata = Metadata.find(row.value());
+  }
+
+  void see(KeyValue living, long pointRevision) {
+    Optional<Metadata> now = Metadata.find(living.value());
+    if (now.isEmpty() || metadata.isEmpty()) {
+      standing = Standing.LIVES;
+    } else if (now.get().isTerminating()) {
+      standing = Standing.TERMINATING;
+    } else if (!now.get().uid().equals(metadata.get().uid())) {
+      standing = Standing.REPLACED;
+    } else {
+      standing = living.createRevision() > pointRevision ? Standing.RETURNED : Standing.LIVES;
+      lacksOwners =
+          standing == Standing.RETURNED && now.get().owners().isEmpty() && !owners().isEmpty();
+    }
+  }
+
+  Standing standing() {
+    return standing;
+  }
+
+  /// {@return whether another object, or a dying one, has its key}
+  boolean isInTheWay() {
+    return standing == Standing.REPLACED || standing == Standing.TERMINATING;
+  }
+
+  /// {@return whether an interrupted call has left it without its owners}
+  boolean lacksOwners() {
+    return lacksOwners;
+  }
+
+  boolean wasTerminating() {
+    return metadata.filter(Metadata::isTerminating).isPresent();
+  }
+
+  boolean isGate() {
+    return name.isNamespace() || name.isDefinition();
+  }
+
+  List<Metadata.Owner> owners() {
+    return metadata.map(Metadata::owners).orElse(List.of());
+  }
+}

@@ -1,0 +1,16 @@
+package io.fireweed.kubernetes.revival;
+
+/// Something that will hurt.
+///
+/// @param text with names as they are stored, so not yet fit for a terminal
+public record Hazard(Weight weight, String text) {
+  /// How much.
+  public enum Weight {
+    /// Only what comes back suffers.
+    WARNING,
+    /// Others suffer too.
+    GRAVE,
+    /// What was asked for cannot be done.
+    OBSTACLE
+  }
+}

@@ -1,0 +1,334 @@
+package io.fireweed.kubernetes.revival;
+
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.text.Humanize;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.key.ObjectKey;
+import io.fireweed.kubernetes.meta.Encryption;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Turns the objects that somebody chose into those that have to be written.
+///
+/// An object that comes back brings its dependants, since its controller would replace them. It
+/// brings its missing owners and its CRD, since it would not stay without them.
+public final class Revival {
+  /// Longer chains of owners are circles, or made to be deep.
+  static final int MAX_DEPTH = 32;
+
+  /// What becomes of a living value that differs.
+  public enum Existing {
+    KEPT,
+    OVERWRITTEN
+  }
+
+  /// How an object was asked for.
+  public enum Asked {
+    /// With a prefix or a namespace.
+    AMONG_OTHERS,
+    /// By its key or name, or it is that namespace.
+    BY_NAME
+  }
+
+  /// What to do.
+  ///
+  /// @param placements in the order of their stages
+  /// @param omissions the objects that stay out, each with the reason
+  public record Outcome(
+      List<Placement> placements, SortedMap<Bytes, String> omissions, List<Hazard> hazards) {
+    public Outcome {
+      placements = List.copyOf(placements);
+      omissions = Collections.unmodifiableSortedMap(new TreeMap<>(omissions));
+      hazards = List.copyOf(hazards);
+    }
+  }
+
+  private final Keyspace past;
+  private final Keyspace living;
+  private final long pointRevision;
+  private final Existing existing;
+  private final Map<Bytes, Candidate> candidates = new LinkedHashMap<>();
+  private final Set<Bytes> named = new LinkedHashSet<>();
+  private final SortedMap<Bytes, String> omissions = new TreeMap<>();
+  private final Map<Bytes, Optional<Candidate>> namespaces = new HashMap<>();
+
+  public Revival(Keyspace past, Keyspace living, long pointRevision, Existing existing) {
+    this.past = past;
+    this.living = living;
+    this.pointRevision = pointRevision;
+    this.existing = existing;
+  }
+
+  /// {@return whether a key is one that the cluster keeps for itself, so that neither its old value
+  /// is written nor a newer one deleted, unless it is asked for by name}
+  public static boolean isLeftAlone(ObjectKey name) {
+    return name.isNoise() || findException(name).isPresent();
+  }
+
+  private static Optional<String> findException(ObjectKey name) {
+    return Optional.ofNullable(
+        switch (name.group().isEmpty() ? name.resource() : "") {
+          case "events" -> "an event";
+          case "ipaddresses", "ranges", "masterleases", "peerserverleases" ->
+              "the API server writes it";
+          case "persistentvolumes" -> "its storage may be gone; name it to put it back";
+          default -> null;
+        });
+  }
+
+  /// Takes a key of the point. {@return false if it is no object, and so is the caller's}
+  public boolean choose(KeyValue row, Asked asked) {
+    Optional<ObjectKey> name = ObjectKey.find(row.key());
+    if (name.isEmpty()) {
+      return false;
+    }
+    Candidate candidate = new Candidate(name.get(), row, Candidate.Role.CHOSEN, "");
+    if (candidate.metadata.isEmpty() && !row.value().startsWith(Bytes.ofUtf8("k8s"))) {
+      return false;
+    }
+    if (asked == Asked.BY_NAME) {
+      named.add(row.key());
+    }
+    admit(candidate);
+    return true;
+  }
+
+  private boolean admit(Candidate candidate) {
+    Optional<String> exception =
+        findException(candidate.name).filter(_ -> !named.contains(candidate.key));
+    exception.ifPresent(reason -> omissions.put(candidate.key, reason));
+    return exception.isEmpty() && candidates.putIfAbsent(candidate.key, candidate) == null;
+  }
+
+  /// {@return what to do about all that was chosen}
+  public Outcome decide() {
+    if (candidates.isEmpty()) {
+      return new Outcome(List.of(), omissions, List.of());
+    }
+    Family family =
+        new Family(
+            past,
+            candidates.values().stream()
+                .filter(Candidate::isGate)
+                .map(one -> one.key)
+                .collect(Collectors.toSet()));
+    gather(family);
+    // What is left out may leave its dependants without an owner.
+    for (int round = 0; round < MAX_DEPTH && leaveOutHopeless(family); round++) {}
+    List<Candidate> staying =
+        candidates.values().stream().filter(one -> !omissions.containsKey(one.key)).toList();
+    Stages stages = new Stages(family, staying.stream().filter(this::comesBack).toList());
+    return new Outcome(
+        staying.stream()
+            .filter(
+                one ->
+                    one.role == Candidate.Role.CHOSEN
+                        || comesBack(one)
+                        || one.lacksOwners()
+                        || one.isInTheWay())
+            .map(one -> stages.place(one, overwrites(one)))
+            .sorted(Comparator.comparingInt(Placement::stage).thenComparing(Placement::key))
+            .toList(),
+        omissions,
+        hazards());
+  }
+
+  private void gather(Family family) {
+    List<Candidate> fresh = List.copyOf(candidates.values());
+    while (!fresh.isEmpty()) {
+      living.find(
+          fresh.stream().map(one -> one.key).toList(),
+          row -> Objects.requireNonNull(candidates.get(row.key())).see(row, pointRevision));
+      List<Candidate> next = new ArrayList<>();
+      for (Candidate one : fresh) {
+        if (comesBack(one)
+            || (one.standing() == Candidate.Standing.RETURNED
+                && one.role != Candidate.Role.NEEDED)) {
+          String reason = "belongs to " + one.name.told();
+          bring(family.dependants(one), Candidate.Role.DEPENDANT, reason, next);
+          bring(family.contents(one), Candidate.Role.DEPENDANT, reason, next);
+        }
+        if (comesBack(one)) {
+          String reason = "needed by " + one.name.told();
+          bring(family.owners(one), Candidate.Role.NEEDED, reason, next);
+          bring(
+              one.name.findDefinition().map(ObjectKey::key).stream().toList(),
+              Candidate.Role.NEEDED,
+              reason,
+              next);
+        }
+      }
+      fresh = next;
+    }
+  }
+
+  private void bring(List<Bytes> keys, Candidate.Role role, String reason, List<Candidate> next) {
+    past.find(
+        keys.stream().filter(key -> !candidates.containsKey(key)).toList(),
+        row -> {
+          Candidate candidate =
+              new Candidate(ObjectKey.find(row.key()).orElseThrow(), row, role, reason);
+          // A namespace alone would get new service accounts, and so spoil its own return.
+          if (!(role == Candidate.Role.NEEDED && candidate.name.isNamespace())
+              && admit(candidate)) {
+            next.add(candidate);
+          }
+        });
+  }
+
+  private boolean comesBack(Candidate one) {
+    return !one.wasTerminating()
+        && (one.standing() == Candidate.Standing.ABSENT || (one.isInTheWay() && overwrites(one)));
+  }
+
+  /// An old lease could make a second leader. What is only needed may be in use by others.
+  private boolean overwrites(Candidate one) {
+    return existing == Existing.OVERWRITTEN
+        && !one.name.isNoise()
+        && switch (one.role) {
+          case CHOSEN -> true;
+          case DEPENDANT -> one.isInTheWay();
+          case NEEDED -> false;
+        };
+  }
+
+  private boolean leaveOutHopeless(Family family) {
+    int before = omissions.size();
+    for (Candidate one : candidates.values()) {
+      if (!omissions.containsKey(one.key)) {
+        findObstacle(one, family).ifPresent(reason -> omissions.put(one.key, reason));
+      }
+    }
+    return omissions.size() > before;
+  }
+
+  private Optional<String> findObstacle(Candidate one, Family family) {
+    if (one.wasTerminating()) {
+      return Optional.of("it was being deleted at the point already; take an earlier one");
+    }
+    if (one.standing() == Candidate.Standing.TERMINATING && !overwrites(one)) {
+      return Optional.of(
+          one.role == Candidate.Role.NEEDED
+              ? "it is still terminating; name it, with --overwrite"
+              : "it is still terminating; add --overwrite");
+    }
+    if (!comesBack(one)) {
+      return Optional.empty();
+    }
+    Optional<Candidate> gate =
+        Stream.concat(
+                findNamespace(one).stream(),
+                one.name.findDefinition().map(name -> candidates.get(name.key())).stream())
+            .filter(this::staysShut)
+            .findFirst();
+    if (gate.isPresent()) {
+      return Optional.of(
+          gate.get().name.told()
+              + (gate.get().standing() == Candidate.Standing.ABSENT
+                  ? " is gone"
+                  : " is terminating")
+              + "; put that back");
+    }
+    List<Candidate> owners =
+        family.owners(one).stream().flatMap(key -> Stream.ofNullable(candidates.get(key))).toList();
+    boolean isOwnerless =
+        !owners.isEmpty()
+            && owners.size() == one.owners().size()
+            && owners.stream()
+                .allMatch(
+                    owner ->
+                        omissions.containsKey(owner.key)
+                            || (owner.isInTheWay() && !comesBack(owner)));
+    return isOwnerless
+        ? Optional.of(
+            "its owner " + owners.getFirst().name.told() + " was replaced or does not come back")
+        : Optional.empty();
+  }
+
+  private boolean staysShut(Candidate gate) {
+    boolean isShut =
+        gate.standing() == Candidate.Standing.ABSENT
+            || gate.standing() == Candidate.Standing.TERMINATING;
+    return isShut && (!candidates.containsKey(gate.key) || omissions.containsKey(gate.key));
+  }
+
+  private Optional<Candidate> findNamespace(Candidate one) {
+    return one.name
+        .findNamespace()
+        .flatMap(
+            name ->
+                Optional.ofNullable(candidates.get(name.key()))
+                    .or(() -> namespaces.computeIfAbsent(name.key(), _ -> lookAt(name))));
+  }
+
+  private Optional<Candidate> lookAt(ObjectKey name) {
+    Optional<Candidate> found =
+        past.find(name.key()).map(row -> new Candidate(name, row, Candidate.Role.NEEDED, ""));
+    found.ifPresent(one -> living.find(one.key).ifPresent(row -> one.see(row, pointRevision)));
+    return found;
+  }
+
+  private List<Hazard> hazards() {
+    List<Hazard> hazards = new ArrayList<>();
+    Set<String> searched = new HashSet<>();
+    for (Bytes key : named) {
+      Candidate one = Objects.requireNonNull(candidates.get(key));
+      if (omissions.containsKey(key)) {
+        hazards.add(
+            new Hazard(
+                Hazard.Weight.OBSTACLE,
+                one.name.told() + " cannot go back: " + omissions.get(key)));
+      } else if (one.isInTheWay() && !overwrites(one)) {
+        hazards.add(
+            new Hazard(
+                Hazard.Weight.WARNING,
+                one.name.told()
+                    + " was created anew with another UID, and stays; --overwrite replaces it"));
+      } else if (comesBack(one)
+          && !one.name.namespace().isEmpty()
+          && searched.add(one.name.namespace())) {
+        findLostSecrets(one.name).ifPresent(hazards::add);
+      }
+    }
+    return hazards;
+  }
+
+  /// The owners of an encrypted value cannot be read.
+  private Optional<Hazard> findLostSecrets(ObjectKey beside) {
+    Set<Bytes> lost = new TreeSet<>();
+    past.forEach(
+        beside.sibling("secrets", beside.namespace() + "/").key(),
+        row -> {
+          if (Encryption.find(row.value()).isPresent() && !candidates.containsKey(row.key())) {
+            lost.add(row.key());
+          }
+        });
+    living.find(List.copyOf(lost), row -> lost.remove(row.key()));
+    return lost.stream()
+        .findFirst()
+        .map(
+            first ->
+                new Hazard(
+                    Hazard.Weight.WARNING,
+                    "%s of namespace %s gone too, such as %s; encryption hides their owners, so name them if they are wanted"
+                        .formatted(
+                            Humanize.count(lost.size(), "Secret"),
+                            beside.namespace(),
+                            first.toUtf8())));
+  }
+}

@@ -1,0 +1,97 @@
+package io.fireweed.kubernetes.revival;
+
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.key.ObjectKey;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// The order in which objects come back.
+///
+/// | stage | holds |
+/// |---|---|
+/// | below [#ROOTS] | dependants without their owners, the deepest first, so that a controller
+/// finds them |
+/// | [#ROOTS] | what has no owner among those that come back |
+/// | above | in a namespace that is absent, where no controller can create or update: dependants as
+/// they were, owners first |
+/// | [#LATE] | there too: what is encrypted, and endpoints, which would be deleted without their
+/// pods |
+/// | [#DEFINITIONS], [#NAMESPACES] | the gates |
+final class Stages {
+  private static final int ROOTS = Revival.MAX_DEPTH + 1;
+  private static final int LATE = ROOTS + Revival.MAX_DEPTH + 1;
+  private static final int DEFINITIONS = LATE + 1;
+  private static final int NAMESPACES = DEFINITIONS + 1;
+
+  private final Family family;
+  private final Map<Bytes, Candidate> coming = new HashMap<>();
+  private final Map<Bytes, Integer> depths = new HashMap<>();
+
+  /// The garbage collector cannot see an owner before its CRD is there.
+  private final boolean hasDefinition;
+
+  Stages(Family family, List<Candidate> comingBack) {
+    this.family = family;
+    comingBack.forEach(one -> coming.put(one.key, one));
+    this.hasDefinition = comingBack.stream().anyMatch(one -> one.name.isDefinition());
+  }
+
+  Placement place(Candidate one, boolean overwrites) {
+    boolean isComing = coming.containsKey(one.key);
+    return new Placement(
+        one.key,
+        isComing ? stage(one) : ROOTS,
+        isComing ? manner(one) : one.lacksOwners() ? Manner.ORPHANED : Manner.PLAIN,
+        overwrites,
+        one.reason);
+  }
+
+  private Manner manner(Candidate one) {
+    if (one.isGate()) {
+      return Manner.GATE;
+    }
+    return owners(one).anyMatch(owner -> owner.isGate() || !isSheltered(one))
+        ? Manner.ORPHANED
+        : Manner.PLAIN;
+  }
+
+  private int stage(Candidate one) {
+    if (one.isGate()) {
+      return one.name.isNamespace() ? NAMESPACES : DEFINITIONS;
+    }
+    boolean isEncrypted = one.metadata.isEmpty();
+    if (isSheltered(one)) {
+      return isEncrypted || one.name.is("endpoints") || one.name.is("endpointslices")
+          ? LATE
+          : ROOTS + depth(one, 0);
+    }
+    // Its owner may be any, so it goes together with the last of them.
+    return isEncrypted && hasDefinition ? DEFINITIONS : ROOTS - depth(one, 0);
+  }
+
+  private boolean isSheltered(Candidate one) {
+    return !hasDefinition
+        && one.name.findNamespace().map(ObjectKey::key).filter(coming::containsKey).isPresent();
+  }
+
+  private int depth(Candidate one, int below) {
+    Integer known = depths.putIfAbsent(one.key, 0);
+    if (known != null || below == Revival.MAX_DEPTH) {
+      return known == null ? 0 : known;
+    }
+    int depth =
+        owners(one)
+            .filter(owner -> !owner.isGate())
+            .mapToInt(owner -> 1 + depth(owner, below + 1))
+            .max()
+            .orElse(0);
+    depths.put(one.key, Math.min(depth, Revival.MAX_DEPTH));
+    return Math.min(depth, Revival.MAX_DEPTH);
+  }
+
+  private Stream<Candidate> owners(Candidate one) {
+    return family.owners(one).stream().flatMap(key -> Stream.ofNullable(coming.get(key)));
+  }
+}

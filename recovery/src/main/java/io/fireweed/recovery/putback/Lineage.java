@@ -1,0 +1,133 @@
+package io.fireweed.recovery.putback;
+
+import io.fireweed.api.rpc.ResponseHeader;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.text.Printable;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.history.Moment;
+import io.fireweed.recovery.history.MomentCursor;
+import io.fireweed.recovery.point.OpenPoint;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Tells whether a living cluster is that of a point, or has gone on from it.
+///
+/// Ids alone do not tell: a cluster that is founded again with the same flags has the old ones. But
+/// a key that a cluster has not written since the point must be there exactly as the point has it.
+record Lineage(OpenPoint point, Moment moment, LivingKeys living) {
+  private static final int SAMPLE_KEYS = 64;
+
+  /// {@return why it is another cluster, or cannot be shown to be the same}
+  Optional<String> findDoubt(ResponseHeader cluster) {
+    if (cluster.getRevision() < moment.revision()) {
+      return Optional.of(
+          "it is at revision "
+              + cluster.getRevision()
+              + ", below the point's "
+              + moment.revision());
+    }
+    PastKeys past = new PastKeys(moment);
+    List<Bytes> sample = sample();
+    List<KeyValue> rows = new ArrayList<>();
+    Optional<Bytes> lacking = Optional.empty();
+    try {
+      living.scanKeys(Bytes.EMPTY, row -> sample.add(row.key()) && sample.size() < 3 * SAMPLE_KEYS);
+      if (readThen(sample, rows)) {
+        Set<Bytes> had = rows.stream().map(KeyValue::key).collect(Collectors.toSet());
+        lacking =
+            sample.stream()
+                .filter(key -> !had.contains(key) && past.find(key).isPresent())
+                .findFirst();
+      }
+    } catch (RefusedException notPermitted) {
+      // A user who may read only some keys has the ids to go by.
+    }
+    Optional<Bytes> differing =
+        rows.stream()
+            .filter(row -> contradicts(row, past.find(row.key())))
+            .map(KeyValue::key)
+            .findFirst();
+    if (differing.isPresent() || lacking.isPresent()) {
+      return Optional.of(
+          "its key "
+              + Printable.text(differing.orElseGet(lacking::orElseThrow))
+              + " was not at revision "
+              + moment.revision()
+              + " what it is in the point");
+    }
+    boolean hasNewestRow =
+        !sample.isEmpty()
+            && past.find(sample.getFirst()).map(Lineage::brief).filter(rows::contains).isPresent();
+    return hasNewestRow || hasKnownId(cluster.getClusterId())
+        ? Optional.empty()
+        : Optional.of(
+            "its cluster id "
+                + Long.toHexString(cluster.getClusterId())
+                + " and its members are not the point's, and nothing shows that it was restored from there");
+  }
+
+  /// {@return the point's newest keys, the very newest first, and some from all over}
+  private List<Bytes> sample() {
+    NavigableMap<Long, Bytes> newest = new TreeMap<>();
+    NavigableMap<Long, Bytes> scattered = new TreeMap<>();
+    MomentCursor cursor = moment.cursor();
+    while (cursor.next()) {
+      keepHighest(newest, cursor.modRevision(), cursor);
+      keepHighest(scattered, cursor.modRevision() * 0x9e3779b97f4a7c15L, cursor);
+    }
+    return Stream.concat(newest.reversed().values().stream(), scattered.values().stream())
+        .distinct()
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private static void keepHighest(NavigableMap<Long, Bytes> kept, long rank, MomentCursor cursor) {
+    if (kept.size() < SAMPLE_KEYS || rank > kept.firstKey()) {
+      kept.put(rank, cursor.key());
+    }
+    if (kept.size() > SAMPLE_KEYS) {
+      kept.pollFirstEntry();
+    }
+  }
+
+  /// Reads keys as of the point, or else as they are. {@return whether the cluster still had that}
+  private boolean readThen(List<Bytes> keys, List<KeyValue> rows) {
+    try {
+      living.findAt(moment.revision(), keys, row -> rows.add(brief(row)));
+      return true;
+    } catch (NotFoundException compacted) {
+      living.find(keys, row -> rows.add(brief(row)));
+      return false;
+    }
+  }
+
+  private boolean contradicts(KeyValue now, Optional<KeyValue> then) {
+    return now.modRevision() <= moment.revision()
+        ? !then.map(Lineage::brief).equals(Optional.of(now))
+        : now.createRevision() <= moment.revision()
+            && !then.map(KeyValue::createRevision).equals(Optional.of(now.createRevision()));
+  }
+
+  private static KeyValue brief(KeyValue row) {
+    return new KeyValue(
+        row.key(),
+        row.createRevision(),
+        row.modRevision(),
+        row.version(),
+        Wish.Condition.Written.digestOf(row.value()),
+        row.lease());
+  }
+
+  private boolean hasKnownId(long clusterId) {
+    return point.clusterIds().contains(clusterId)
+        || !Collections.disjoint(point.history().memberIds(), living.memberIds());
+  }
+}

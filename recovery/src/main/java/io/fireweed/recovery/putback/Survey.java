@@ -1,0 +1,106 @@
+package io.fireweed.recovery.putback;
+
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.kubernetes.key.ObjectKey;
+import io.fireweed.kubernetes.meta.Metadata;
+import io.fireweed.kubernetes.meta.Ownership;
+import io.fireweed.kubernetes.revival.Hazard;
+import io.fireweed.kubernetes.revival.Hazards;
+import io.fireweed.kubernetes.revival.Manner;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Holds wishes against the living cluster. Those that need a write go into the plan, with the
+/// revision at which their key was seen, and their opposites into the undo file.
+final class Survey {
+  private final LivingKeys living;
+  private final PlanWriter plan;
+  private final PlanWriter undo;
+  private final Tally tally;
+  private final Hazards hazards;
+  private long seenCount;
+
+  Survey(LivingKeys living, PlanWriter plan, PlanWriter undo, Tally tally) {
+    this.living = living;
+    this.plan = plan;
+    this.undo = undo;
+    this.tally = tally;
+    this.hazards = new Hazards(living);
+  }
+
+  void look(List<Wish> wishes) {
+    Map<Bytes, KeyValue> rows = living.rowsOf(wishes);
+    for (Wish wish : wishes) {
+      Optional<KeyValue> row = Optional.ofNullable(rows.get(wish.key()));
+      Verdict verdict = judge(wish, row);
+      tally.add(
+          wish.key(),
+          verdict,
+          verdict == Verdict.LEASE_ENDED
+              ? "lease " + Long.toHexString(wish.target().orElseThrow().lease())
+              : wish.reason());
+      if (verdict == Verdict.ATTACH) {
+        // Already met, so that only its owners are written.
+        plan.add(wish.seenAt(0));
+      } else if (verdict == Verdict.CREATE
+          || verdict == Verdict.OVERWRITE
+          || verdict == Verdict.DELETE) {
+        plan.add(wish.seenAt(row.map(KeyValue::modRevision).orElse(0L)));
+        undo.add(opposite(wish, row));
+        hazards.note(wish.key(), wish.value());
+      }
+    }
+    seenCount += wishes.size();
+    tally.progress().update("comparing with the cluster", seenCount, 0, Progress.Unit.ITEMS);
+  }
+
+  List<Hazard> hazards() {
+    return hazards.find();
+  }
+
+  private Verdict judge(Wish wish, Optional<KeyValue> row) {
+    if (wish.isMetBy(row)) {
+      boolean lacksOwners =
+          wish.manner() == Manner.ORPHANED
+              && row.flatMap(now -> Ownership.findRestored(now.value(), wish.value())).isPresent();
+      return lacksOwners ? Verdict.ATTACH : Verdict.SAME;
+    }
+    boolean isAllowed =
+        switch (wish.condition()) {
+          case Wish.Condition.Any _ -> true;
+          case Wish.Condition.Missing _ -> row.isEmpty();
+          case Wish.Condition.Seen(long modRevision) ->
+              row.map(now -> now.modRevision() == modRevision)
+                  .orElse(modRevision == 0 || wish.manner() == Manner.GATE);
+          case Wish.Condition.Written written ->
+              row.filter(now -> written.is(now.value())).isPresent();
+        };
+    if (!isAllowed) {
+      return wish.condition() instanceof Wish.Condition.Missing ? Verdict.KEPT : Verdict.CHANGED;
+    }
+    if (wish.target().isEmpty()) {
+      return Verdict.DELETE;
+    }
+    if (!living.hasLease(wish.target().get().lease())) {
+      return Verdict.LEASE_ENDED;
+    }
+    return row.isEmpty() ? Verdict.CREATE : Verdict.OVERWRITE;
+  }
+
+  private static Wish opposite(Wish wish, Optional<KeyValue> row) {
+    // An object that did not live before goes again, whatever its controllers have done to it.
+    boolean isRevived =
+        ObjectKey.find(wish.key()).isPresent() && (row.isEmpty() || wish.manner() != Manner.PLAIN);
+    return Wish.plain(
+        wish.key(),
+        row.map(Wish.Content::of),
+        wish.target().isEmpty()
+            ? new Wish.Condition.Seen(0)
+            : new Wish.Condition.Written(
+                Wish.Condition.Written.digestOf(wish.value()),
+                isRevived ? Metadata.find(wish.value()).map(Metadata::uid).orElse("") : ""));
+  }
+}
