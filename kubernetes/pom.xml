@@ -12,6 +12,11 @@
   <description>The keys and values of Kubernetes; no network</description>
   <properties>
     <test.forks>1</test.forks>
+    <!-- docs/objects.md names this version. -->
+    <kubernetes.proto.version>27.0.1</kubernetes.proto.version>
+    <kubernetes.jars>${project.build.directory}/descriptors</kubernetes.jars>
+    <build.java>${java.home}/bin/java</build.java>
+    <maven.resources.skip>false</maven.resources.skip>
   </properties>
   <dependencies>
     <dependency>
@@ -28,7 +33,78 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Copied, not depended on: only the step below sees them. -->
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>descriptors</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.resources.skip}</skip>
+              <outputDirectory>${kubernetes.jars}</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.kubernetes</groupId>
+                  <artifactId>client-java-proto</artifactId>
+                  <version>${kubernetes.proto.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>${protobuf.version}</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <id>messages</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.resources.skip}</skip>
+              <executable>${build.java}</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>--sun-misc-unsafe-memory-access=allow</argument>
+                <argument>-cp</argument>
+                <argument>${kubernetes.jars}/client-java-proto-${kubernetes.proto.version}.jar${path.separator}${kubernetes.jars}/protobuf-java-${protobuf.version}.jar</argument>
+                <argument>src/build/WriteMessages.java</argument>
+                <argument>${kubernetes.jars}/client-java-proto-${kubernetes.proto.version}.jar</argument>
+                <argument>${project.build.outputDirectory}/io/fireweed/kubernetes/value/messages.txt</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
   <profiles>
+    <profile>
+      <!-- The plugin takes that name from the toolchain, which the parent chooses. -->
+      <id>older-jdk</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <properties>
+        <build.java>java</build.java>
+      </properties>
+    </profile>
     <profile>
       <id>only-kubernetes</id>
       <activation>

@@ -62,7 +62,8 @@ public final class Printable {
     }
   }
 
-  private static boolean isShown(int rune) {
+  /// {@return whether a terminal shows a character as text}
+  public static boolean isShown(int rune) {
     return switch (Character.getType(rune)) {
       case Character.CONTROL,
           Character.FORMAT,

@@ -65,7 +65,8 @@ class JavaSourcesTest {
       Path folder = file.getParent();
       Path map = folder.resolve("package-info.java");
       Path mainMap = Path.of(map.toString().replace("/src/test/java/", "/src/main/java/"));
-      if (!isMap(map) && !isMap(mainMap)) {
+      // A step of the build is one file, in no package.
+      if (!folder.endsWith("src/build") && !isMap(map) && !isMap(mainMap)) {
         wrong.add(ProjectFiles.name(folder));
       }
     }

@@ -1,0 +1,24 @@
+package io.fireweed.kubernetes.value;
+
+import io.fireweed.format.fault.CorruptException;
+
+/// The limits within which one value is decoded. They bound the stack and the heap.
+final class Budget {
+  /// Five times what etcd takes unless told otherwise.
+  static final int BYTES_MAX = 8 << 20;
+
+  static final int DEPTH_MAX = 128;
+  static final int NODES_MAX = 250_000;
+
+  private int nodes;
+
+  /// Counts a node. The object itself is at depth 1.
+  void spend(int depth) {
+    if (depth > DEPTH_MAX) {
+      throw new CorruptException("nesting expected at most " + DEPTH_MAX + " deep, found more");
+    }
+    if (++nodes > NODES_MAX) {
+      throw new CorruptException("fields expected at most " + NODES_MAX + ", found more");
+    }
+  }
+}
