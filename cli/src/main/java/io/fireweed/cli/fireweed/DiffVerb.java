@@ -14,26 +14,32 @@ import io.fireweed.recovery.history.KeyDifference;
 import io.fireweed.recovery.history.Moment;
 import io.fireweed.recovery.history.MomentDiff;
 import io.fireweed.recovery.point.OpenPoint;
-import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.List;
+import java.util.function.Consumer;
 
-/// `fireweed diff POINT POINT [PREFIX]`.
+/// `fireweed diff POINT POINT [PREFIX | KIND/NAME]`.
 final class DiffVerb implements Action {
   private static final String DETAILS =
       """
       Compares two moments key by key, in key order: + only in the second, - only in the first,
       ~ in both with different values. Keys with one value but other revisions, version or lease are
       counted, and listed as = with --touched. Two moments of one file are FILE@rev:A and
-      FILE@rev:B.
+      FILE@rev:B. Under a Kubernetes object that changed, each field that differs has a line.
 
       """
+          + KeySelection.DETAILS
+          + "\n"
+          + ObjectPrinter.DETAILS
+          + "\n"
           + PastFlags.DETAILS
           + """
 
           JSON, stable, one object a key: difference (added, removed, changed, touched), key, key_base64,
           before and after (create_revision, mod_revision, version, lease, value_bytes, value,
-          value_base64) as far as the key is there; then one object: before_revision, after_revision,
+          value_base64) as far as the key is there, for a changed Kubernetes object fields (path, before,
+          after) and beyond 1000 of them more_fields; then one object: before_revision, after_revision,
           added, removed, changed, touched, same.
 
           Exit codes: 0 compared, different or not; 3 damaged; 4 a revision is compacted or still to
@@ -54,10 +60,9 @@ final class DiffVerb implements Action {
         "POINT POINT [PREFIX]",
         "Compares the keys of two moments",
         DETAILS,
-        PointFlags.flags(
+        PastFlags.withObjectFlags(
             Flag.onOff("touched", "list keys too of which only revision, version or lease differ"),
-            PastFlags.hexFlag(),
-            PastFlags.skipHashCheckFlag()),
+            KeySelection.prefixFlag()),
         new Command.Body.Leaf(
             new ArgumentCount.Between(2, 3), PointFlags.unpacking(DiffVerb::new)));
   }
@@ -65,22 +70,22 @@ final class DiffVerb implements Action {
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    KeyRange range = KeyRange.ofPrefix(PastFlags.prefix(call, 2));
+    KeySelection typed = KeySelection.of(call, 2);
     PrintStream out = call.terminal().out();
     boolean withTouched = call.isOn("touched");
+    ObjectPrinter objects = ObjectPrinter.of(call);
     try (OpenPoint before = PastFlags.open(disk, call, 0);
-        OpenPoint after = PastFlags.openBeside(before, disk, call, 1);
-        Moment first = before.history().at(before.revision(), range);
-        Moment second = after.history().at(after.revision(), range)) {
+        OpenPoint after = PastFlags.openBeside(before, disk, call, 1)) {
       MomentDiff counts =
-          MomentDiff.compare(
-              first,
-              second,
+          compare(
+              before,
+              after,
+              typed.in(List.of(before, after)),
               difference -> {
                 if (withTouched || !(difference instanceof KeyDifference.Touched)) {
                   switch (format) {
-                    case TABLE -> print(difference, out);
-                    case JSON -> out.println(json(difference));
+                    case TABLE -> print(difference, objects, out);
+                    case JSON -> out.println(json(difference, objects));
                   }
                 }
               });
@@ -92,12 +97,22 @@ final class DiffVerb implements Action {
     }
   }
 
-  private static void print(KeyDifference difference, PrintStream out) {
+  private static MomentDiff compare(
+      OpenPoint before, OpenPoint after, KeySelection keys, Consumer<KeyDifference> differences) {
+    try (Moment first = before.history().at(before.revision(), keys.range());
+        Moment second = after.history().at(after.revision(), keys.range())) {
+      return MomentDiff.compare(first, second, keys::matches, differences);
+    }
+  }
+
+  private static void print(KeyDifference difference, ObjectPrinter objects, PrintStream out) {
     switch (difference) {
       case KeyDifference.Added(KeyValue after) -> out.println("+ " + line(after));
       case KeyDifference.Removed(KeyValue before) -> out.println("- " + line(before));
-      case KeyDifference.Changed(KeyValue before, KeyValue after) ->
-          out.println("~ " + line(before) + " -> " + moment(after));
+      case KeyDifference.Changed(KeyValue before, KeyValue after) -> {
+        out.println("~ " + line(before) + " -> " + moment(after));
+        objects.changes(before, after).forEach(field -> out.println("    " + field));
+      }
       case KeyDifference.Touched(KeyValue before, KeyValue after) ->
           out.println("= " + line(before) + " -> " + moment(after));
     }
@@ -125,29 +140,32 @@ final class DiffVerb implements Action {
             + " the same");
   }
 
-  private static Json json(KeyDifference difference) {
+  private static Json json(KeyDifference difference, ObjectPrinter objects) {
     Json json = new Json().beginObject();
     switch (difference) {
       case KeyDifference.Added(KeyValue after) -> {
         begin(json, "added", after);
-        side(json, "after", after);
+        side(json, "after", after, objects);
       }
       case KeyDifference.Removed(KeyValue before) -> {
         begin(json, "removed", before);
-        side(json, "before", before);
+        side(json, "before", before, objects);
       }
-      case KeyDifference.Changed(KeyValue before, KeyValue after) ->
-          both(json, "changed", before, after);
+      case KeyDifference.Changed(KeyValue before, KeyValue after) -> {
+        both(json, "changed", before, after, objects);
+        objects.describeChanges(json, before, after);
+      }
       case KeyDifference.Touched(KeyValue before, KeyValue after) ->
-          both(json, "touched", before, after);
+          both(json, "touched", before, after, objects);
     }
     return json.end();
   }
 
-  private static void both(Json json, String word, KeyValue before, KeyValue after) {
+  private static void both(
+      Json json, String word, KeyValue before, KeyValue after, ObjectPrinter objects) {
     begin(json, word, before);
-    side(json, "before", before);
-    side(json, "after", after);
+    side(json, "before", before, objects);
+    side(json, "after", after, objects);
   }
 
   private static void begin(Json json, String word, KeyValue row) {
@@ -155,9 +173,10 @@ final class DiffVerb implements Action {
     KeyPrinter.describe(json, "key", row.key());
   }
 
-  private static void side(Json json, String name, KeyValue row) {
+  private static void side(Json json, String name, KeyValue row, ObjectPrinter objects) {
     json.name(name).beginObject();
     KeyPrinter.describeState(json, row);
+    objects.describe(json, row);
     json.end();
   }
 

@@ -13,18 +13,29 @@ import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.history.Moment;
+import io.fireweed.recovery.history.MomentCursor;
 import io.fireweed.recovery.point.OpenPoint;
+import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.HexFormat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
-/// `fireweed get POINT KEY [--rev N]`.
+/// `fireweed get POINT (KEY | KIND/NAME) [--rev N]`.
 final class GetVerb implements Action {
   private static final String DETAILS =
       """
-      Shows one key as it stood at a revision.
+      Shows one key as it stood at a revision. A Kubernetes object follows after a line ---, as
+      kubectl get -o yaml shows it.
 
       """
+          + TypedKey.DETAILS
+          + "\n"
+          + ObjectPrinter.DETAILS
+          + "\n"
           + PastFlags.DETAILS
           + """
 
@@ -50,24 +61,21 @@ final class GetVerb implements Action {
         "POINT KEY",
         "Shows one key at any revision",
         DETAILS,
-        PointFlags.flags(
+        PastFlags.withObjectFlags(
             PastFlags.revisionFlag(),
-            Flag.onOff("value-only", "write the bytes of the value only"),
-            PastFlags.hexFlag(),
-            PastFlags.skipHashCheckFlag()),
-        new Command.Body.Leaf(ArgumentCount.exactly(2), PointFlags.unpacking(GetVerb::new)));
+            Flag.onOff("value-only", "write the bytes of the value only")),
+        new Command.Body.Leaf(new ArgumentCount.Between(1, 2), PointFlags.unpacking(GetVerb::new)));
   }
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    Bytes key = PastFlags.key(call, 1);
+    TypedKey key = TypedKey.of(call, 1);
+    ObjectPrinter objects = ObjectPrinter.of(call);
     PrintStream out = call.terminal().out();
     try (OpenPoint point = PastFlags.open(disk, call, 0)) {
       KeyValue row =
-          point
-              .history()
-              .find(key, point.revision())
+          find(point, key)
               .orElseThrow(
                   () -> PastFlags.unlessIncomplete(point, absent(call, key, point.revision())));
       if (call.isOn("value-only")) {
@@ -75,10 +83,11 @@ final class GetVerb implements Action {
         return PastFlags.exitCode(point);
       }
       switch (format) {
-        case TABLE -> print(row, out);
+        case TABLE -> print(row, objects, out);
         case JSON -> {
           Json json = new Json().beginObject();
           KeyPrinter.describe(json, row);
+          objects.describe(json, row);
           out.println(json.end());
         }
       }
@@ -86,30 +95,46 @@ final class GetVerb implements Action {
     }
   }
 
-  private static NotFoundException absent(Invocation call, Bytes key, long revision) {
+  private static Optional<KeyValue> find(OpenPoint point, TypedKey typed) {
+    Function<Bytes, Optional<KeyValue>> row = key -> point.history().find(key, point.revision());
+    return typed
+        .findLiteral()
+        .flatMap(row)
+        .or(() -> typed.choose(matching(point, typed)).flatMap(row));
+  }
+
+  private static List<Bytes> matching(OpenPoint point, TypedKey typed) {
+    List<Bytes> matching = new ArrayList<>();
+    if (typed.namesObject()) {
+      // The keys of all objects begin with a slash.
+      try (Moment moment =
+          point.history().at(point.revision(), KeyRange.ofPrefix(Bytes.ofUtf8("/")))) {
+        for (MomentCursor keys = moment.cursor(); keys.next(); ) {
+          if (typed.matches(keys.key())) {
+            matching.add(keys.key());
+          }
+        }
+      }
+    }
+    return matching;
+  }
+
+  private static NotFoundException absent(Invocation call, TypedKey key, long revision) {
     return new NotFoundException(
-        "key " + Printable.text(key) + ": expected at revision " + revision + ", found none",
+        key.told() + ": expected at revision " + revision + ", found none",
         "see when it lived: fireweed log "
             + ShellWord.of(call.arguments().getFirst())
             + " "
-            + typed(key)
+            + key.findLiteral().map(TypedKey::typed).orElse("KEY")
             + (call.isOn("skip-hash-check") ? " --skip-hash-check" : ""));
   }
 
-  /// {@return the words that name a key} One that cannot be shown, or reads as a flag, goes in hex.
-  private static String typed(Bytes key) {
-    String shown = Printable.text(key);
-    return shown.contains("\\") || shown.startsWith("-")
-        ? HexFormat.of().formatHex(key.toArray()) + " --hex"
-        : ShellWord.of(shown);
-  }
-
-  private static void print(KeyValue row, PrintStream out) {
+  private static void print(KeyValue row, ObjectPrinter objects, PrintStream out) {
     out.println("key       " + Printable.text(row.key()));
     out.println("created   revision " + row.createRevision());
     out.println("modified  revision " + row.modRevision());
     out.println("version   " + row.version());
     out.println("lease     " + KeyPrinter.lease(row.lease()));
-    out.println("value     " + Printable.text(row.value()));
+    objects.print(row, "value     ", out::println, out::println);
   }
 }

@@ -41,6 +41,7 @@ final class KeyPrinter {
   }
 
   static String shortValue(KeyValue row) {
-    return Printable.text(row.value(), SHOWN_VALUE_BYTES);
+    return ObjectPrinter.findShort(row)
+        .orElseGet(() -> Printable.text(row.value(), SHOWN_VALUE_BYTES));
   }
 }

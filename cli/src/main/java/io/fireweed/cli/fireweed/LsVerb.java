@@ -8,15 +8,17 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.print.Json;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.text.Printable;
 import io.fireweed.recovery.history.Moment;
 import io.fireweed.recovery.history.MomentCursor;
 import io.fireweed.recovery.point.OpenPoint;
-import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.List;
+import java.util.function.Consumer;
 
-/// `fireweed ls POINT [PREFIX] [--rev N]`.
+/// `fireweed ls POINT [PREFIX | KIND/NAME] [--rev N]`.
 final class LsVerb implements Action {
   private static final String LINE = "%12s %8s %10s  %s%n";
 
@@ -26,6 +28,10 @@ final class LsVerb implements Action {
       often they were written since they were created, the size of the value, the key.
 
       """
+          + KeySelection.DETAILS
+          + "\n"
+          + ObjectPrinter.DETAILS
+          + "\n"
           + PastFlags.DETAILS
           + """
 
@@ -50,41 +56,51 @@ final class LsVerb implements Action {
         "POINT [PREFIX]",
         "Lists the keys at any revision",
         DETAILS,
-        PointFlags.flags(
+        PastFlags.withObjectFlags(
             PastFlags.revisionFlag(),
             Flag.uint("limit", 0, "stop after that many keys, 0 for all"),
             Flag.onOff("values", "show the values too"),
-            PastFlags.hexFlag(),
-            PastFlags.skipHashCheckFlag()),
+            KeySelection.prefixFlag()),
         new Command.Body.Leaf(new ArgumentCount.Between(1, 2), PointFlags.unpacking(LsVerb::new)));
   }
 
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    KeyRange range = KeyRange.ofPrefix(PastFlags.prefix(call, 1));
-    long limit = call.number("limit");
-    PrintStream out = call.terminal().out();
-    try (OpenPoint point = PastFlags.open(disk, call, 0);
-        Moment moment = point.history().at(point.revision(), range)) {
-      MomentCursor keys = moment.cursor();
-      long shown = 0;
-      for (; isWanted(shown, limit, out) && keys.next(); shown++) {
-        switch (format) {
-          case TABLE -> {
-            if (shown == 0) {
-              out.printf(LINE, "MOD REVISION", "VERSION", "BYTES", "KEY");
-            }
-            line(keys, call.isOn("values"), out);
-          }
-          case JSON -> out.println(json(keys, call.isOn("values")));
+    KeySelection typed = KeySelection.of(call, 1);
+    try (OpenPoint point = PastFlags.open(disk, call, 0)) {
+      KeySelection selection = typed.in(List.of(point));
+      try (Moment moment = point.history().at(point.revision(), selection.range())) {
+        if (list(moment.cursor(), selection, format, call) == 0) {
+          RemarkPrinter.note(call, "no key at revision " + point.revision() + " in that range");
         }
-      }
-      if (shown == 0) {
-        RemarkPrinter.note(call, "no key at revision " + point.revision() + " in that range");
       }
       return PastFlags.exitCode(point);
     }
+  }
+
+  /// {@return how many keys were shown}
+  private static long list(
+      MomentCursor keys, KeySelection selection, WriteOut format, Invocation call) {
+    long limit = call.number("limit");
+    PrintStream out = call.terminal().out();
+    long shown = 0;
+    while (isWanted(shown, limit, out) && keys.next()) {
+      if (!selection.matches(keys.key())) {
+        continue;
+      }
+      switch (format) {
+        case TABLE -> {
+          if (shown == 0) {
+            out.printf(LINE, "MOD REVISION", "VERSION", "BYTES", "KEY");
+          }
+          print(keys, call, out);
+        }
+        case JSON -> out.println(json(keys, call));
+      }
+      shown++;
+    }
+    return shown;
   }
 
   /// Nothing is shown to a reader that went away; how the program ends then is decided outside.
@@ -92,16 +108,28 @@ final class LsVerb implements Action {
     return (limit == 0 || shown < limit) && !out.checkError();
   }
 
-  private static void line(MomentCursor keys, boolean withValues, PrintStream out) {
+  private static void print(MomentCursor keys, Invocation call, PrintStream out) {
     String key = Printable.text(keys.key());
-    String shown = withValues ? key + " = " + Printable.text(keys.row().value()) : key;
-    out.printf(LINE, keys.modRevision(), keys.version(), keys.value().byteSize(), shown);
+    Consumer<String> line =
+        last -> out.printf(LINE, keys.modRevision(), keys.version(), keys.value().byteSize(), last);
+    if (call.isOn("values")) {
+      ObjectPrinter.of(call)
+          .print(
+              keys.row(),
+              key + " = ",
+              line,
+              yaml -> out.println(yaml.isEmpty() ? "" : "    " + yaml));
+    } else {
+      line.accept(key);
+    }
   }
 
-  private static Json json(MomentCursor keys, boolean withValues) {
+  private static Json json(MomentCursor keys, Invocation call) {
     Json json = new Json().beginObject();
-    if (withValues) {
-      KeyPrinter.describe(json, keys.row());
+    if (call.isOn("values")) {
+      KeyValue row = keys.row();
+      KeyPrinter.describe(json, row);
+      ObjectPrinter.of(call).describe(json, row);
       return json.end();
     }
     KeyPrinter.describe(json, "key", keys.key());

@@ -11,10 +11,14 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.key.ObjectFilter;
 import io.fireweed.recovery.history.History;
 import io.fireweed.recovery.point.OpenPoint;
 import io.fireweed.recovery.point.PointName;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The flags and arguments that `ls`, `get`, `log` and `diff` share.
 final class PastFlags {
@@ -36,6 +40,18 @@ final class PastFlags {
           + PointFlags.DETAILS;
 
   private PastFlags() {}
+
+  /// {@return a verb's own flags, and those of every verb that selects and shows objects}
+  static List<Flag> withObjectFlags(Flag... own) {
+    return PointFlags.flags(
+        Stream.of(
+                List.of(own),
+                ObjectFlags.flags(),
+                ObjectPrinter.flags(),
+                List.of(hexFlag(), skipHashCheckFlag()))
+            .flatMap(List::stream)
+            .toArray(Flag[]::new));
+  }
 
   static Flag revisionFlag() {
     return Flag.integer(REVISION, 0, "the revision to look at, 0 for the newest");
@@ -107,6 +123,12 @@ final class PastFlags {
       throw new CommandFailure(
           ExitCode.USAGE, "--hex expected pairs of hexadecimal digits, found " + word);
     }
+  }
+
+  /// {@return the objects that an argument names, if it has the form KIND/NAME}
+  static Optional<ObjectFilter> findNamed(Invocation call, int argument) {
+    return ObjectFilter.findNamed(
+        call.arguments().get(argument), ObjectFlags.filter(call).namespace());
   }
 
   /// {@return the prefix that an argument names, or the empty one}

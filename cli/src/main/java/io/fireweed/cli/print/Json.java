@@ -63,6 +63,13 @@ public final class Json {
     return this;
   }
 
+  /// Adds a value that is JSON already.
+  public Json embed(String json) {
+    separate();
+    text.append(json);
+    return this;
+  }
+
   /// Adds `null`.
   public Json nothing() {
     separate();

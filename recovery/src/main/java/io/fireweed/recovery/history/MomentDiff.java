@@ -2,6 +2,7 @@ package io.fireweed.recovery.history;
 
 import io.fireweed.format.wire.Bytes;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Two moments side by side, as a merge of their keys in order.
 ///
@@ -10,12 +11,19 @@ public record MomentDiff(long added, long removed, long changed, long touched, l
   /// {@return the counts, after every difference went to `differences` in the order of the keys}
   public static MomentDiff compare(
       Moment before, Moment after, Consumer<KeyDifference> differences) {
-    return new Merge(before.cursor(), after.cursor(), differences).run();
+    return compare(before, after, _ -> true, differences);
+  }
+
+  /// {@return the same for some of the keys}
+  public static MomentDiff compare(
+      Moment before, Moment after, Predicate<Bytes> keys, Consumer<KeyDifference> differences) {
+    return new Merge(before.cursor(), after.cursor(), keys, differences).run();
   }
 
   private static final class Merge {
     private final MomentCursor before;
     private final MomentCursor after;
+    private final Predicate<Bytes> keys;
     private final Consumer<KeyDifference> differences;
     private long added;
     private long removed;
@@ -23,15 +31,20 @@ public record MomentDiff(long added, long removed, long changed, long touched, l
     private long touched;
     private long same;
 
-    Merge(MomentCursor before, MomentCursor after, Consumer<KeyDifference> differences) {
+    Merge(
+        MomentCursor before,
+        MomentCursor after,
+        Predicate<Bytes> keys,
+        Consumer<KeyDifference> differences) {
       this.before = before;
       this.after = after;
+      this.keys = keys;
       this.differences = differences;
     }
 
     MomentDiff run() {
-      boolean hasBefore = before.next();
-      boolean hasAfter = after.next();
+      boolean hasBefore = next(before);
+      boolean hasAfter = next(after);
       while (hasBefore || hasAfter) {
         int order = !hasBefore ? 1 : !hasAfter ? -1 : compareKeys();
         if (order < 0) {
@@ -43,10 +56,19 @@ public record MomentDiff(long added, long removed, long changed, long touched, l
         } else {
           compareRows();
         }
-        hasBefore = order <= 0 ? before.next() : hasBefore;
-        hasAfter = order >= 0 ? after.next() : hasAfter;
+        hasBefore = order <= 0 ? next(before) : hasBefore;
+        hasAfter = order >= 0 ? next(after) : hasAfter;
       }
       return new MomentDiff(added, removed, changed, touched, same);
+    }
+
+    private boolean next(MomentCursor cursor) {
+      while (cursor.next()) {
+        if (keys.test(cursor.key())) {
+          return true;
+        }
+      }
+      return false;
     }
 
     private int compareKeys() {
