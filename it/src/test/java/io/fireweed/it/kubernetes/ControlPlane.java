@@ -188,6 +188,8 @@ public final class ControlPlane implements AutoCloseable {
     }
     if (options.contains(Option.EVERY_FEATURE)) {
       flags.add("--runtime-config=api/all=true");
+      // Its controller ends the server over an invalid object, as EveryFieldIT stores them.
+      flags.add("--enable-priority-and-fairness=false");
       flags.add("--feature-gates=AllAlpha=true,AllBeta=true");
     }
     apiServer = launch("kube-apiserver", flags);
