@@ -491,6 +491,7 @@
               <includes>
                 <include>src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
+                <include>src/build/*.java</include>
               </includes>
               <googleJavaFormat>
                 <version>1.35.0</version>

@@ -1,6 +1,7 @@
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -21,6 +22,12 @@ final class WriteMessages {
   private final Map<String, String> lines = new TreeMap<>();
 
   void main(String[] arguments) throws Exception {
+    Path file = Path.of(arguments[1]);
+    String title = "# From " + Path.of(arguments[0]).getFileName() + "\n";
+    // A newer file would mean a newer jar, and every module above this one would be compiled again.
+    if (isFresh(file, title)) {
+      return;
+    }
     try (JarFile jar = new JarFile(arguments[0])) {
       for (JarEntry entry : Collections.list(jar.entries())) {
         if (entry.getName().matches("io/kubernetes/client/proto/\\w+\\.class")) {
@@ -32,9 +39,15 @@ final class WriteMessages {
     if (!lines.containsKey("core.v1.Pod")) {
       throw new IllegalStateException(arguments[0] + " expected the message of a Pod, found none");
     }
-    Path file = Path.of(arguments[1]);
     Files.createDirectories(file.getParent());
-    Files.writeString(file, String.join("\n", lines.values()) + "\n");
+    Files.writeString(file, title + String.join("\n", lines.values()) + "\n");
+  }
+
+  private static boolean isFresh(Path file, String title) throws IOException {
+    Path source = Path.of(System.getProperty("jdk.launcher.sourcefile"));
+    return Files.exists(file)
+        && Files.getLastModifiedTime(file).compareTo(Files.getLastModifiedTime(source)) > 0
+        && Files.readString(file).startsWith(title);
   }
 
   /// What can be stored has the metadata of an object.
