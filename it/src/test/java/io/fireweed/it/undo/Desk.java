@@ -92,7 +92,7 @@ public final class Desk implements AutoCloseable {
   }
 
   /// The same in a process with a small heap.
-  LoggedProcess startPutBack(String words) {
+  public LoggedProcess startPutBack(String words) {
     List<String> command = OwnJvm.command();
     command.addAll(
         List.of(

@@ -1,0 +1,195 @@
+package io.fireweed.kubernetes.revival;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.wire.Bytes;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RevivalTest {
+  private static final String SHOP = "namespaces/shop";
+  private static final String WEB = "deployments/shop/web";
+  private static final String SET = "replicasets/shop/web-1";
+  private static final String POD = "pods/shop/web-1-a";
+  private static final String SECRET = "secrets/shop/login";
+  private static final String CRD = "apiextensions.k8s.io/customresourcedefinitions/widgets.a.org";
+  private static final String WIDGET = "a.org/widgets/shop/one";
+  private static final String TERMINATING = ",\"deletionTimestamp\":\"2026-01-01T00:00:00Z\"";
+  private static final long POINT = 10;
+
+  private static final class Keys implements Keyspace {
+    private final TreeMap<Bytes, KeyValue> rows = new TreeMap<>();
+
+    /// An object whose uid is its name.
+    void object(String name, String more) {
+      put(name, "{\"metadata\":{\"uid\":\"" + name + "\"" + more + "}}", 1);
+    }
+
+    void put(String name, String value, long revision) {
+      rows.put(key(name), new KeyValue(key(name), revision, revision, 1, Bytes.ofUtf8(value), 0));
+    }
+
+    @Override
+    public void find(List<Bytes> keys, Consumer<KeyValue> found) {
+      keys.stream().filter(rows::containsKey).map(rows::get).forEach(found);
+    }
+
+    @Override
+    public void scan(Bytes prefix, Predicate<KeyValue> goesOn) {
+      boolean _ =
+          rows.tailMap(prefix).values().stream()
+              .allMatch(row -> row.key().startsWith(prefix) && goesOn.test(row));
+    }
+  }
+
+  private final Keys past = new Keys();
+  private final Keys living = new Keys();
+  private Revival.Existing existing = Revival.Existing.KEPT;
+
+  RevivalTest() {
+    List.of(SHOP, WEB, CRD, WIDGET, "events/shop/e", "persistentvolumes/v")
+        .forEach(name -> past.object(name, ""));
+    past.object(SET, ownedBy(WEB));
+    past.object(POD, ownedBy(SET));
+    past.put(SECRET, "k8s:enc:aesgcm:v1:k1:xyz", 1);
+    living.rows.putAll(past.rows);
+  }
+
+  private static String ownedBy(String owner) {
+    return ",\"ownerReferences\":[{\"uid\":\"" + owner + "\"}]";
+  }
+
+  private static Bytes key(String name) {
+    return Bytes.ofUtf8("/registry/" + name);
+  }
+
+  private void delete(String... names) {
+    Stream.of(names).map(RevivalTest::key).forEach(living.rows::remove);
+  }
+
+  private Revival.Outcome decide(String name) {
+    Revival revival = new Revival(past, living, POINT, existing);
+    assertThat(revival.choose(past.rows.get(key(name)), Revival.Asked.BY_NAME)).isTrue();
+    return revival.decide();
+  }
+
+  /// {@return the stages, parted by `>`; a `*` marks what is written without its owners}
+  private String order(String name) {
+    return decide(name).placements().stream()
+        .collect(
+            Collectors.groupingBy(
+                Placement::stage,
+                TreeMap::new,
+                Collectors.mapping(
+                    one ->
+                        one.key().toUtf8().replaceFirst(".*/", "")
+                            + (one.manner() == Manner.ORPHANED ? "*" : ""),
+                    Collectors.joining(" "))))
+        .values()
+        .stream()
+        .collect(Collectors.joining(" > "));
+  }
+
+  @Test
+  void intoAnAbsentNamespaceOwnersGoFirstAndTheNamespaceLast() {
+    delete(SHOP, WEB, SET, POD, SECRET, WIDGET, "events/shop/e");
+    assertThat(order(SHOP)).isEqualTo("one web > web-1 > web-1-a > login > shop");
+    assertThat(decide(WEB).hazards())
+        .singleElement()
+        .satisfies(hazard -> assertThat(hazard.text()).contains("namespace/shop is gone"));
+    assertThat(order(WEB)).isEmpty();
+
+    delete(CRD);
+    assertThat(order(SHOP)).isEqualTo("web-1-a* > web-1* > one web > widgets.a.org login > shop");
+  }
+
+  @Test
+  void amongControllersDependantsGoFirstWithoutTheirOwners() {
+    delete(WEB, SET, POD, SECRET);
+    assertThat(order(WEB)).isEqualTo("web-1-a* > web-1* > web").isEqualTo(order(POD));
+    assertThat(decide(WEB).hazards())
+        .singleElement()
+        .satisfies(hazard -> assertThat(hazard.text()).contains("1 Secret of namespace shop"));
+  }
+
+  @Test
+  void aSecondCallGivesOwnersBackAndOnlyToWhatWasPutBack() {
+    living.object(POD, "");
+    assertThat(order(POD)).isEqualTo("web-1-a");
+    Stream.of(WEB, SET, POD)
+        .forEach(name -> living.put(name, "{\"metadata\":{\"uid\":\"" + name + "\"}}", POINT + 1));
+    assertThat(order(WEB)).isEqualTo("web web-1-a* web-1*");
+  }
+
+  @Test
+  void aDefinitionBringsItsObjectsAndFollowsThem() {
+    delete(CRD, WIDGET);
+    assertThat(order(CRD)).isEqualTo("one > widgets.a.org").isEqualTo(order(WIDGET));
+  }
+
+  @Test
+  void aTerminatingNamespaceTakesOverwrite() {
+    delete(WEB, SET, POD);
+    living.object(SHOP, TERMINATING);
+    assertThat(decide(SHOP).hazards())
+        .extracting(Hazard::weight)
+        .containsExactly(Hazard.Weight.OBSTACLE);
+    assertThat(order(WEB)).isEmpty();
+    existing = Revival.Existing.OVERWRITTEN;
+    assertThat(order(SHOP)).isEqualTo("web > web-1 > web-1-a > shop");
+
+    past.object(SHOP, TERMINATING);
+    assertThat(decide(SHOP).hazards().getFirst().text()).contains("take an earlier one");
+  }
+
+  @Test
+  void whatBelongedToAReplacedOwnerStaysOut() {
+    delete(SET, POD);
+    living.put(WEB, "{\"metadata\":{\"uid\":\"another\"}}", POINT + 1);
+    assertThat(decide(POD).omissions()).containsOnlyKeys(key(SET), key(POD));
+    existing = Revival.Existing.OVERWRITTEN;
+    assertThat(decide(POD).placements()).noneMatch(Placement::overwrites);
+    assertThat(order(WEB)).isEqualTo("web-1-a* > web-1* > web");
+  }
+
+  @Test
+  void ownersInACircleEnd() {
+    past.object(WEB, ownedBy(POD));
+    delete(WEB, SET, POD);
+    assertThat(decide(WEB).placements())
+        .hasSize(3)
+        .allMatch(one -> one.manner() == Manner.ORPHANED);
+  }
+
+  @Test
+  void eventsAndVolumesGoBackOnlyByNameAndOtherValuesAreNoObjects() {
+    living.rows.clear();
+    past.put("jobs/mine/one", "not of Kubernetes", 1);
+    Revival revival = new Revival(past, living, POINT, existing);
+    assertThat(
+            past.rows.values().stream()
+                .filter(row -> !revival.choose(row, Revival.Asked.AMONG_OTHERS))
+                .map(KeyValue::key))
+        .containsExactly(key("jobs/mine/one"));
+    assertThat(revival.decide().omissions())
+        .containsOnlyKeys(key("events/shop/e"), key("persistentvolumes/v"));
+    assertThat(order("persistentvolumes/v")).isEqualTo("v");
+  }
+
+  @Test
+  void aKeyThatNoLivingValueUsesIsGraveWhereOthersWouldSuffer() {
+    Hazards hazards = new Hazards(living);
+    hazards.note(key(SECRET), past.rows.get(key(SECRET)).value());
+    assertThat(hazards.find()).isEmpty();
+    delete(SECRET);
+    assertThat(hazards.find()).extracting(Hazard::weight).containsExactly(Hazard.Weight.WARNING);
+    living.put("secrets/other/login", "k8s:enc:aesgcm:v1:k2:xyz", 1);
+    assertThat(hazards.find()).extracting(Hazard::weight).containsExactly(Hazard.Weight.GRAVE);
+  }
+}
