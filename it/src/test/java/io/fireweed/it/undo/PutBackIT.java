@@ -3,6 +3,7 @@ package io.fireweed.it.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.TxnRequest;
+import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
@@ -89,6 +90,24 @@ class PutBackIT {
       assertThat(desk.follow(out, UNDO).exitCode()).isEqualTo(4);
       before.put("a/gone3", "somebody's");
       assertThat(desk.values()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  @Slow
+  void eachObjectOfKubernetesGetsARevisionOfItsOwn() {
+    try (RealEtcd etcd = start("m");
+        Desk desk = new Desk(folder, etcd)) {
+      IntStream.range(0, 40)
+          .forEach(
+              i -> desk.put("/registry/pods/shop/" + i, "{\"metadata\":{\"uid\":\"" + i + "\"}}"));
+      String point = desk.save();
+      etcd.etcdctl("del", "--prefix", "/").requireSuccess();
+      desk.putBack(point + " --namespace shop --confirm --settle 0s").requireSuccess();
+      assertThat(desk.rows().values())
+          .extracting(KeyValue::getModRevision)
+          .hasSize(40)
+          .doesNotHaveDuplicates();
     }
   }
 

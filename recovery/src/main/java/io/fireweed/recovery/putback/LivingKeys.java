@@ -38,8 +38,8 @@ final class LivingKeys implements Keyspace {
 
   private final EtcdClient client;
   private final Map<Long, Boolean> leases = new HashMap<>();
-  private int operationLimit = MAX_OPERATIONS;
-  private boolean hasAnswered;
+  private volatile int operationLimit = MAX_OPERATIONS;
+  private volatile boolean hasAnswered;
 
   LivingKeys(EtcdClient client) {
     this.client = client;

@@ -9,11 +9,19 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Waiting;
+import io.fireweed.kubernetes.key.ObjectKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 
 /// Writes wishes, each only if its key is at the revision that was seen.
 ///
@@ -23,9 +31,11 @@ final class Transactions {
   /// A key that comes and goes may be absent at each look, and there at each write.
   private static final int MAX_ATTEMPTS = 10;
 
+  private static final int SIDE_BY_SIDE = 16;
+
   private final EtcdClient client;
   private final LivingKeys living;
-  private int operationLimit = LivingKeys.MAX_OPERATIONS;
+  private volatile int operationLimit = LivingKeys.MAX_OPERATIONS;
 
   Transactions(EtcdClient client, LivingKeys living) {
     this.client = client;
@@ -34,9 +44,32 @@ final class Transactions {
 
   /// {@return why some of them were not written, by key}
   Map<Bytes, Verdict> write(List<Wish> wishes) {
-    Map<Bytes, Verdict> missed = new HashMap<>();
-    write(wishes, 1, missed);
+    Map<Bytes, Verdict> missed = new ConcurrentHashMap<>();
+    Map<Boolean, List<Wish>> byIsObject =
+        wishes.stream()
+            .collect(Collectors.partitioningBy(wish -> ObjectKey.find(wish.key()).isPresent()));
+    write(byIsObject.getOrDefault(false, List.of()), 1, missed);
+    writeSingly(byIsObject.getOrDefault(true, List.of()), missed);
     return missed;
+  }
+
+  /// Kubernetes takes a revision for one change. A watch that breaks within a revision goes on
+  /// behind it, and its controller never learns of the other objects.
+  private void writeSingly(List<Wish> objects, Map<Bytes, Verdict> missed) {
+    try (ExecutorService writers =
+        Executors.newFixedThreadPool(SIDE_BY_SIDE, Thread.ofVirtual().factory())) {
+      List<Future<?>> writes = new ArrayList<>();
+      objects.forEach(wish -> writes.add(writers.submit(() -> write(List.of(wish), 1, missed))));
+      try {
+        for (Future<?> write : writes) {
+          Waiting.on(write);
+        }
+      } finally {
+        writers.shutdownNow();
+      }
+    } catch (IOException interrupted) {
+      throw new UncheckedIOException(interrupted);
+    }
   }
 
   private void write(List<Wish> wishes, int attempt, Map<Bytes, Verdict> missed) {
