@@ -7,6 +7,7 @@
 /// | `rows` | revisions as files, the links over them, HashKV without a db |
 /// | `catalog` | what a repository holds, and which line of history a point names |
 /// | `point` | a db built from a base and segments; the check of a whole repository |
+/// | `timeline` | the rows between two moments, with their times, without a db |
 /// | `retention` | what expires |
 /// | `settings` | `fireweed.yaml` |
 /// | `capture` | one run of a backup beside a living cluster |

@@ -5,6 +5,7 @@
 /// writes the snapshot. What turns out [Unusable] is left aside, and the choice is made again.
 /// [Audit] replays every chain of a repository. [Fetcher] downloads ahead into a [Scratch].
 /// [AutoBump] says where a restored cluster starts.
+/// [Bearing] and [BaseRows] serve readers that build no db.
 @NullMarked
 package io.fireweed.archive.point;
 

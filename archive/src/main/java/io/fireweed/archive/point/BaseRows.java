@@ -1,0 +1,86 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.rows.Row;
+import io.fireweed.archive.rows.RowSource;
+import io.fireweed.format.bbolt.Cursor;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.RevisionKey;
+import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.format.wire.Origin;
+import io.fireweed.host.Progress;
+import io.fireweed.host.verify.Examination;
+import java.io.IOException;
+import java.lang.foreign.ValueLayout;
+
+/// The rows of a base, which has been unpacked and examined. A scratch holds one at a time.
+public final class BaseRows implements AutoCloseable {
+  private final Scratch scratch;
+  private final UnpackedBase base;
+  private final SnapshotImage image;
+  private final ReadTx tx;
+
+  private BaseRows(Scratch scratch, UnpackedBase base, SnapshotImage image) throws IOException {
+    this.scratch = scratch;
+    this.base = base;
+    this.image = image;
+    this.tx = image.db().read();
+  }
+
+  /// @throws io.fireweed.format.fault.CorruptException if it is damaged, or of another history
+  public static BaseRows open(
+      Repository repository, Folder folder, ObjectName name, Scratch scratch, Progress progress)
+      throws IOException {
+    String where = repository.where(folder.path() + name);
+    UnpackedBase base = UnpackedBase.of(repository, folder, name, scratch, 0, progress);
+    folder.requireOwn(base.label(), where);
+    SnapshotImage image = SnapshotImage.open(scratch.disk(), base.file());
+    try {
+      try (ReadTx tx = image.db().read()) {
+        Examination examined = Examination.of(tx);
+        if (!examined.isSound()) {
+          throw new CorruptException(where + ": " + examined.damage().getFirst());
+        }
+      }
+      return new BaseRows(scratch, base, image);
+    } catch (IOException | RuntimeException failure) {
+      image.close();
+      throw failure;
+    }
+  }
+
+  /// {@return where the chain stands at its revision}
+  public Position position() {
+    return Position.of(base.label());
+  }
+
+  /// Hands over what it has of the revisions after one and up to another, in order.
+  public void read(long after, long upTo, RowSource.Sink sink) throws IOException {
+    Cursor cursor = tx.requireBucket(EtcdBucket.KEY.bytes()).cursor();
+    Origin where = new Origin(base.file() + ": bucket key", 0);
+    boolean found = cursor.seek(RevisionKey.put(Revision.of(after + 1)).encode().segment());
+    for (; found && RevisionKey.mainAt(cursor.key(), 0) <= upTo; found = cursor.next()) {
+      // The empty row that a bump leaves is no change.
+      if (cursor.value().byteSize() > 0) {
+        sink.take(
+            Row.of(
+                RevisionKey.decode(cursor.key(), where),
+                cursor.value().toArray(ValueLayout.JAVA_BYTE)));
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (image;
+        tx) {
+      scratch.disk().delete(base.file());
+    }
+  }
+}
