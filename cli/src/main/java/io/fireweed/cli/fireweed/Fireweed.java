@@ -60,6 +60,7 @@ public final class Fireweed {
                     LsVerb.command(),
                     GetVerb.command(),
                     LogVerb.command(),
+                    ChangesVerb.command(),
                     DiffVerb.command(),
                     ServeVerb.command(),
                     PutBackVerb.command(),

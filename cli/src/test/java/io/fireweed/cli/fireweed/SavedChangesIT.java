@@ -1,0 +1,103 @@
+package io.fireweed.cli.fireweed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `fireweed changes` on what real agents and timers have saved of Go's etcd.
+class SavedChangesIT extends TickScene {
+  private List<ShownChange> changes(Object... flags) {
+    return ShownChange.of(
+        repo.run("changes", "", Stream.concat(Stream.of("-w", "json"), Stream.of(flags)).toArray())
+            .requireExit(0));
+  }
+
+  private static List<Long> revisions(List<ShownChange> changes) {
+    return changes.stream().map(change -> change.number("revision")).toList();
+  }
+
+  @Test
+  void anAgentsRevisionsComeWithTheirTimesAcrossBasesAndTicks() throws IOException {
+    encryptIf(true);
+    RecordedCluster etcd = only("etcd").write(2);
+    TickingMachine agent = agent(etcd, "a").write(1);
+    Instant fourth = repo.now;
+    agent.write(1).step();
+    etcd.compact(5);
+    agent.step(BackupJob.Scope.WITH_BASE).write(1).step().write(1);
+    List<ShownChange> all = changes();
+    assertThat(revisions(all)).containsExactly(2L, 3L, 4L, 5L, 6L, 7L);
+    assertThat(all)
+        .map(change -> change.text("time_exact"))
+        .containsExactly("false", "false", "true", "true", "true", "true");
+    assertThat(all.get(2).text("time")).isEqualTo(fourth.toString());
+    assertThat(all.get(3).command())
+        .isEqualTo("@rev:4 --key k4 --identity " + repo.kit + " --confirm");
+    assertThat(revisions(changes("--since=" + fourth, "--until=rev:6"))).containsExactly(5L, 6L);
+    FireweedRun.of("changes", repo.root).requireExit(4);
+  }
+
+  @Slow
+  @Test
+  void theEndOfALeaseIsHiddenAndAHoleIsTold() throws IOException {
+    RecordedCluster etcd = only("etcd").lease(5);
+    repo.save(etcd, "a");
+    etcd.client.revokeLease(5);
+    repo.save(etcd, "a");
+    assertThat(changes("--deleted")).isEmpty();
+    assertThat(changes("--deleted", "--show-noise"))
+        .map(ShownChange::summary)
+        .containsExactly("lease leased 1 2");
+    repo.save(etcd.write(6).compact(8), "a");
+    FireweedRun run = repo.run("changes", "").requireExit(3);
+    assertThat(run.err()).contains("missing: the changes of the revisions 4 to 8: ");
+    assertThat(run.lines().getLast()).matches("<=.* 9  .*");
+  }
+
+  @Slow
+  @ParameterizedTest
+  @ValueSource(strings = {"auto", "none"})
+  void aRestoreIsToldWithWhatItLeftBehind(String bump) throws IOException {
+    RecordedCluster old = only("old").write(1);
+    repo.save(old, "a");
+    String history = repo.save(old.write(5), "a");
+    RecordedCluster next = restored("rev:3", "new", "--bump=" + bump);
+    long start = next.revision();
+    repo.now = Instant.now();
+    repo.save(next, "a");
+    next.client.delete(Bytes.ofUtf8("k2"));
+    repo.save(next, "a");
+    List<ShownChange> all = changes();
+    assertThat(all)
+        .map(change -> change.text("event"))
+        .containsExactly("put", "put", "restore", "delete");
+    assertThat(all.get(2).json()).contains("\"revision\":3,\"start\":" + start, "\"reached\":7");
+    assertThat(all.getLast().command()).startsWith("@rev:" + start + " --key k2");
+    assertThat(repo.ls("rev:" + start).requireExit(0).out()).contains("\"k2\"");
+    assertThat(repo.run("changes", "").err()).contains("--since rev:3 --history " + history);
+    assertThat(revisions(changes("--since=rev:3", "--history=" + history)))
+        .containsExactly(4L, 5L, 6L, 7L);
+    assertThat(changes("--since=" + repo.now.minusSeconds(1))).hasSize(1);
+  }
+
+  @Slow
+  @Test
+  void historiesThatContradictEachOtherMustBeNamed() throws IOException {
+    String first = repo.save(only("first").write(5), "a");
+    String second = repo.save(only("wiped").write(2), "a");
+    assertThat(repo.run("changes", "").requireExit(4).err()).contains(first, second);
+    assertThat(revisions(changes("--history=" + second))).containsExactly(2L, 3L);
+    assertThat(changes("--deleted", "--history=" + first))
+        .map(ShownChange::command)
+        .containsExactly("@rev:4 --key k4 --history " + first + " --confirm");
+  }
+}

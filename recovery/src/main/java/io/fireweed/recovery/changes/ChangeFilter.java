@@ -1,0 +1,41 @@
+package io.fireweed.recovery.changes;
+
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.key.ObjectFilter;
+import io.fireweed.kubernetes.key.ObjectKey;
+import java.util.Optional;
+
+/// Which changes to show. A deletion of Kubernetes is shown whole if one of its keys is selected,
+/// since that key cannot come back without the rest.
+///
+/// @param prefix empty for all keys
+public record ChangeFilter(Bytes prefix, ObjectFilter objects, Events events, Noise noise) {
+  public enum Events {
+    PUTS_AND_DELETIONS,
+    DELETIONS
+  }
+
+  /// What changes all the time: the leases, events and IP addresses of Kubernetes, and keys that go
+  /// with their etcd lease.
+  public enum Noise {
+    /// Unless the filter names its kind.
+    HIDDEN,
+    SHOWN
+  }
+
+  boolean selects(Bytes key, Optional<ObjectKey> object) {
+    return key.startsWith(prefix)
+        && (objects.isAll() || object.filter(objects::matches).isPresent());
+  }
+
+  /// The API server makes and removes the address of a Service by itself.
+  boolean hides(ObjectKey object) {
+    return noise == Noise.HIDDEN
+        && (object.isNoise() || object.is("ipaddresses"))
+        && (objects.kind().isEmpty() || !objects.matches(object));
+  }
+
+  boolean hidesEndedLeases() {
+    return noise == Noise.HIDDEN && objects.kind().isEmpty();
+  }
+}

@@ -1,0 +1,72 @@
+package io.fireweed.recovery.changes;
+
+import io.fireweed.archive.timeline.Seen;
+import io.fireweed.format.wire.Bytes;
+import java.util.Optional;
+
+/// Deletions that belong together.
+///
+/// @param key the first that was deleted or marked; for a namespace, definition or object its own
+/// @param keyCount how many keys are gone
+/// @param terminatingCount how many objects are marked for deletion, and still there at the end
+/// @param before the last revision before it began
+/// @param lastRevision that of its last put or deletion
+/// @param seen when it began
+/// @param cover its keys, without the dependants that their owners bring back
+/// @param undo nothing if the keys went with their lease, or no earlier revision can be restored
+public record Deletion(
+    Kind kind,
+    Bytes key,
+    long keyCount,
+    long terminatingCount,
+    long before,
+    Beginning beginning,
+    long lastRevision,
+    Seen seen,
+    Cover cover,
+    Optional<Undo> undo)
+    implements Change {
+  /// What holds them together.
+  public enum Kind {
+    /// A namespace, with everything in it.
+    NAMESPACE,
+    /// A CustomResourceDefinition, with its objects.
+    DEFINITION,
+    /// An object, with the dependants that went after it.
+    OBJECT,
+    /// Objects of one resource and namespace that went one after the other, with their dependants.
+    OBJECTS,
+    /// The keys of one revision.
+    TRANSACTION,
+    /// Keys under one prefix that went one after the other.
+    BURST,
+    /// The keys of one revision, which all hung on one lease.
+    LEASE
+  }
+
+  /// What `before` is worth.
+  public enum Beginning {
+    SEEN,
+    /// It began in revisions that are missing; `before` is the last before those.
+    IN_GAP,
+    /// It had begun before the oldest revision that can be read.
+    UNKNOWN,
+    /// The value of the namespace or definition is encrypted or no object, so it may have begun
+    /// long before its key went.
+    UNREADABLE
+  }
+
+  Deletion with(Undo way) {
+    return new Deletion(
+        kind,
+        key,
+        keyCount,
+        terminatingCount,
+        before,
+        beginning,
+        lastRevision,
+        seen,
+        cover,
+        Optional.of(way));
+  }
+}
