@@ -58,7 +58,7 @@ class JsonFieldsIT {
     "doctor, ~/old; ~/without-db",
     "ls, ~/backup.db; ~/backup.db --values",
     "get, ~/backup.db /registry/k1",
-    "log, ~/backup.db /registry/k1",
+    "log, ~/backup.db /registry/k1; ~/backups@latest k1",
     "diff, ~/backup.db@rev:4 ~/backup.db; ~/backup.db ~/backup.db@rev:4",
     "extract, ~/backups@latest -o ~/extracted.db",
     "salvage, ~/old -o ~/saved.db --plan; ~/without-db -o ~/saved.db",

@@ -29,10 +29,13 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// The history that one snapshot or db holds.
 ///
@@ -253,6 +256,30 @@ public final class History implements AutoCloseable {
                 : new KeyEvent.Put(row.revision(), view.toKeyValue()));
       }
     }
+  }
+
+  /// {@return the first so many keys that pass a test, of those with an event up to a revision}
+  public List<Bytes> keys(Predicate<Bytes> test, long upTo, int maxCount) {
+    SequencedSet<Bytes> keys = new LinkedHashSet<>();
+    Optional<Bucket> bucket = tx.findBucket(EtcdBucket.KEY.bytes());
+    if (bucket.isEmpty()) {
+      return List.of();
+    }
+    Cursor rows = bucket.get().cursor();
+    KeyValueView view = new KeyValueView();
+    Origin where = new Origin(file() + ": bucket key", 0);
+    for (boolean found = rows.first(); found && keys.size() < maxCount; found = rows.next()) {
+      Revision at = RevisionKey.decode(rows.key(), where).revision();
+      if (at.main() > upTo) {
+        break;
+      }
+      view.require(rows.value(), 0, rows.value().byteSize(), where);
+      Bytes key = Bytes.of(view.key());
+      if (test.test(key)) {
+        keys.add(key);
+      }
+    }
+    return List.copyOf(keys);
   }
 
   private Origin rowOrigin(Revision at) {
