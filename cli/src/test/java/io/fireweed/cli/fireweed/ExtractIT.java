@@ -4,7 +4,6 @@ import static io.fireweed.cli.fireweed.BackedUp.field;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.EtcdPrograms;
-import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Go's tools restore what `fireweed extract` writes, and Go's etcd starts on that.
+@Slow
 class ExtractIT extends BackupScene {
   private RecordedCluster restoredByGo(String release, Path snapshot, String name)
       throws IOException {
@@ -46,7 +46,6 @@ class ExtractIT extends BackupScene {
 
   @ParameterizedTest
   @ValueSource(strings = {"3.5", "3.4"})
-  @GateCases(1)
   void aMomentOfARepositoryComesBackWithItsHash(String release) throws IOException {
     RecordedCluster old = start(release, plan, "old").write(3);
     repo.save(old, "a");
@@ -64,7 +63,6 @@ class ExtractIT extends BackupScene {
     assertThat(back.at(revision)).isEqualTo(old.at(revision));
   }
 
-  @Slow
   @ParameterizedTest
   @ValueSource(strings = {"3.5", "3.4"})
   void aBumpEndsOldWatchesAndTheNextGoesBeyondIt(String release) throws IOException {
@@ -91,7 +89,6 @@ class ExtractIT extends BackupScene {
     assertThat(back.write(1).revision()).isEqualTo(start + 1);
   }
 
-  @Slow
   @ParameterizedTest
   @ValueSource(strings = {"3.5", "3.4"})
   void aNamespaceComesBackAloneWithTheLeaseThatHadEnded(String release) throws IOException {
@@ -127,7 +124,6 @@ class ExtractIT extends BackupScene {
     assertThat(back.write(1).revision()).isEqualTo(8);
   }
 
-  @Slow
   @Test
   void aPointThatLacksSomethingIsWrittenAndSaysSo() throws IOException {
     RecordedCluster old = only("old").write(3);

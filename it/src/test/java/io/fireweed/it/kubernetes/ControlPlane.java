@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import javax.net.ssl.SSLContext;
@@ -74,7 +75,7 @@ public final class ControlPlane implements AutoCloseable {
         "Kubernetes is not here; .ci/kubernetes installs it");
     ControlPlane plane = new ControlPlane(programs, EtcdPrograms.assume("3.5"), folder);
     try {
-      plane.startApiServer(Set.of(options));
+      plane.startApiServer(plane.etcd.clientUrl(), Set.of(options));
       if (Set.of(options).contains(Option.CONTROLLERS)) {
         plane.startControllers();
       }
@@ -145,6 +146,13 @@ public final class ControlPlane implements AutoCloseable {
                 && answers("/api/v1/namespaces/default/serviceaccounts/default"));
   }
 
+  /// Kills API server and controllers, and starts the API server again on another etcd.
+  public void moveTo(String endpoint, Option... options) throws IOException {
+    stopControllers();
+    Objects.requireNonNull(apiServer).close();
+    startApiServer(endpoint, Set.of(options));
+  }
+
   /// Kills the controller manager, if it runs.
   public void stopControllers() {
     if (controllers != null) {
@@ -162,12 +170,12 @@ public final class ControlPlane implements AutoCloseable {
     }
   }
 
-  private void startApiServer(Set<Option> options) throws IOException {
+  private void startApiServer(String endpoint, Set<Option> options) throws IOException {
     writeCredentials();
     List<String> flags =
         new ArrayList<>(
             List.of(
-                "--etcd-servers=" + etcd.clientUrl(),
+                "--etcd-servers=" + endpoint,
                 "--etcd-compaction-interval=0",
                 "--bind-address=127.0.0.1",
                 "--advertise-address=127.0.0.1",

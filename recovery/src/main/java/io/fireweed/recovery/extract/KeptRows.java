@@ -21,7 +21,8 @@ final class KeptRows {
   private final KeyValueView view = new KeyValueView();
   private boolean isLiving;
 
-  /// @param living the keys as they were at the revision of the cut
+  /// @param living the keys as they were at the revision of the cut; may be empty if all rows are
+  ///     kept
   KeptRows(ReadTx source, KeyIndex living, Cut cut) {
     this.rows = source.requireBucket(EtcdBucket.KEY.bytes()).cursor();
     this.living = living;

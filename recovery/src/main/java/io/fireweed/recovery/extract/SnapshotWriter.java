@@ -78,11 +78,19 @@ public final class SnapshotWriter {
       throws IOException {
     try (SnapshotImage image = SnapshotImage.open(disk, db);
         ReadTx source = image.db().read();
-        KeyIndex living = KeyIndex.load(source, cut.revision(), cut.keys().range())) {
+        KeyIndex living =
+            isCopy(source, cut)
+                ? new KeyIndex()
+                : KeyIndex.load(source, cut.revision(), cut.keys().range())) {
       SnapshotWriter writer = new SnapshotWriter(source, living, cut, progress);
       writer.survey();
       return writer.write(disk, target);
     }
+  }
+
+  /// Then every row stays and every lease is there, so nobody needs to know which keys live.
+  private static boolean isCopy(ReadTx source, Cut cut) {
+    return !cut.isCompacted() && cut.revision() == HashKv.currentRevision(source);
   }
 
   private void survey() {
@@ -212,20 +220,22 @@ public final class SnapshotWriter {
       throw new CorruptException(written.told(), hint);
     }
     Examination.Contents found = written.contents().orElseThrow();
-    HashKv expected =
+    HashKv hash = found.hashKv();
+    String expected =
         cut.isCompacted()
-            ? new HashKv(found.hashKv().hash(), cut.startRevision(), cut.startRevision())
-            : HashKv.compute(source, cut.revision());
-    if (!found.hashKv().equals(expected) || found.status().userKeyCount() != keyCount) {
+            ? told(keyCount, cut.startRevision(), cut.startRevision())
+            : HashKv.compute(source, cut.revision()).toString();
+    String actual =
+        cut.isCompacted()
+            ? told(found.status().userKeyCount(), hash.hashRevision(), hash.compactRevision())
+            : hash.toString();
+    if (!actual.equals(expected)) {
       throw new CorruptException(
-          "%s: expected %d keys and %s, found %d and %s"
-              .formatted(
-                  written.file(),
-                  keyCount,
-                  expected,
-                  found.status().userKeyCount(),
-                  found.hashKv()),
-          hint);
+          written.file() + ": expected " + expected + ", found " + actual, hint);
     }
+  }
+
+  private static String told(long keys, long revision, long compactRevision) {
+    return "%d keys at revision %d, compacted at %d".formatted(keys, revision, compactRevision);
   }
 }
