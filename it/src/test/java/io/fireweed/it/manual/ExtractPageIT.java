@@ -45,4 +45,15 @@ class ExtractPageIT {
       assertThat(operator.follow(PAGE, "Ask it")).contains("k1", "Snapshot saved");
     }
   }
+
+  @Test
+  void aMomentOfARepositoryIsServedWithTheKeysThatLsShows() throws Exception {
+    try (Operator operator = new Operator(folder);
+        Serving served = Serving.start(folder, "backups@latest", "-w", "json")) {
+      assertThat(served.process().log()).contains("\"point\":{\"history\":");
+      String asked = "etcdctl --endpoints " + served.endpoint() + " get --prefix '' --keys-only";
+      assertThat(operator.type(asked + " | grep ."))
+          .isEqualTo(operator.type("fireweed ls backups@latest | sed '1d; s/.* //'"));
+    }
+  }
 }
