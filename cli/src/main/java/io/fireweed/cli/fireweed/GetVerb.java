@@ -125,7 +125,7 @@ final class GetVerb implements Action {
         "see when it lived: fireweed log "
             + ShellWord.of(call.arguments().getFirst())
             + " "
-            + key.findLiteral().map(TypedKey::typed).orElse("KEY")
+            + key.words()
             + (call.isOn("skip-hash-check") ? " --skip-hash-check" : ""));
   }
 

@@ -86,7 +86,9 @@ class ObjectVerbsTest {
     assertThat(FireweedRun.of("get", db, "deployment/web").requireExit(2).err())
         .contains("found 2", "\n  " + WEB + "\n  /registry/deployments/test/web");
     assertThat(FireweedRun.of("get", db, "deployment/web", "-n", "bank").requireExit(5).err())
-        .contains("deployment/web --namespace bank: expected at revision 12", "fireweed log");
+        .contains(
+            "deployment/web --namespace bank: expected at revision 12",
+            "fireweed log " + db + " deployment/web --namespace bank");
     assertThat(FireweedRun.of("get", db).requireExit(2).err()).contains("KIND/NAME");
   }
 

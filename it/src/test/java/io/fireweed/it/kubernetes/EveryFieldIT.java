@@ -89,7 +89,13 @@ class EveryFieldIT {
       }
     }
     assertThat(refusals).isEmpty();
-    assertThat(differences).isEmpty();
+    // The API server gives these claims a kind when it reads them, and protobuf has no place for
+    // it.
+    assertThat(differences)
+        .map(found -> found.split(":")[0])
+        .containsExactly(
+            "apps/v1 StatefulSet.spec.volumeClaimTemplates[0].apiVersion",
+            "apps/v1 StatefulSet.spec.volumeClaimTemplates[0].kind");
   }
 
   private void compare(ControlPlane plane, Resource resource, String name, Bytes key)

@@ -50,11 +50,13 @@ final class FilledMessages {
 
   private static String type(String apiVersion, String kind) {
     String withGroup = apiVersion.contains("/") ? apiVersion : "core/" + apiVersion;
-    return withGroup
-            .replace("internal.apiserver", "apiserverinternal")
-            .replaceFirst("(\\..*)?/", ".")
-        + "."
-        + kind;
+    String type =
+        withGroup.replace("internal.apiserver", "apiserverinternal").replaceFirst("(\\..*)?/", ".")
+            + "."
+            + kind;
+    // These are read with the fields of v1.
+    return type.replaceFirst(
+        "^(resource|networking)\\.v1beta(2|1(?=\\.(IPAddress|ServiceCIDR)))", "$1.v1");
   }
 
   private ProtoWriter message(String type, Scalars scalars, int depth) {

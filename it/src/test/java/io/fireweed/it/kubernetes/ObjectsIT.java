@@ -36,7 +36,16 @@ class ObjectsIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /// What the API server fills in when it reads: docs/objects.md names both.
+  /// Renewed all the time; stored in a version of another shape.
+  private static final String NOT_COMPARED =
+      "/registry/(leases/kube-system|apiextensions.k8s.io)/.*";
+
+  /// The API server converts these from their beta versions.
+  private static final String CONVERTED =
+      "/registry/(deviceclasses|resource(claim|claimtemplate|slice)s|volumeattributesclasses)/.*"
+          + "\\.apiVersion: ours \".*/v1beta[12]\", theirs \".*/v1\"";
+
+  /// What the API server fills in when it reads. docs/objects.md names all of this.
   private static final String ADDED_ON_READING =
       "/registry/(persistentvolumeclaims/.*\\.status\\.phase"
           + "|statefulsets/.*\\.volumeClaimTemplates\\[0]\\.(apiVersion|kind)): ours , theirs .*";
@@ -124,8 +133,8 @@ class ObjectsIT {
         assertThat(row.has("object")).as(line).isTrue();
         JsonNode ours = row.get("object");
         JsonNode expected = theirs.get(identity(ours));
-        if (expected == null || key.startsWith("/registry/leases/kube-system/")) {
-          continue; // Stored in another version, not served, or renewed all the time.
+        if (expected == null || key.matches(NOT_COMPARED)) {
+          continue;
         }
         List<String> found = JsonDifferences.of(key, ours, expected);
         differences.addAll(found);
@@ -133,7 +142,9 @@ class ObjectsIT {
           assertSameYaml(plane, snapshot, key, expected);
         }
       }
-      assertThat(differences).filteredOn(found -> !found.matches(ADDED_ON_READING)).isEmpty();
+      assertThat(differences)
+          .filteredOn(found -> !found.matches(ADDED_ON_READING) && !found.matches(CONVERTED))
+          .isEmpty();
       assertThat(theirs.values().stream().map(object -> object.get("kind").asText()).distinct())
           .hasSize(resources.split(",").length - 1) // Events are served by two groups.
           .filteredOn(kind -> !kinds.contains(kind))
@@ -223,7 +234,7 @@ class ObjectsIT {
   }
 
   private static String identity(JsonNode object) {
-    return object.get("apiVersion") + " " + object.at("/metadata/uid");
+    return object.get("kind") + " " + object.at("/metadata/uid");
   }
 
   private String save(ControlPlane plane) {

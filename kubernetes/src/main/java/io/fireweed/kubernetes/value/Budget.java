@@ -4,8 +4,8 @@ import io.fireweed.format.fault.CorruptException;
 
 /// The limits within which one value is decoded. They bound the stack and the heap.
 final class Budget {
-  /// Five times what etcd takes unless told otherwise.
-  static final int BYTES_MAX = 8 << 20;
+  /// The API server takes requests of 3 MiB, and etcd half of that unless told otherwise.
+  static final int BYTES_MAX = 4 << 20;
 
   static final int DEPTH_MAX = 128;
   static final int NODES_MAX = 250_000;

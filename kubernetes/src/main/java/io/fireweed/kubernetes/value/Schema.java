@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The fields of Kubernetes' messages, from two resources with one line a message.
@@ -22,6 +23,11 @@ final class Schema {
   private static final Map<String, String> MESSAGES = lines("messages.txt");
   private static final Map<String, String> FORMS = lines("json-forms.txt");
   private static final Map<String, Map<Integer, Field>> PARSED = new ConcurrentHashMap<>();
+
+  /// Versions that the descriptors lack, and whose fields are those of `v1`. A release still stores
+  /// a kind as its beta when it first serves `v1`.
+  private static final Pattern AS_V1 =
+      Pattern.compile("resource\\.v1beta2\\.\\w+|networking\\.v1beta1\\.(IPAddress|ServiceCIDR)");
 
   enum Shape {
     ONE,
@@ -58,7 +64,9 @@ final class Schema {
     } else if (group.endsWith(".k8s.io")) {
       group = group.substring(0, group.indexOf('.'));
     }
-    return Optional.of(group + "." + apiVersion.substring(slash + 1) + "." + kind)
+    String message = group + "." + apiVersion.substring(slash + 1) + "." + kind;
+    return Optional.of(
+            AS_V1.matcher(message).matches() ? message.replaceFirst("beta[0-9]", "") : message)
         .filter(MESSAGES::containsKey);
   }
 

@@ -150,7 +150,7 @@ class StoredValueTest {
     assertThat(reason(Bytes.ofUtf8(most + "0,0]}"))).contains("at most 250000");
     String largest = THING + "\"" + "a".repeat(Budget.BYTES_MAX - THING.length() - 3) + "\"}";
     assertThat(decoded(Bytes.ofUtf8(largest)).kind()).isEqualTo("Thing");
-    assertThat(reason(Bytes.ofUtf8(largest + " "))).contains("at most 8388608 bytes");
+    assertThat(reason(Bytes.ofUtf8(largest + " "))).contains("at most 4194304 bytes");
     assertThat(reason(Bytes.fromHex("d9d9f79b7fffffffffffffff"))).contains("length of at most 0");
   }
 
