@@ -96,16 +96,12 @@ final class Grouping implements AutoCloseable {
       group.get().terminatingCount--;
       release(step, group.get());
     }
-    if (step.state().uid() != 0) {
-      owners.put(step.state().uid(), 0);
-    }
+    owners.remove(step.state().uid());
   }
 
   /// Takes the news that an object exists under a uid, as after it was put back.
-  void revive(long uid) throws IOException {
-    if (owners.get(uid)[0] != 0) {
-      owners.put(uid, 0);
-    }
+  void revive(long uid) {
+    owners.remove(uid);
   }
 
   void delete(Step step) throws IOException {

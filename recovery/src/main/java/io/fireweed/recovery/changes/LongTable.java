@@ -10,15 +10,20 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// A hash table from a number to a few numbers, in a mapped file: it takes no heap, and the system
-/// can page it out.
+/// A hash table from a number to a few numbers, outside the heap. A large one is in a mapped file,
+/// which the system can page out.
 final class LongTable implements AutoCloseable {
   private static final long FIRST_SLOT_COUNT = 1 << 10;
-  private static final int GROWTH = 4;
+  private static final int GROWTH = 2;
+
+  /// Two million states of keys. The pages of a file cost several times as much to write.
+  private static final long USUAL_MEMORY_BYTES = 160 << 20;
+
   private static final long MIXER = 0x9e3779b97f4a7c15L;
 
   private final Path file;
   private final int slotLongs;
+  private final long memoryBytes;
   private Arena arena = Arena.ofConfined();
   private MemorySegment slots;
   private long slotCount = FIRST_SLOT_COUNT;
@@ -26,6 +31,12 @@ final class LongTable implements AutoCloseable {
 
   /// @param file a free name, which stays free
   LongTable(Path file, int valueLongs) throws IOException {
+    this(file, valueLongs, USUAL_MEMORY_BYTES);
+  }
+
+  /// @param memoryBytes the size up to which it needs no file
+  LongTable(Path file, int valueLongs, long memoryBytes) throws IOException {
+    this.memoryBytes = memoryBytes;
     this.file = file;
     this.slotLongs = 1 + valueLongs;
     this.slots = map(slotCount, arena);
@@ -52,7 +63,7 @@ final class LongTable implements AutoCloseable {
 
   /// @param key not 0
   void put(long key, long... values) throws IOException {
-    if (2 * usedCount >= slotCount) {
+    if (3 * usedCount >= 2 * slotCount) {
       grow();
     }
     long at = find(key);
@@ -64,11 +75,37 @@ final class LongTable implements AutoCloseable {
         values, 0, slots, ValueLayout.JAVA_LONG, (at + 1) * Long.BYTES, slotLongs - 1);
   }
 
+  void remove(long key) {
+    long free = find(key) / slotLongs;
+    if (keyAt(free) == 0) {
+      return;
+    }
+    usedCount--;
+    long slotBytes = (long) slotLongs * Long.BYTES;
+    long mask = slotCount - 1;
+    // Those that were pushed past the slot move up, so that no search ends before them.
+    for (long slot = (free + 1) & mask; keyAt(slot) != 0; slot = (slot + 1) & mask) {
+      if (((slot - home(keyAt(slot))) & mask) >= ((slot - free) & mask)) {
+        MemorySegment.copy(slots, slot * slotBytes, slots, free * slotBytes, slotBytes);
+        free = slot;
+      }
+    }
+    slots.asSlice(free * slotBytes, slotBytes).fill((byte) 0);
+  }
+
+  private long keyAt(long slot) {
+    return slots.getAtIndex(ValueLayout.JAVA_LONG, slot * slotLongs);
+  }
+
+  private long home(long key) {
+    return (key * MIXER) >>> Long.numberOfLeadingZeros(slotCount - 1);
+  }
+
   /// {@return the index of the key, or of the free slot where it belongs}
   private long find(long key) {
-    long slot = (key * MIXER) >>> Long.numberOfLeadingZeros(slotCount - 1);
+    long slot = home(key);
     while (true) {
-      long found = slots.getAtIndex(ValueLayout.JAVA_LONG, slot * slotLongs);
+      long found = keyAt(slot);
       if (found == key || found == 0) {
         return slot * slotLongs;
       }
@@ -94,6 +131,9 @@ final class LongTable implements AutoCloseable {
 
   private MemorySegment map(long count, Arena owner) throws IOException {
     long sizeBytes = count * slotLongs * Long.BYTES;
+    if (sizeBytes <= memoryBytes) {
+      return owner.allocate(sizeBytes, Long.BYTES);
+    }
     Room.require(
         file.resolveSibling(""),
         sizeBytes,

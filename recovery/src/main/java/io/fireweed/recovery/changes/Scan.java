@@ -88,8 +88,9 @@ final class Scan implements RowListener, AutoCloseable {
         new Step(revision, seen, key, object, KeyState.of(states.get(hash)), isSelected, isWanted);
     KeyState next = row.isTombstone() ? delete(step, isKept) : put(step, isKept);
     // Of a plain key without a lease, only a write that a burst could have preceded is of interest.
-    boolean isDull = object.isEmpty() && next.lease() == 0 && (isKept || next.version() == 0);
-    if (!isDull || step.state().version() != 0) {
+    if (row.isTombstone() || (isKept && object.isEmpty() && next.lease() == 0)) {
+      states.remove(hash);
+    } else {
       states.put(hash, next.toLongs());
     }
   }
