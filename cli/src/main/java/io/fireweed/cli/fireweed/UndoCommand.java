@@ -40,7 +40,8 @@ final class UndoCommand {
     // A location that may hold a secret is not told. The configuration has it, or else the
     // operator.
     boolean isConfigured = call.arguments().isEmpty();
-    Optional<String> told = facts.findRepository();
+    Optional<String> told =
+        facts.findRepository().filter(place -> isConfigured || call.arguments().contains(place));
     this.repository = told.orElse(isConfigured ? "" : NextCommand.REPO);
     inherit(
         "-c",

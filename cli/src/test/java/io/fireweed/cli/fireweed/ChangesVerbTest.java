@@ -2,9 +2,21 @@ package io.fireweed.cli.fireweed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.archive.timeline.Period;
+import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -316,6 +329,45 @@ class ChangesVerbTest {
     changes("--since=rev:99").requireExit(5);
     changes("--until=rev:99").requireExit(5);
     FireweedRun.of("changes", folder.resolve("nothing")).requireExit(5);
+  }
+
+  @Test
+  void ticksThatGaveWayAfterTheListAreReadFromTheirSegment() throws IOException {
+    etcd.put("k", "v");
+    agent.tick();
+    Repository repository = new Repository(Stores.open(repo.root.toString(), Map.of()), Keys.NONE);
+    Catalog stale = Catalog.read(repository, "");
+    etcd.put("k", "w");
+    agent.save();
+    Period all = new Period(new Period.Start.Oldest(), new Moment.Latest(), Optional.empty());
+    try (Scratch scratch = new Scratch(folder);
+        Timeline timeline = Timeline.open(stale, all, scratch, Progress.NONE)) {
+      assertThat(timeline.upTo()).isEqualTo(7);
+      assertThat(timeline.warnings()).isEmpty();
+    }
+  }
+
+  @Test
+  void expiredRevisionsAreToldAndNoLoss() throws IOException {
+    for (int day = 0; day < 3; day++) {
+      etcd.pass(Duration.ofDays(1)).put("k", "v");
+      etcd.put("k", "w");
+      etcd.compact();
+      agent.base();
+    }
+    Path middle = repo.files("base-0*7-").getFirst();
+    ObjectName base = ObjectName.parse(middle.getFileName().toString()).orElseThrow();
+    Files.delete(middle);
+    Files.delete(repo.files("segment-0*7-").getFirst());
+    changes("--since=rev:0").requireExit(3);
+    ObjectName _ =
+        new Repository(Stores.open(middle.getParent().toString(), Map.of()), Keys.NONE)
+            .put(
+                "",
+                Label.of(ObjectKind.EXPIRY, 7, 9, base.serial(), etcd.now)
+                    .with("until", base.serial() + 2));
+    assertThat(changes("--since=rev:0").requireExit(0).err())
+        .contains("warning: not shown are the changes of the revisions 8 to 9: expired");
   }
 
   @Test

@@ -3,11 +3,13 @@ package io.fireweed.cli.fireweed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.client.RangeQuery;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +89,43 @@ class SavedChangesIT extends TickScene {
     assertThat(revisions(changes("--since=rev:3", "--history=" + history)))
         .containsExactly(4L, 5L, 6L, 7L);
     assertThat(changes("--since=" + repo.now.minusSeconds(1))).hasSize(1);
+  }
+
+  @Slow
+  @Test
+  void eachPrintedCommandBringsBackItsOwnKeysOnly() throws IOException {
+    RecordedCluster etcd = only("etcd");
+    List<List<Bytes>> groups =
+        List.of(
+            Stream.of("/few/it's", "/few/a,b [c]", "/few/$HOME").map(Bytes::ofUtf8).toList(),
+            IntStream.range(0, 40).mapToObj(i -> Bytes.ofUtf8("/many/" + i)).toList(),
+            List.of(Bytes.fromHex("ff001b")),
+            List.of(Bytes.ofUtf8("--confirm")));
+    groups.forEach(keys -> keys.forEach(key -> etcd.client.put(key, key)));
+    repo.save(etcd, "a");
+    groups.forEach(keys -> keys.forEach(etcd.client::delete));
+    repo.save(etcd, "a");
+    List<String> commands =
+        repo
+            .run("changes", "", "--deleted", "--endpoints=" + plan.endpoints())
+            .requireExit(0)
+            .lines()
+            .stream()
+            .filter(line -> line.startsWith("    fireweed put-back"))
+            .toList();
+    assertThat(commands).hasSameSizeAs(groups);
+    for (int i = 0; i < groups.size(); i++) {
+      String words = BackedUp.shell("fireweed() { printf '%s\\n' \"$@\"; };" + commands.get(i));
+      FireweedRun.of(
+              Stream.concat(words.lines(), Stream.of("--undo-file=" + folder.resolve("undo" + i)))
+                  .toArray())
+          .requireExit(0);
+      for (int other = 0; other < groups.size(); other++) {
+        boolean isBack = other <= i;
+        assertThat(groups.get(other))
+            .allMatch(key -> etcd.client.find(RangeQuery.key(key)).isPresent() == isBack);
+      }
+    }
   }
 
   @Slow

@@ -87,7 +87,7 @@ class FoundDeletionsIT {
             .contains("phase: Active")
             .doesNotContain("deletionTimestamp");
         assertThat(type("fireweed log -c fireweed.yaml @latest namespace/shop"))
-            .contains("status.phase: Active -> Terminating");
+            .contains("status.phase: \"Active\" -> \"Terminating\"");
         type(command);
         Eventually.within(PATIENCE, () -> uids(plane), () -> uids(plane).equals(uids));
       }
