@@ -43,7 +43,7 @@ public final class Mailbox {
   private static final Duration LOCK_PATIENCE = Duration.ofSeconds(2);
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(20);
 
-  private final Disk disk = new LocalDisk();
+  private final Disk disk = LocalDisk.allowingShares();
   private final Path folder;
 
   /// What a command wants.

@@ -19,7 +19,7 @@ public final class Scratch implements AutoCloseable {
   private static final String PREFIX = ".fireweed-point-";
   private static final String LOCK = "lock";
 
-  private final Disk disk = new LocalDisk();
+  private final Disk disk = LocalDisk.allowingShares();
   private final Path root;
   private final DiskFile lock;
   private final Thread atExit = new Thread(this::removeQuietly);

@@ -73,7 +73,7 @@ public final class KeysAddition {
       if (!String.valueOf(refused.getMessage()).matches("(?is).*(not permitted|resource busy)")) {
         throw refused;
       }
-      try (DiskFile same = new LocalDisk().openWrite(file)) {
+      try (DiskFile same = LocalDisk.allowingShares().openWrite(file)) {
         int oldLength = Math.toIntExact(same.size());
         same.write(ByteBuffer.wrap(content).position(oldLength), oldLength);
         same.force();
@@ -82,7 +82,7 @@ public final class KeysAddition {
   }
 
   private void replace() throws IOException {
-    try (AtomicFile fresh = AtomicFile.replacing(new LocalDisk(), file)) {
+    try (AtomicFile fresh = AtomicFile.replacing(LocalDisk.allowingShares(), file)) {
       Path part = fresh.file().path();
       fresh.file().write(ByteBuffer.wrap(content), 0);
       for (String attribute : List.of("unix:uid", "unix:gid", "unix:mode")) {

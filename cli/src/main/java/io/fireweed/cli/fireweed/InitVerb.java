@@ -259,7 +259,7 @@ final class InitVerb {
 
   private static void write(Path file, RecoveryKit kit, String text) throws IOException {
     if (!Files.exists(file)) {
-      try (AtomicFile atomic = AtomicFile.create(new LocalDisk(), file)) {
+      try (AtomicFile atomic = AtomicFile.create(LocalDisk.allowingShares(), file)) {
         atomic.file().write(ByteBuffer.wrap(text.getBytes(UTF_8)), 0);
         atomic.publish();
       }

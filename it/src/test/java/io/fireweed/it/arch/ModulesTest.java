@@ -141,7 +141,7 @@ class ModulesTest {
                 "server..",
                 "testkit..",
                 "it.node..",
-                "it.undo..",
+                "it.undo..", "it.kubernetes..",
                 "it.served..",
                 "it.script..",
                 "it.conformance..",
