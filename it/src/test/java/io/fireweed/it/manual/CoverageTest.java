@@ -24,7 +24,7 @@ class CoverageTest {
     "docs/agent.md, AgentPageIT",
     "docs/backup.md, BackupPageIT",
     "docs/discovery.md, DiscoveryPageIT",
-    "docs/emergency.md, EmergencyPageIT KubernetesObjectIT RecoverPageIT",
+    "docs/emergency.md, EmergencyPageIT UndoPageIT RecoverPageIT",
     "docs/etcd.md, EtcdPageIT",
     "docs/etcdctl.md, ToolPagesIT",
     "docs/etcdutl.md, ToolPagesIT",
@@ -33,6 +33,7 @@ class CoverageTest {
     "docs/proxy.md, ProxyPageIT",
     "docs/recover.md, RecoverPageIT",
     "docs/salvage.md, ToolPagesIT",
+    "docs/undo.md, UndoPageIT",
     "docs/v2.md, V2PageIT"
   })
   void everySectionWithCommandsIsNamedByATest(String name, String tests) throws IOException {

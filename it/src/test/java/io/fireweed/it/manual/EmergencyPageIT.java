@@ -121,7 +121,7 @@ class EmergencyPageIT {
     operator.type("printf 'a\\0\\377\\n\\n' | etcdctl put /binary");
     operator.type("etcdctl del /binary");
     findDeleted(operator, "/binary");
-    follow("Restore one key");
+    follow("Put it back");
     assertThat(operator.type("etcdctl get /binary -w json")).contains("\"YQD/Cgo=\"");
   }
 
@@ -144,11 +144,10 @@ class EmergencyPageIT {
   }
 
   /// Saves `now.db`, and sets `KEY` and `REV`.
-  static void findDeleted(Operator operator, String key) throws Exception {
+  private static void findDeleted(Operator operator, String key) throws Exception {
     operator.type("export KEY=" + key);
     Matcher delete =
-        Pattern.compile("(\\d+)\\S* delete")
-            .matcher(operator.follow(PAGE, "Data deleted by mistake"));
+        Pattern.compile("(\\d+)\\S* delete").matcher(operator.follow(PAGE, "Without backups"));
     assertThat(delete.find()).isTrue();
     operator.type("export REV=" + (Long.parseLong(delete.group(1)) - 1));
     assertThat(operator.follow(PAGE, "See what else is gone")).contains("- " + key);

@@ -146,7 +146,7 @@ final class Operator implements AutoCloseable {
       exported.put(pair[0], pair[1]);
     } else if (command.contains("systemctl")) {
       service(machine, command);
-    } else if (command.startsWith("etcd ") || command.startsWith("kube-apiserver ")) {
+    } else if (command.startsWith("etcd ")) {
       if (command.contains("state existing")) {
         catchUpWithout(machine);
       }
