@@ -17,11 +17,13 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Four accidents, again and again, with the controllers running.
@@ -43,6 +45,7 @@ class PutBackRoundsIT {
   @TempDir Path folder;
 
   @Test
+  @Timeout(value = 2, unit = TimeUnit.HOURS)
   void aMinuteLaterEveryUidIsTheOldOneAndNoOtherNamespaceWasTouched() throws Exception {
     try (ControlPlane plane = ControlPlane.start(folder, ControlPlane.Option.ENCRYPTED_SECRETS);
         Desk desk = new Desk(folder, plane.etcd())) {

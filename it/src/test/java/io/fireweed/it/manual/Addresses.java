@@ -1,6 +1,7 @@
 package io.fireweed.it.manual;
 
 import io.fireweed.fixtures.FreePorts;
+import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -18,5 +19,11 @@ final class Addresses {
 
   int port(String written) {
     return ports.computeIfAbsent(written, _ -> FreePorts.one());
+  }
+
+  /// Leaves the port of a server that the test has started as it is.
+  void keep(String url) {
+    int port = URI.create(url).getPort();
+    ports.put(String.valueOf(port), port);
   }
 }

@@ -90,6 +90,7 @@ class UndoPageIT {
   }
 
   private Path configure(Operator operator, RealEtcd etcd) throws Exception {
+    operator.addresses().keep(etcd.clientUrl());
     operator.type("export ETCDCTL_ENDPOINTS=" + etcd.clientUrl());
     operator.type("export REPO=file:" + folder.resolve("backups"));
     return Files.writeString(

@@ -19,8 +19,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `put-back` writes into Go's etcd, and what it leaves alone.
@@ -232,6 +234,7 @@ class PutBackIT {
 
   @Test
   @Slow
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
   void manyKeysGoBackOnASmallHeapThroughARestartOfTheMember() {
     int count = Integer.getInteger("keys", 100_000);
     try (RealEtcd etcd = start("m", "--quota-backend-bytes=8000000000");
