@@ -15,7 +15,6 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Printable;
-import io.fireweed.format.text.RawWords;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.changes.Change;
@@ -133,18 +132,8 @@ record ChangesVerb(Disk disk) implements Action {
   }
 
   private static ChangeFilter filter(Invocation call) {
-    Bytes prefix;
-    try {
-      String word = call.text(PREFIX);
-      prefix = call.isOn("hex") ? Bytes.fromHex(word) : Bytes.of(RawWords.bytes(word));
-    } catch (IllegalArgumentException notHex) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "--hex expected pairs of hexadecimal digits, found "
-              + Printable.text(Bytes.ofUtf8(call.text(PREFIX))));
-    }
     return new ChangeFilter(
-        prefix,
+        PastFlags.key(call, call.text(PREFIX)),
         ObjectFlags.filter(call),
         call.isOn(DELETED) ? ChangeFilter.Events.DELETIONS : ChangeFilter.Events.PUTS_AND_DELETIONS,
         call.isOn(NOISE) ? ChangeFilter.Noise.SHOWN : ChangeFilter.Noise.HIDDEN);

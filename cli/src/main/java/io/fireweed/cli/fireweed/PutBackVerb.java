@@ -281,6 +281,11 @@ final class PutBackVerb implements Action {
           "expected a POINT with --prefix, --key, --namespace or KIND/NAME, or --plan, found "
               + (call.arguments().isEmpty() ? "no POINT" : "only a POINT"));
     }
+    if ((call.isGiven(PREFIX) || call.isGiven(KEY))
+        && (!namespace.isAll() || call.arguments().size() > 1)) {
+      throw usage(
+          "expected keys (--prefix, --key) or objects (--namespace, KIND/NAME), found both\nhint: for one resource of a namespace: --prefix /registry/secrets/shop/");
+    }
     List<Bytes> prefixes =
         call.all(PREFIX).stream().map(word -> PastFlags.key(call, word)).toList();
     List<Bytes> keys = call.all(KEY).stream().map(word -> PastFlags.key(call, word)).toList();

@@ -9,6 +9,7 @@ import io.fireweed.agent.status.Trouble.Kind;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.LoggedProcess;
@@ -31,6 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What an agent stores of Go's etcd, and that it goes on.
@@ -267,6 +269,48 @@ class AgentIT {
         site.etcdctl("--user=root:two put b 2");
         Eventually.within(Member.PATIENCE, agent::log, () -> saver.command().exitCode() == 0);
         agent.awaitWatching(3);
+      }
+    }
+  }
+
+  @Test
+  @Slow
+  void aRenewedCertificateIsTakenWithoutARestart() throws IOException {
+    Authority authority = Authority.create(folder, "ca");
+    Authority.Identity good = authority.issue("root");
+    Authority.Identity used = authority.issueExpired("agent");
+    try (TlsMember member = new TlsMember(folder, GO, authority)) {
+      Saver saver = new Saver(folder, List.of(member.etcd.clientUrl()));
+      saver.clusterSettings =
+          ", cacert: '%s', cert: '%s', key: '%s'"
+              .formatted(authority.certificateFile(), used.certificateFile(), used.keyFile());
+      try (RunningAgent agent = saver.agent()) {
+        agent.awaitLog("the backup");
+        assertThat(agent.log()).doesNotContain("watching");
+        Files.write(used.certificateFile(), Files.readAllBytes(good.certificateFile()));
+        Files.write(used.keyFile(), Files.readAllBytes(good.keyFile()));
+        agent.awaitWatching(1);
+        member.etcdctl("put a 1");
+        agent.await(stored(2));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(io.fireweed.it.cluster.Kind.class)
+  @Slow
+  void everyReleaseIsFollowedAndProven(io.fireweed.it.cluster.Kind kind) throws IOException {
+    try (Site site = new Site(folder, kind, 3)) {
+      Saver saver = saver(site);
+      try (RunningAgent agent = saver.agent().awaitWatching(1)) {
+        site.client().put("gone", "1");
+        site.etcdctl("del gone");
+        site.etcdctl("compact " + site.client().put("kept", "2"));
+        agent.await(stored(site.client().put("last", "3")));
+        assertThat(saver.contents("@latest").pairs()).containsExactly("kept=2", "last=3");
+        assertThat(saver.contents("@rev:2").pairs()).containsExactly("gone=1");
+        assertThat(saver.read("save", "").requireSuccess().out()).contains("saved and proven");
+        assertThat(agent.log()).doesNotContain("has ended", "warning");
       }
     }
   }

@@ -29,11 +29,13 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Cluster and agents die together at a random moment, 50 times or as often as `-Ddeaths` says.
@@ -43,6 +45,7 @@ class KilledAgentsIT {
   @TempDir Path folder;
 
   @Test
+  @Timeout(value = 2, unit = TimeUnit.HOURS)
   @Slow
   void whatAnAgentCalledStoredComesBack() throws IOException {
     List<Long> lostMillis = new ArrayList<>();

@@ -18,7 +18,11 @@ final class TlsMember implements AutoCloseable {
   private final Authority.Identity root;
 
   TlsMember(Path folder, Kind kind) {
-    authority = Authority.create(folder, "ca");
+    this(folder, kind, Authority.create(folder, "ca"));
+  }
+
+  TlsMember(Path folder, Kind kind, Authority authority) {
+    this.authority = authority;
     root = authority.issue("root");
     etcd =
         RealEtcd.start(

@@ -115,6 +115,35 @@ class PutBackIT {
 
   @Test
   @Slow
+  void aNamespaceIsHeldBackByAChangeAndCanBeTakenBackFromThere() {
+    String namespace = "/registry/namespaces/shop";
+    String pod = "/registry/pods/shop/a";
+    try (RealEtcd etcd = start("m");
+        Desk desk = new Desk(folder, etcd)) {
+      List.of(namespace, pod)
+          .forEach(key -> desk.put(key, "{\"metadata\":{\"uid\":\"" + key + "\"}}"));
+      String words = desk.save() + " --namespace shop --overwrite --confirm";
+      Map<String, String> then = desk.values();
+      desk.delete(pod);
+      desk.put(namespace, then.get(namespace).replace("}}", ",\"deletionTimestamp\":\"now\"}}"));
+      String terminating = desk.values().get(namespace);
+      assertThat(desk.putBack(words + " --key " + pod).exitCode()).isEqualTo(2);
+
+      try (LoggedProcess held = desk.startPutBack(words + " --settle 5s")) {
+        held.await(Duration.ofMinutes(3), "the removal", () -> desk.rows().isEmpty());
+        desk.put(pod, "somebody's");
+        assertThat(held.awaitEnd()).as(held::log).isEqualTo(4);
+        assertThat(held.log()).containsPattern("held back +" + namespace);
+        desk.follow(held.log(), UNDO);
+      }
+      assertThat(desk.values()).isEqualTo(Map.of(namespace, terminating, pod, "somebody's"));
+      desk.putBack(words + " --settle 0s").requireSuccess();
+      assertThat(desk.values()).isEqualTo(then);
+    }
+  }
+
+  @Test
+  @Slow
   void aPlanWritesOnlyWhatIsAsItsPreviewSawIt() throws IOException {
     try (RealEtcd etcd = start("m");
         Desk desk = new Desk(folder, etcd)) {

@@ -14,7 +14,9 @@ final class Candidate {
     CHOSEN,
     DEPENDANT,
     /// An owner or a CRD without which another would not stay.
-    NEEDED
+    NEEDED,
+    /// A dependant of one that lives and is overwritten. If it is gone, it stays so.
+    RELATIVE
   }
 
   /// What the living cluster has under its key.
@@ -39,6 +41,7 @@ final class Candidate {
 
   private Standing standing = Standing.ABSENT;
   private boolean lacksOwners;
+  private boolean hasOtherOwners;
 
   Candidate(ObjectKey name, KeyValue row, Role role, String reason) {
     this.key = row.key();
@@ -58,6 +61,7 @@ final class Candidate {
       standing = Standing.REPLACED;
     } else {
       standing = living.createRevision() > pointRevision ? Standing.RETURNED : Standing.LIVES;
+      hasOtherOwners = !now.get().owners().equals(owners());
       lacksOwners =
           standing == Standing.RETURNED && now.get().owners().isEmpty() && !owners().isEmpty();
     }
@@ -77,12 +81,23 @@ final class Candidate {
     return lacksOwners;
   }
 
+  /// {@return whether it lives, and has lost or changed its owners}
+  boolean hasOtherOwners() {
+    return hasOtherOwners;
+  }
+
   boolean wasTerminating() {
     return metadata.filter(Metadata::isTerminating).isPresent();
   }
 
-  boolean isGate() {
+  /// {@return whether it is a namespace or a CRD}
+  boolean hasContents() {
     return name.isNamespace() || name.isDefinition();
+  }
+
+  /// {@return whether it is one of those that nobody uses now}
+  boolean isGate() {
+    return hasContents() && standing != Standing.REPLACED;
   }
 
   List<Metadata.Owner> owners() {

@@ -124,7 +124,7 @@ public final class Revival {
         new Family(
             past,
             candidates.values().stream()
-                .filter(Candidate::isGate)
+                .filter(Candidate::hasContents)
                 .map(one -> one.key)
                 .collect(Collectors.toSet()));
     gather(family);
@@ -132,15 +132,14 @@ public final class Revival {
     for (int round = 0; round < MAX_DEPTH && leaveOutHopeless(family); round++) {}
     List<Candidate> staying =
         candidates.values().stream().filter(one -> !omissions.containsKey(one.key)).toList();
-    Stages stages = new Stages(family, staying.stream().filter(this::comesBack).toList());
+    Stages stages =
+        new Stages(
+            family,
+            staying.stream().filter(this::comesBack).toList(),
+            staying.stream().filter(this::isRewritten).toList());
     return new Outcome(
         staying.stream()
-            .filter(
-                one ->
-                    one.role == Candidate.Role.CHOSEN
-                        || comesBack(one)
-                        || one.lacksOwners()
-                        || one.isInTheWay())
+            .filter(this::isAffected)
             .map(one -> stages.place(one, overwrites(one)))
             .sorted(Comparator.comparingInt(Placement::stage).thenComparing(Placement::key))
             .toList(),
@@ -156,14 +155,16 @@ public final class Revival {
           row -> Objects.requireNonNull(candidates.get(row.key())).see(row, pointRevision));
       List<Candidate> next = new ArrayList<>();
       for (Candidate one : fresh) {
-        if (comesBack(one)
-            || (one.standing() == Candidate.Standing.RETURNED
-                && one.role != Candidate.Role.NEEDED)) {
-          String reason = "belongs to " + one.name.told();
-          bring(family.dependants(one), Candidate.Role.DEPENDANT, reason, next);
-          bring(family.contents(one), Candidate.Role.DEPENDANT, reason, next);
+        // An interrupted call has left the rest to do around what has returned.
+        boolean isBack = comesBack(one) || one.standing() == Candidate.Standing.RETURNED;
+        String belonging = "belongs to " + one.name.told();
+        if (isBack) {
+          bring(family.dependants(one), Candidate.Role.DEPENDANT, belonging, next);
+          bring(family.contents(one), Candidate.Role.DEPENDANT, belonging, next);
+        } else if (isRewritten(one) || one.role == Candidate.Role.RELATIVE) {
+          bring(family.dependants(one), Candidate.Role.RELATIVE, belonging, next);
         }
-        if (comesBack(one)) {
+        if (isBack || isRewritten(one)) {
           String reason = "needed by " + one.name.told();
           bring(family.owners(one), Candidate.Role.NEEDED, reason, next);
           bring(
@@ -193,7 +194,21 @@ public final class Revival {
 
   private boolean comesBack(Candidate one) {
     return !one.wasTerminating()
+        && one.role != Candidate.Role.RELATIVE
         && (one.standing() == Candidate.Standing.ABSENT || (one.isInTheWay() && overwrites(one)));
+  }
+
+  /// {@return whether it lives, and gets its old value}
+  private boolean isRewritten(Candidate one) {
+    return overwrites(one) && one.standing() != Candidate.Standing.ABSENT && !one.isInTheWay();
+  }
+
+  private boolean isAffected(Candidate one) {
+    return one.role == Candidate.Role.CHOSEN
+        || comesBack(one)
+        || isRewritten(one)
+        || one.lacksOwners()
+        || (one.isInTheWay() && one.role != Candidate.Role.RELATIVE);
   }
 
   /// An old lease could make a second leader. What is only needed may be in use by others.
@@ -202,7 +217,8 @@ public final class Revival {
         && !one.name.isNoise()
         && switch (one.role) {
           case CHOSEN -> true;
-          case DEPENDANT -> one.isInTheWay();
+          case DEPENDANT -> one.isInTheWay() || one.hasOtherOwners();
+          case RELATIVE -> one.hasOtherOwners();
           case NEEDED -> false;
         };
   }
@@ -210,7 +226,7 @@ public final class Revival {
   private boolean leaveOutHopeless(Family family) {
     int before = omissions.size();
     for (Candidate one : candidates.values()) {
-      if (!omissions.containsKey(one.key)) {
+      if (!omissions.containsKey(one.key) && isAffected(one)) {
         findObstacle(one, family).ifPresent(reason -> omissions.put(one.key, reason));
       }
     }
@@ -227,8 +243,11 @@ public final class Revival {
               ? "it is still terminating; name it, with --overwrite"
               : "it is still terminating; add --overwrite");
     }
-    if (!comesBack(one)) {
+    if (!comesBack(one) && !isRewritten(one) && !one.lacksOwners()) {
       return Optional.empty();
+    }
+    if (comesBack(one) && one.hasContents() && one.role == Candidate.Role.DEPENDANT) {
+      return Optional.of("it would come back empty; name it to put it back");
     }
     Optional<Candidate> gate =
         Stream.concat(

@@ -1,7 +1,6 @@
 package io.fireweed.kubernetes.revival;
 
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.kubernetes.key.ObjectKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +31,16 @@ final class Stages {
   /// The garbage collector cannot see an owner before its CRD is there.
   private final boolean hasDefinition;
 
-  Stages(Family family, List<Candidate> comingBack) {
+  /// @param rewritten those that live, and get their old values
+  Stages(Family family, List<Candidate> comingBack, List<Candidate> rewritten) {
     this.family = family;
     comingBack.forEach(one -> coming.put(one.key, one));
-    this.hasDefinition = comingBack.stream().anyMatch(one -> one.name.isDefinition());
+    rewritten.stream()
+        .filter(one -> !one.hasContents() && owners(one).findAny().isPresent())
+        .toList()
+        .forEach(one -> coming.put(one.key, one));
+    this.hasDefinition =
+        comingBack.stream().anyMatch(one -> one.name.isDefinition() && one.isGate());
   }
 
   Placement place(Candidate one, boolean overwrites) {
@@ -73,7 +78,11 @@ final class Stages {
 
   private boolean isSheltered(Candidate one) {
     return !hasDefinition
-        && one.name.findNamespace().map(ObjectKey::key).filter(coming::containsKey).isPresent();
+        && one.name
+            .findNamespace()
+            .map(name -> coming.get(name.key()))
+            .filter(Candidate::isGate)
+            .isPresent();
   }
 
   private int depth(Candidate one, int below) {

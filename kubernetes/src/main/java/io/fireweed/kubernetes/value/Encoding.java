@@ -3,6 +3,7 @@ package io.fireweed.kubernetes.value;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
+import io.fireweed.kubernetes.meta.Encryption;
 import java.util.Optional;
 
 /// The forms of a [StoredValue].
@@ -11,9 +12,6 @@ enum Encoding {
   ENCRYPTED,
   JSON,
   CBOR;
-
-  private static final Bytes ENCRYPTED_MAGIC = Bytes.ofUtf8("k8s:enc:");
-  private static final int ENCRYPTED_HEADER_BYTES_MAX = 512;
 
   /// The API server writes one of these two fields first.
   private static final Bytes KIND_FIRST = Bytes.ofUtf8("{\"kind\":\"");
@@ -24,7 +22,7 @@ enum Encoding {
     if (value.startsWith(Envelope.MAGIC)) {
       return Optional.of(PROTOBUF);
     }
-    if (value.startsWith(ENCRYPTED_MAGIC)) {
+    if (value.startsWith(Encryption.MAGIC)) {
       return Optional.of(ENCRYPTED);
     }
     boolean isJson = !value.isEmpty() && value.at(0) == '{';
@@ -71,11 +69,11 @@ enum Encoding {
   }
 
   private static StoredValue encrypted(Bytes value) {
-    int end = Math.min(value.length(), ENCRYPTED_HEADER_BYTES_MAX);
-    String[] parts = value.slice(ENCRYPTED_MAGIC.length(), end).toUtf8().split(":", 4);
-    if (parts.length < 4) {
-      throw new CorruptException("k8s:enc: expected PROVIDER:VERSION:KEY: after it, found less");
-    }
-    return new StoredValue.Encrypted(parts[0], parts[2]);
+    return Encryption.find(value)
+        .map(found -> new StoredValue.Encrypted(found.provider(), found.keyName()))
+        .orElseThrow(
+            () ->
+                new CorruptException(
+                    "k8s:enc: expected PROVIDER:VERSION:KEY: after it, found less"));
   }
 }

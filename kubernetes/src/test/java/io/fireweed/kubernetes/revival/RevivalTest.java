@@ -128,6 +128,41 @@ class RevivalTest {
   }
 
   @Test
+  void aSecondCallBringsWhatTheFirstObjectNeeded() {
+    delete(WEB, SET, CRD);
+    Stream.of(POD, WIDGET)
+        .forEach(name -> living.put(name, "{\"metadata\":{\"uid\":\"" + name + "\"}}", POINT + 1));
+    assertThat(order(POD)).isEqualTo("web-1* > web web-1-a*");
+    assertThat(order(WIDGET)).isEqualTo("one > widgets.a.org");
+  }
+
+  @Test
+  void aLivingObjectIsNotGivenAnOwnerThatIsNotThere() {
+    existing = Revival.Existing.OVERWRITTEN;
+    living.object(SET, "");
+    assertThat(order(WEB)).isEqualTo("web web-1");
+    delete(WEB);
+    assertThat(order(SET)).isEqualTo("web-1* > web").isEqualTo(order(WEB));
+    living.put(WEB, "{\"metadata\":{\"uid\":\"another\"}}", POINT + 1);
+    assertThat(decide(SET).omissions()).containsOnlyKeys(key(SET));
+  }
+
+  @Test
+  void aNamespaceThatWasCreatedAnewIsNeverRemovedAndADependantOneStaysOut() {
+    existing = Revival.Existing.OVERWRITTEN;
+    delete(WEB, SET, POD);
+    living.put(SHOP, "{\"metadata\":{\"uid\":\"another\"}}", POINT + 1);
+    assertThat(order(SHOP)).isEqualTo("web-1-a* > web-1* > web shop");
+    assertThat(decide(SHOP).placements()).noneMatch(one -> one.manner() == Manner.GATE);
+
+    past.object("tenants/acme", "");
+    past.object(SHOP, ownedBy("tenants/acme"));
+    delete(SHOP);
+    assertThat(order("tenants/acme")).isEqualTo("acme");
+    assertThat(decide("tenants/acme").omissions()).containsOnlyKeys(key(SHOP));
+  }
+
+  @Test
   void aDefinitionBringsItsObjectsAndFollowsThem() {
     delete(CRD, WIDGET);
     assertThat(order(CRD)).isEqualTo("one > widgets.a.org").isEqualTo(order(WIDGET));

@@ -12,12 +12,15 @@ import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,8 +36,10 @@ final class Execution {
   private final Tally tally;
   private final long total;
 
-  /// By their place in the plan, the wishes that have their verdict.
-  private final BitSet judged = new BitSet();
+  /// By their place in the plan.
+  private final BitSet unwritten = new BitSet();
+
+  private final Set<String> unwrittenUids = new HashSet<>();
 
   private int doneCount;
   private int stage;
@@ -71,7 +76,7 @@ final class Execution {
           .finish(plan.wishes(PlanFile.Order.BACKWARDS), wish -> wish.manner() == Manner.ORPHANED);
     }
     enter(0);
-    readBack(verdict -> true);
+    readBack();
   }
 
   private Batches batches(Consumer<List<Wish>> sink) {
@@ -95,9 +100,11 @@ final class Execution {
     enter(wishes.getFirst().stage());
     if (!isCheckedForGates && wishes.stream().anyMatch(wish -> wish.manner() == Manner.GATE)) {
       isCheckedForGates = true;
-      readBack(Verdict::isMiss);
+      int gateStage = stage;
+      forEachWritten(this::writeAgain);
+      enter(gateStage);
     }
-    boolean isHeldBack = isCheckedForGates && tally.misses() > 0;
+    boolean isHeldBack = isCheckedForGates && tally.count(Verdict.CHANGED) > 0;
     Map<Bytes, Verdict> missed =
         isHeldBack
             ? wishes.stream()
@@ -106,12 +113,28 @@ final class Execution {
     for (Wish wish : wishes) {
       Verdict verdict = missed.get(wish.key());
       if (verdict != null) {
-        judged.set(doneCount);
+        unwritten.set(doneCount);
+        Metadata.find(wish.value()).ifPresent(metadata -> unwrittenUids.add(metadata.uid()));
         tally.add(wish.key(), verdict, "");
       }
       doneCount++;
     }
     tally.progress().update("writing", doneCount, total, Progress.Unit.ITEMS);
+  }
+
+  /// A controller that lags may have taken an object for an orphan. What goes a second time, such
+  /// as a finished Job, would have gone anyway.
+  private void writeAgain(List<Wish> wishes, Map<Bytes, KeyValue> rows) {
+    List<Wish> gone =
+        wishes.stream()
+            .filter(
+                wish ->
+                    wish.stage() != 0 && wish.target().isPresent() && !rows.containsKey(wish.key()))
+            .toList();
+    if (!gone.isEmpty()) {
+      enter(gone.getFirst().stage());
+      Map<Bytes, Verdict> _ = paced(gone.stream().map(wish -> asWritten(wish.seenAt(0))).toList());
+    }
   }
 
   private static Wish asWritten(Wish wish) {
@@ -132,7 +155,7 @@ final class Execution {
   /// Owners come before their dependants, and controllers adopt most of them by themselves.
   private void attach(List<Wish> orphans) {
     enter(-1 - orphans.getFirst().stage());
-    List<Wish> open = orphans;
+    List<Wish> open = orphans.stream().filter(this::hasItsOwners).toList();
     for (int attempt = 0; attempt < MAX_ATTACH_ATTEMPTS && !open.isEmpty(); attempt++) {
       Map<Bytes, KeyValue> rows = living.rowsOf(open);
       Map<Bytes, Verdict> missed =
@@ -145,6 +168,18 @@ final class Execution {
                   .toList());
       open = open.stream().filter(wish -> missed.containsKey(wish.key())).toList();
     }
+  }
+
+  /// With the name of an owner that is not there, it would be collected.
+  private boolean hasItsOwners(Wish orphan) {
+    return Metadata.find(orphan.value())
+        .filter(metadata -> !unwrittenUids.contains(metadata.uid()))
+        .filter(
+            metadata ->
+                metadata.owners().stream()
+                    .map(Metadata.Owner::uid)
+                    .noneMatch(unwrittenUids::contains))
+        .isPresent();
   }
 
   private static Optional<Wish> findAttachment(Wish wish, KeyValue row) {
@@ -176,24 +211,27 @@ final class Execution {
     }
   }
 
-  /// Reads what has been written so far, and tells those verdicts that are `isFinal`.
-  private void readBack(Predicate<Verdict> isFinal) {
-    AtomicInteger place = new AtomicInteger();
-    AtomicInteger offered = new AtomicInteger();
-    new Batches(
-            wishes -> {
-              Map<Bytes, KeyValue> rows = living.rowsOf(wishes);
-              for (Wish wish : wishes) {
-                int at = place.getAndIncrement();
-                Verdict verdict = judge(wish, Optional.ofNullable(rows.get(wish.key())));
-                if (!judged.get(at) && isFinal.test(verdict)) {
-                  judged.set(at);
-                  tally.add(wish.key(), verdict, "");
-                }
-              }
-              tally.progress().update("reading back", place.get(), doneCount, Progress.Unit.ITEMS);
-            })
-        .finish(plan.wishes(PlanFile.Order.FORWARDS), _ -> offered.getAndIncrement() < doneCount);
+  private void readBack() {
+    AtomicLong count = new AtomicLong();
+    forEachWritten(
+        (wishes, rows) -> {
+          wishes.forEach(
+              wish ->
+                  tally.add(
+                      wish.key(), judge(wish, Optional.ofNullable(rows.get(wish.key()))), ""));
+          tally
+              .progress()
+              .update("reading back", count.addAndGet(wishes.size()), total, Progress.Unit.ITEMS);
+        });
+  }
+
+  /// Hands over what has been written so far, with the living rows by key.
+  private void forEachWritten(BiConsumer<List<Wish>, Map<Bytes, KeyValue>> each) {
+    AtomicInteger place = new AtomicInteger(-1);
+    new Batches(wishes -> each.accept(wishes, living.rowsOf(wishes)))
+        .finish(
+            plan.wishes(PlanFile.Order.FORWARDS),
+            _ -> place.incrementAndGet() < doneCount && !unwritten.get(place.get()));
   }
 
   private static Verdict judge(Wish wish, Optional<KeyValue> row) {

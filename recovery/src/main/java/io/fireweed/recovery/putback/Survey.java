@@ -76,7 +76,7 @@ final class Survey {
               row.map(now -> now.modRevision() == modRevision)
                   .orElse(modRevision == 0 || wish.manner() == Manner.GATE);
           case Wish.Condition.Written written ->
-              row.filter(now -> written.is(now.value())).isPresent();
+              row.map(now -> written.is(now.value())).orElse(isGate(wish));
         };
     if (!isAllowed) {
       return wish.condition() instanceof Wish.Condition.Missing ? Verdict.KEPT : Verdict.CHANGED;
@@ -90,10 +90,21 @@ final class Survey {
     return row.isEmpty() ? Verdict.CREATE : Verdict.OVERWRITE;
   }
 
+  /// A call that was interrupted may have left it removed.
+  private static boolean isGate(Wish wish) {
+    return ObjectKey.find(wish.key())
+        .filter(name -> name.isNamespace() || name.isDefinition())
+        .isPresent();
+  }
+
   private static Wish opposite(Wish wish, Optional<KeyValue> row) {
     // An object that did not live before goes again, whatever its controllers have done to it.
     boolean isRevived =
-        ObjectKey.find(wish.key()).isPresent() && (row.isEmpty() || wish.manner() != Manner.PLAIN);
+        ObjectKey.find(wish.key()).isPresent()
+            && row.filter(now -> Metadata.isOneObject(now.value(), wish.value()))
+                .flatMap(now -> Metadata.find(now.value()))
+                .map(Metadata::isTerminating)
+                .orElse(true);
     return Wish.plain(
         wish.key(),
         row.map(Wish.Content::of),

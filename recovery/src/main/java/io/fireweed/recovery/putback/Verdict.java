@@ -18,7 +18,7 @@ public enum Verdict {
   CHANGED,
   /// The cluster does not take a value of that size.
   TOO_LARGE,
-  /// A namespace or CRD that is not written, since something before it is not there.
+  /// A namespace or CRD that is not written, since something before it has changed.
   HELD_BACK,
   WRITTEN,
   /// Written, and changed by somebody else since.

@@ -85,7 +85,15 @@ record Wish(
     if (living.map(Content::of).equals(target)) {
       return true;
     }
-    boolean isRevival = manner != Manner.PLAIN || condition.equals(new Condition.Seen(0));
+    boolean isRevival =
+        switch (condition) {
+          case Condition.Seen(long seen) ->
+              seen == 0
+                  || (manner != Manner.PLAIN
+                      && living.filter(now -> now.modRevision() != seen).isPresent());
+          case Condition.Missing _ -> manner != Manner.PLAIN;
+          case Condition.Any _, Condition.Written _ -> false;
+        };
     return isRevival
         && living
             .map(KeyValue::value)
