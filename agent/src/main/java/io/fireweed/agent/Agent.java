@@ -180,7 +180,12 @@ public final class Agent {
       for (int round = 0;
           !stopping.await(MAIL.toMillis(), TimeUnit.MILLISECONDS);
           round = (round + 1) % MAILS_A_SECOND) {
-        posts.forEach(post -> post.answerMail(() -> coverage(post)));
+        for (Post post : posts) {
+          if (round == 0 && post.regainsWorkDirectory()) {
+            mustReload.set(true);
+          }
+          post.answerMail(() -> coverage(post));
+        }
         if (mustReload.getAndSet(false) || (round == 0 && reloading.hasChanged())) {
           load();
         }

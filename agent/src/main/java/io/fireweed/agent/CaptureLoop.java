@@ -208,6 +208,7 @@ final class CaptureLoop {
                                 && report.problems().stream().noneMatch(Problem::isOfMember)))
             .toList();
     if (hadFailed
+        || !report.notes().isEmpty()
         || report.base().isPresent()
         || standing.isEmpty() != problems.isEmpty()
         || !before.head().map(Head::alarms).equals(after.head().map(Head::alarms))) {

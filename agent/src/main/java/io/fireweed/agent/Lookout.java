@@ -38,6 +38,9 @@ final class Lookout {
   /// A list may catch another machine between two writes. So what it finds must be there again.
   private static final Duration SECOND_LOOK = Duration.ofSeconds(5);
 
+  /// Only a list shows that an older segment is gone.
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(4);
+
   /// Other agents see the same burst, each from its own first delete on.
   private static final Duration SAME_BURST = Duration.ofMinutes(2);
 
@@ -115,7 +118,9 @@ final class Lookout {
         return Collections.min(List.of(SECOND_LOOK, schedule.every()));
       }
       return suspected.isEmpty() && place.setup().captures()
-          ? Collections.max(List.of(schedule.witness(), schedule.every()))
+          ? Collections.max(
+              List.of(
+                  Collections.min(List.of(schedule.witness(), LONGEST_PAUSE)), schedule.every()))
           : schedule.every();
     } catch (IOException | RuntimeException failure) {
       failing.failed(failure);

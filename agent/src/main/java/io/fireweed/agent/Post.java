@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 final class Post {
   private final Place place;
   private final Mailbox mailbox;
-  private final Closeable presence;
+  private volatile Closeable presence;
   private final Lookout lookout;
   private final Optional<CaptureLoop> capture;
   private final DrillLoop drills;
@@ -97,6 +97,21 @@ final class Post {
     }
   }
 
+  /// Makes the work directory again if it was deleted. {@return whether it has}
+  boolean regainsWorkDirectory() {
+    if (!mailbox.isGone()) {
+      return false;
+    }
+    try (Closeable _ = presence) {
+      presence = mailbox.open();
+      place.log().accept("note: the work directory was gone, and is made anew");
+      return true;
+    } catch (Fault | IOException failure) {
+      answering.failed(failure);
+      return false;
+    }
+  }
+
   boolean isAlive() {
     return lookout.isAlive() && drills.isAlive() && capture.map(CaptureLoop::isAlive).orElse(true);
   }
@@ -108,7 +123,7 @@ final class Post {
 
   /// @param left how long there is to wait, whenever it is asked
   void awaitEnd(Supplier<Duration> left) throws IOException {
-    try (presence) {
+    try (Closeable _ = presence) {
       capture.ifPresent(loop -> loop.awaitEnd(left.get()));
       lookout.stop(left.get());
       drills.awaitEnd(left.get());

@@ -62,7 +62,8 @@ final class AgentBench {
     installation.remove("");
     Files.createDirectories(installation.folder());
     history = new GeneratedHistory(KEYS, VALUE_BYTES);
-    return installation.startCluster(memberCount, history, KEYS);
+    // A HashKV halts its member's writes, and for long if the machine has dropped the db's pages.
+    return installation.startCluster(memberCount, history, KEYS, "--experimental-memory-mlock");
   }
 
   private String configure(String location, BusyCluster cluster, String more) throws IOException {
@@ -140,7 +141,7 @@ final class AgentBench {
       cluster.write(RATE * WINDOW_SECONDS / 3, history::nextPut);
       row("no backup", cluster, () -> Duration.ZERO, () -> 0);
       try (AgentProcess agent = new AgentProcess(installation, configuration)) {
-        cluster.write(2 * RATE * WINDOW_SECONDS, history::nextPut);
+        cluster.write(3 * RATE * WINDOW_SECONDS, history::nextPut);
         row(
             "the agent",
             cluster,
@@ -151,6 +152,8 @@ final class AgentBench {
             },
             agent::residentMegabytes);
       }
+      row("no backup, again", cluster, () -> Duration.ZERO, () -> 0);
+      cluster.compact();
       Sample _ = installation.fireweed("backup", "-c", configuration);
       List<Sample> runs = new ArrayList<>();
       cluster.write(RATE * WINDOW_SECONDS, history::nextPut);
@@ -170,7 +173,6 @@ final class AgentBench {
             return runs.getLast().cpu();
           },
           () -> runs.getLast().residentBytes() / 1e6);
-      row("no backup, again", cluster, () -> Duration.ZERO, () -> 0);
     }
   }
 
@@ -206,7 +208,8 @@ final class AgentBench {
   private void idle() throws IOException {
     try (BusyCluster cluster = begin(3);
         AgentProcess agent = new AgentProcess(installation, configure("file:store", cluster, ""))) {
-      Waiting.pause(Duration.ofSeconds(2L * WINDOW_SECONDS));
+      // What runs once a second is compiled only after some minutes.
+      Waiting.pause(Duration.ofMinutes(8));
       Duration before = agent.cpu();
       Waiting.pause(Duration.ofSeconds((long) rounds * WINDOW_SECONDS));
       IO.println(

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// `fireweed run` as it is installed, watched through `/proc`.
+/// `fireweed run` with the priority that its unit gives it, watched through `/proc`.
 final class AgentProcess implements AutoCloseable {
   private final LoggedProcess process;
 
@@ -16,7 +16,13 @@ final class AgentProcess implements AutoCloseable {
     this.process =
         LoggedProcess.start(
             List.of(
-                installation.root().resolve("bin/fireweed").toString(), "run", "-c", configuration),
+                "nice",
+                "-n",
+                "10",
+                installation.root().resolve("bin/fireweed").toString(),
+                "run",
+                "-c",
+                configuration),
             installation.folder().resolve("agent.log"),
             installation.folder(),
             Map.of());

@@ -108,7 +108,7 @@ record Installation(Path root, Path folder) {
   }
 
   /// {@return Go's etcd, started on the first puts of a history}
-  BusyCluster startCluster(int memberCount, GeneratedHistory history, int putCount)
+  BusyCluster startCluster(int memberCount, GeneratedHistory history, int putCount, String... flags)
       throws IOException {
     EtcdPrograms programs = goPrograms();
     ClusterPlan plan = ClusterPlan.of(memberCount);
@@ -123,7 +123,7 @@ record Installation(Path root, Path folder) {
         "--bump",
         "none");
     remove("first.db");
-    return new BusyCluster(programs, plan, folder.resolve("cluster"));
+    return new BusyCluster(programs, plan, folder.resolve("cluster"), flags);
   }
 
   static EtcdPrograms goPrograms() throws IOException {

@@ -92,6 +92,11 @@ public final class Mailbox {
     return lock::close;
   }
 
+  /// {@return whether the lock of its agent has been deleted, as with the whole work directory}
+  public boolean isGone() {
+    return Files.notExists(folder.resolve("lock"));
+  }
+
   private static boolean tryLock(DiskFile lock, LockMode mode) throws IOException {
     try {
       lock.lock(mode);

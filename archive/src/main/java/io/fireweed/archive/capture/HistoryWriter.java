@@ -154,6 +154,9 @@ final class HistoryWriter {
           ObjectName.ORDER.compare(heads.getFirst().newest(), heads.getLast().newest()) < 0
               ? 0
               : 1);
+    } else if (heads.size() == 2) {
+      notes.accept(
+          "the head in the store is of another history; a clone of this machine may have its id");
     }
     ObjectStore store = repository.store();
     for (Head one : heads) {

@@ -173,7 +173,9 @@ final class Workspace implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (lock) {
-      emptyScratch();
+      if (disk.exists(scratch())) {
+        emptyScratch();
+      }
     }
   }
 }

@@ -34,9 +34,9 @@ public final class BusyCluster implements AutoCloseable {
   private final Team team;
 
   /// Starts the members, on the directories of their names in `folder` if those are there.
-  public BusyCluster(EtcdPrograms programs, ClusterPlan plan, Path folder) {
+  public BusyCluster(EtcdPrograms programs, ClusterPlan plan, Path folder, String... flags) {
     this.plan = plan;
-    this.team = Team.start(programs, plan, folder);
+    this.team = Team.start(programs, plan, folder, flags);
   }
 
   public String endpoints() {

@@ -57,8 +57,10 @@ final class Contender implements Target, AutoCloseable {
       ClusterPlan plan,
       ClusterPlan.Member member,
       Path directory,
-      String state) {
+      String state,
+      String... more) {
     List<String> flags = new ArrayList<>(FLAGS);
+    flags.addAll(List.of(more));
     flags.add("--initial-cluster-state=" + state);
     return new Contender(RealEtcd.launch(programs, plan, member, directory, flags));
   }

@@ -22,10 +22,11 @@ final class Team implements Target, AutoCloseable {
   }
 
   /// Starts the members, on the directories of their names in `folder` if those are there.
-  static Team start(EtcdPrograms programs, ClusterPlan plan, Path folder) {
+  static Team start(EtcdPrograms programs, ClusterPlan plan, Path folder, String... flags) {
     Team team = new Team(programs, plan, folder);
     for (ClusterPlan.Member member : plan.members()) {
-      team.members.add(Contender.launch(programs, plan, member, team.directory(member), "new"));
+      team.members.add(
+          Contender.launch(programs, plan, member, team.directory(member), "new", flags));
     }
     team.members.forEach(Contender::awaitReady);
     return team;

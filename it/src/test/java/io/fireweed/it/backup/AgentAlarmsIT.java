@@ -7,6 +7,12 @@ import com.sun.net.httpserver.HttpServer;
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.agent.status.Trouble.Kind;
 import io.fireweed.api.rpc.KVGrpc;
+import io.fireweed.archive.catalog.Pin;
+import io.fireweed.archive.catalog.Pins;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
@@ -25,7 +31,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -132,6 +141,40 @@ class AgentAlarmsIT {
             .doesNotContain("shop", "\"proven\"", "fireweed_drill");
         assertThat(posted).hasSize(1);
         assertThat(agent.log()).doesNotContain("secret");
+      }
+    }
+  }
+
+  @Test
+  @Slow
+  void theOldestAutomaticPinMakesRoomAndNoOther() throws IOException {
+    try (Site site = new Site(folder, GO, 1);
+        ObjectStore store = Stores.open(saver(site, "").location, Map.of())) {
+      Saver saver = saver(site, "pins: {deletes: 2, max: 2}");
+      site.client().put("/shop/a", "");
+      site.client().put("/shop/b", "");
+      saver.command().requireSuccess();
+      saver.read("pin", "@latest", "--name", "mine").requireSuccess();
+      Pins pins = new Pins(new Repository(store, Keys.NONE));
+      Pin mine = pins.require("prod", "mine");
+      for (int hours : List.of(1, 2)) {
+        pins.add(
+            new Pin(
+                "prod",
+                "hours-" + hours,
+                Pin.Maker.AGENT,
+                mine.history(),
+                mine.revision(),
+                mine.time().minus(Duration.ofHours(hours)),
+                Optional.empty(),
+                mine.objects()));
+      }
+      try (RunningAgent agent = saver.agent().awaitWatching(3)) {
+        site.etcdctl("del --prefix /shop/");
+        awaitPost(agent, "pinned", "burst");
+        assertThat(pins.of("prod"))
+            .extracting(Pin::name)
+            .containsExactlyInAnyOrder("mine", "hours-1", "burst-3");
       }
     }
   }

@@ -282,7 +282,7 @@ class AgentIT {
     try (TlsMember member = new TlsMember(folder, GO, authority)) {
       Saver saver = new Saver(folder, List.of(member.etcd.clientUrl()));
       saver.clusterSettings =
-          ", cacert: '%s', cert: '%s', key: '%s'"
+          ", tls: {cacert: '%s', cert: '%s', key: '%s'}"
               .formatted(authority.certificateFile(), used.certificateFile(), used.keyFile());
       try (RunningAgent agent = saver.agent()) {
         agent.awaitLog("the backup");
@@ -311,6 +311,41 @@ class AgentIT {
         assertThat(saver.contents("@rev:2").pairs()).containsExactly("gone=1");
         assertThat(saver.read("save", "").requireSuccess().out()).contains("saved and proven");
         assertThat(agent.log()).doesNotContain("has ended", "warning");
+      }
+    }
+  }
+
+  @Test
+  @Slow
+  void aDeletedWorkDirectoryIsMadeAnew() throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      Saver saver = saver(site);
+      try (RunningAgent agent = saver.agent().awaitWatching(1)) {
+        agent.await(stored(site.client().put("a", "1")));
+        Files.move(saver.workDir, folder.resolve("deleted"));
+        site.client().put("b", "2");
+        agent.awaitLog("made anew");
+        agent.awaitWatching(site.client().put("c", "3"));
+        assertThat(saver.command().requireSuccess().err()).contains("the agent of this machine");
+        assertThat(saver.contents("@latest").pairs()).containsExactly("a=1", "b=2", "c=3");
+      }
+    }
+  }
+
+  @Test
+  @Slow
+  void aCloneWithThisMachinesIdIsNoticedAtTheNextStep() throws IOException {
+    try (Site site = new Site(folder, GO, 1);
+        Site clone = new Site(Files.createDirectory(folder.resolve("clone")), GO, 1)) {
+      Saver saver = saver(site);
+      saver.backupSettings = ", every: 1s, witness: 2h";
+      try (RunningAgent agent = saver.agent().awaitWatching(1)) {
+        agent.await(stored(site.client().put("a", "1")).and(raising()));
+        Saver other = new Saver(folder.resolve("clone"), clone.urls());
+        other.location = saver.location;
+        clone.client().put("b", "1");
+        other.command();
+        agent.await(coverage -> !coverage.troubles().isEmpty());
       }
     }
   }
