@@ -78,9 +78,9 @@ final class PutBackVerb implements Action {
           key_base64, reason), and one for each step (preview, writing, result).
 
           Exit codes: 0 done, or shown; 3 the point or plan is damaged or incomplete, or keys were
-          gone again when they were read back; 4 another cluster, a grave hazard, or keys were not
-          written since they changed meanwhile; 5 the point has no such keys; 6 the cluster did not
-          answer.
+          gone again when they were read back; 4 another cluster, a grave hazard, keys that changed
+          meanwhile, or one that was named and cannot come back; 5 the point has no such keys; 6 the
+          cluster did not answer.
 
           Example: fireweed put-back s3://backups/etcd@rev:599 --namespace shop --confirm
           """;
@@ -140,7 +140,8 @@ final class PutBackVerb implements Action {
         PutBackPrinter printer = new PutBackPrinter(call)) {
       PutBack putBack = new PutBack(client, scratch, printer);
       if (selection.isEmpty()) {
-        return finish(call, putBack, putBack.preview(call.pathFlag(PLAN)), printer);
+        return finish(
+            call, putBack, putBack.preview(call.pathFlag(PLAN), liberties(call)), printer);
       }
       // A cluster that does not answer is told before the point is downloaded.
       long _ = putBack.revision();
@@ -166,10 +167,17 @@ final class PutBackVerb implements Action {
     if (call.isGiven(OUTPUT)) {
       putBack.savePlan(preview, call.pathFlag(OUTPUT));
     }
-    boolean hasChanged = preview.tally().misses() > 0;
+    if (preview.tally().misses() > 0) {
+      printer.advise(
+          "what has changed stays; to replace those values from an undo file, add --overwrite");
+    }
+    boolean isShort =
+        preview.tally().misses() > 0
+            || preview.hazards().stream()
+                .anyMatch(hazard -> hazard.weight() == Hazard.Weight.UNMET);
     if (preview.tally().writes() == 0) {
       printer.advise("nothing to write");
-      return hasChanged ? ExitCode.REFUSED : ExitCode.DONE;
+      return isShort ? ExitCode.REFUSED : ExitCode.DONE;
     }
     if (!call.isOn(CONFIRM)) {
       printer.advise(
@@ -184,8 +192,8 @@ final class PutBackVerb implements Action {
     printer.beginning(revision, undo, planCommand(call, undo));
     Tally result = putBack.run(preview, new Pace(call.number("rate"), call.duration("settle")));
     printer.result(result);
-    if (result.misses() == 0 && !hasChanged) {
-      return ExitCode.DONE;
+    if (result.misses() == 0) {
+      return isShort ? ExitCode.REFUSED : ExitCode.DONE;
     }
     printer.advise(
         "not all is as it was wanted; the same command, called with a POINT, looks again and writes what is still missing");
@@ -270,7 +278,9 @@ final class PutBackVerb implements Action {
             || !namespace.isAll()
             || call.arguments().size() > 1;
     if (call.isGiven(PLAN)) {
-      if (isSelected || !call.arguments().isEmpty() || !liberties(call).isEmpty()) {
+      if (isSelected
+          || !call.arguments().isEmpty()
+          || !Set.of(Liberty.OVERWRITE).containsAll(liberties(call))) {
         throw usage(
             "--plan expected no POINT and no flag that selects or allows more, found one\nhint: the plan has all of that");
       }

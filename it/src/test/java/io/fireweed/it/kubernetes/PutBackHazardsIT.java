@@ -20,6 +20,8 @@ class PutBackHazardsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final String STORAGE = "accessModes: [ReadWriteOnce], storageClassName: ''";
 
+  private static final String UNDO = "to take it back:";
+
   @TempDir Path folder;
 
   private static String volume(String name) {
@@ -92,9 +94,70 @@ class PutBackHazardsIT {
       await(plane, "Bound", "get", "pv/kept", "-o", "jsonpath={.status.phase}");
       await(plane, "web", "get", "ipaddress/127.1.0.7", "-o", "jsonpath={.spec.parentRef.name}");
 
-      desk.follow(out, "to take it back:").requireSuccess();
+      plane.kubectl("create", "-n", "shop", "configmap", "later");
+      assertThat(desk.follow(out, UNDO).out())
+          .contains("grave: configmap/later in shop would stay behind");
+      plane.kubectl("delete", "-n", "shop", "configmap/later");
+      plane.kubectl(
+          "patch", "pv/kept", "-p", "{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Delete\"}}");
+      ProgramRun harmful = desk.follow(out, UNDO);
+      assertThat(harmful.exitCode()).isEqualTo(4);
+      assertThat(harmful.out())
+          .contains("persistentvolume/kept will be released, and its data deleted");
+      plane.kubectl(
+          "patch", "pv/kept", "-p", "{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}");
+      desk.follow(out, UNDO).requireSuccess();
       assertThat(desk.rows().keySet())
           .noneMatch(key -> key.matches("/registry/(?!events).*/shop.*"));
+    }
+  }
+
+  @Test
+  void whatLivesIsNotCollectedAndAStatefulSetKeepsItsClaim() throws Exception {
+    try (ControlPlane plane = ControlPlane.start(folder, ControlPlane.Option.CONTROLLERS);
+        Desk desk = new Desk(folder, plane.etcd())) {
+      String web = Manifests.workload("Deployment", "default", "web", "", 2);
+      String db =
+          Manifests.workload("StatefulSet", "default", "db", "", 1)
+              + "  volumeClaimTemplates: [{metadata: {name: data}, spec: {%s, resources: {requests: {storage: 1Gi}}}}]\n"
+                  .formatted(STORAGE);
+      plane.kubectlReading(web + db, "create", "-f", "-");
+      await(plane, "2 1", "get", "deploy,sts", "-o", "jsonpath={.items[*].status.replicas}");
+      String[] listing = {
+        "get",
+        "deploy,rs,po,sts,pvc",
+        "-o",
+        "jsonpath={.items[*].metadata.uid} {.items[*].metadata.ownerReferences}"
+      };
+      String before = plane.kubectl(listing);
+      String point = desk.save() + " --confirm ";
+
+      plane.kubectl("delete", "--cascade=foreground", "sts/db");
+      plane.kubectl("delete", "pvc/data-db-0");
+      String out = desk.putBack(point + "sts/db").requireSuccess().out();
+      desk.follow(desk.follow(out, UNDO).requireSuccess().out(), UNDO).requireSuccess();
+      await(plane, before, listing);
+
+      plane.kubectl("delete", "--cascade=orphan", "deploy/web");
+      out = desk.putBack(point + "deploy/web").requireSuccess().out();
+      await(plane, before, listing);
+      assertThat(desk.follow(out, UNDO).out())
+          .containsPattern("grave: replicaset/.* is older than deployment/web");
+
+      plane.kubectl("scale", "deploy/web", "--replicas=3");
+      out = desk.putBack(point + "deploy/web --overwrite").requireSuccess().out();
+      plane.kubectl("label", "deploy/web", "touched=yes");
+      assertThat(desk.follow(out, UNDO).exitCode()).isEqualTo(4);
+      desk.follow(out.replace("--plan", "--overwrite --plan"), UNDO).requireSuccess();
+      await(plane, "3", "get", "deploy/web", "-o", "jsonpath={.status.replicas}");
+
+      plane.kubectl("delete", "--cascade=foreground", "deploy/web");
+      plane.kubectlReading(web, "create", "-f", "-");
+      await(plane, "2", "get", "deploy/web", "-o", "jsonpath={.status.replicas}");
+      assertThat(desk.putBack(point + "deploy/web").exitCode()).isEqualTo(4);
+      assertThat(desk.putBack(point + "deploy/web --overwrite").out())
+          .contains("would stay behind without its owner")
+          .doesNotContain(UNDO);
     }
   }
 

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
 
 /// An operator's commands against one member, and a client to see what they have done.
 public final class Desk implements AutoCloseable {
+  final Map<String, String> variables = new ConcurrentHashMap<>();
   private final Path folder;
   private final RealEtcd etcd;
   private final EtcdClient client;
@@ -125,8 +127,8 @@ public final class Desk implements AutoCloseable {
   public ProgramRun fireweed(List<String> words) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Map<String, String> variables =
-        Map.of("TMPDIR", folder.toString(), "STATE_DIRECTORY", folder.resolve("state").toString());
+    variables.putAll(
+        Map.of("TMPDIR", folder.toString(), "STATE_DIRECTORY", folder.resolve("state").toString()));
     Terminal terminal =
         new Terminal(
             new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8), false, variables);

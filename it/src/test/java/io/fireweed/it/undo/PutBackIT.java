@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,9 @@ class PutBackIT {
               "nothing was changed");
       assertThat(desk.putBack(point + " --prefix a/ --prefix typo --confirm").exitCode())
           .isEqualTo(5);
+      assertThat(desk.putBack(point + " --prefix a/new --delete-newer --confirm").exitCode())
+          .isEqualTo(5);
+      assertThat(desk.putBack(point + " --key a/lease8 --confirm").exitCode()).isEqualTo(4);
       assertThat(desk.revision()).isEqualTo(revision);
 
       assertThat(
@@ -187,14 +191,14 @@ class PutBackIT {
   void aClusterFoundedAgainWithTheSameIdsIsRefused() throws IOException {
     try (RealEtcd etcd = start("m")) {
       String point;
+      String plan = folder.resolve("plan").toString();
       try (Desk desk = new Desk(folder, etcd)) {
         List.of("a", "b", "c").forEach(key -> desk.put(key, "old"));
         point = desk.save();
         desk.delete("a", "b", "c");
         desk.client().compact(desk.put("d", "new"));
-        assertThat(desk.putBack(point + " --key a").exitCode())
-            .as("known by its members alone")
-            .isZero();
+        assertThat(desk.putBack(point + " --key a --output " + plan).requireSuccess().out())
+            .contains("known only by its ids");
       }
       etcd.stop();
       new LocalDisk().deleteTree(etcd.dataDirectory());
@@ -204,7 +208,23 @@ class PutBackIT {
             .contains("below the point's 4");
         List.of("x", "y", "z", "z").forEach(key -> desk.put(key, "new"));
         assertThat(desk.putBack(point + " --key a --confirm").exitCode()).isEqualTo(4);
-        desk.client().compact(5);
+        Stream.of(
+                "user add root:r",
+                "user add u:p",
+                "role add a",
+                "role grant-permission a --prefix readwrite a",
+                "user grant-role u a",
+                "auth enable")
+            .forEach(words -> etcd.etcdctl(words.split(" ")).requireSuccess());
+        desk.variables.put("ETCDCTL_USER", "u:p");
+        assertThat(desk.putBack(point + " --prefix a --confirm").err()).contains("--other-cluster");
+        desk.putBack(point + " --prefix a --other-cluster").requireSuccess();
+        desk.variables.remove("ETCDCTL_USER");
+        etcd.etcdctl("--user=root:r", "auth", "disable").requireSuccess();
+        desk.put("z", "newer");
+        assertThat(desk.putBack("--confirm --plan " + plan).err()).contains("found another");
+        desk.client().compact(desk.put("z", "newest"));
+        assertThat(desk.putBack("--confirm --plan " + plan).err()).contains("found another");
         assertThat(desk.putBack(point + " --key a --confirm").exitCode()).isEqualTo(4);
         assertThat(desk.values()).doesNotContainKey("a");
         desk.putBack(point + " --key a --confirm --other-cluster").requireSuccess();

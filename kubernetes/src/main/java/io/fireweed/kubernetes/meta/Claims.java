@@ -3,6 +3,8 @@ package io.fireweed.kubernetes.meta;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoReader;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,7 +17,8 @@ import java.util.function.Function;
 /// | Service | 1 each port, with 5 its NodePort; 3 and 18 ClusterIPs; 12 the NodePort for health
 /// checks |
 /// | PersistentVolumeClaim | 3 the name of its volume |
-/// | PersistentVolume | 4 its claim, with 4 the uid |
+/// | PersistentVolume | 4 its claim, with 4 the uid; 5 the reclaim policy |
+/// | Pod | 1 each volume, with 2, 10, 1 the name of a claim |
 ///
 /// Source: kube-apiserver 1.34.
 public final class Claims {
@@ -34,6 +37,29 @@ public final class Claims {
   /// {@return the uid of the claim that a volume is or was bound to}
   public static Optional<String> findClaim(Bytes volume) {
     return ofSpec(volume, spec -> text(Envelope.child(spec, 4), 4)).filter(uid -> !uid.isEmpty());
+  }
+
+  /// {@return whether the storage of a volume outlives its claim}
+  public static boolean isRetained(Bytes volume) {
+    return ofSpec(volume, spec -> text(spec, 5)).equals(Optional.of("Retain"));
+  }
+
+  /// {@return the names of the claims that a pod mounts}
+  public static List<String> mounted(Bytes pod) {
+    return ofSpec(pod, Claims::mounted).orElse(List.of());
+  }
+
+  private static List<String> mounted(ProtoReader spec) {
+    List<String> names = new ArrayList<>();
+    while (spec.next()) {
+      if (spec.field() == 1) {
+        names.add(text(Envelope.child(Envelope.child(spec.message(), 2), 10), 1));
+      } else {
+        spec.skip();
+      }
+    }
+    names.removeIf(String::isEmpty);
+    return names;
   }
 
   private static <T> Optional<T> ofSpec(Bytes value, Function<ProtoReader, T> reading) {

@@ -31,6 +31,11 @@ public record Metadata(String uid, boolean isTerminating, List<Owner> owners) {
     }
   }
 
+  /// {@return whether a value is an object, or one that is encrypted}
+  public static boolean looksLikeObject(Bytes value) {
+    return Envelope.holds(value) || value.startsWith(Encryption.MAGIC) || find(value).isPresent();
+  }
+
   /// {@return whether two values are known to be versions of one object}
   public static boolean isOneObject(Bytes one, Bytes other) {
     Optional<String> uid = find(one).map(Metadata::uid);

@@ -3,6 +3,7 @@ package io.fireweed.kubernetes.revival;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
+import io.fireweed.kubernetes.meta.Claims;
 import io.fireweed.kubernetes.meta.Metadata;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,9 @@ final class Candidate {
   /// Nothing if it is encrypted.
   final Optional<Metadata> metadata;
 
+  /// The keys of the PersistentVolumeClaims of a pod.
+  final List<Bytes> claims;
+
   private Standing standing = Standing.ABSENT;
   private boolean lacksOwners;
   private boolean hasOtherOwners;
@@ -49,6 +53,16 @@ final class Candidate {
     this.role = role;
     this.reason = reason;
     this.metadata = Metadata.find(row.value());
+    this.claims =
+        name.is("pods")
+            ? Claims.mounted(row.value()).stream()
+                .map(
+                    claim ->
+                        new ObjectKey(
+                                name.root(), "", "persistentvolumeclaims", name.namespace(), claim)
+                            .key())
+                .toList()
+            : List.of();
   }
 
   void see(KeyValue living, long pointRevision) {

@@ -8,6 +8,8 @@ public record Hazard(Weight weight, String text) {
   public enum Weight {
     /// Only what comes back suffers.
     WARNING,
+    /// The rest is written, but something that was named does not come back.
+    UNMET,
     /// Others suffer too.
     GRAVE,
     /// What was asked for cannot be done.

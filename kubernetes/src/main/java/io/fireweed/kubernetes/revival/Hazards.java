@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Holds the values that are about to be written against the living cluster. The API server would
 /// check these things, and does not see the writes.
@@ -29,22 +30,32 @@ public final class Hazards {
   private final List<Binding> bindings = new ArrayList<>();
   private final Set<ObjectKey> namespaces = new LinkedHashSet<>();
 
-  /// Of the kinds that others depend on, those that are written or deleted.
+  private final Displacement displacement;
+
+  /// The objects that are written or deleted.
   private final Set<ObjectKey> touched = new HashSet<>();
 
   public Hazards(Keyspace living) {
     this.living = living;
+    this.displacement = new Displacement(living);
   }
 
   /// @param value empty for a key that is deleted
-  public void note(Bytes key, Bytes value) {
-    ObjectKey.find(key).ifPresent(name -> note(name, value));
+  /// @param old what lives under that key
+  public void note(Bytes key, Bytes value, Optional<KeyValue> old) {
+    ObjectKey.find(key)
+        .ifPresent(
+            name -> {
+              old.ifPresent(row -> displacement.note(name, row, value));
+              if (Stream.concat(Stream.of(value), old.map(KeyValue::value).stream())
+                  .anyMatch(Metadata::looksLikeObject)) {
+                note(name, value);
+              }
+            });
   }
 
   private void note(ObjectKey name, Bytes value) {
-    if (name.is("services") || name.is("persistentvolumes") || name.isNamespace()) {
-      touched.add(name);
-    }
+    touched.add(name);
     Encryption.find(value)
         .ifPresent(
             encryption -> ciphers.putIfAbsent(new Cipher(name.resourcePrefix(), encryption), name));
@@ -67,7 +78,7 @@ public final class Hazards {
 
   /// {@return what speaks against all that was noted}
   public List<Hazard> find() {
-    List<Hazard> hazards = new ArrayList<>();
+    List<Hazard> hazards = new ArrayList<>(displacement.find(touched));
     addTerminatingNamespaces(hazards);
     addTakenAddresses(hazards);
     bindings.stream()
@@ -157,7 +168,7 @@ public final class Hazards {
                     example.resource())));
   }
 
-  private static String told(ObjectKey name) {
+  static String told(ObjectKey name) {
     return name.told() + (name.namespace().isEmpty() ? "" : " in " + name.namespace());
   }
 }

@@ -5,6 +5,7 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.kubernetes.meta.Encryption;
+import io.fireweed.kubernetes.meta.Metadata;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 /// Turns the objects that somebody chose into those that have to be written.
 ///
 /// An object that comes back brings its dependants, since its controller would replace them. It
-/// brings its missing owners and its CRD, since it would not stay without them.
+/// brings its missing owners, claims and CRD, since it would not stay without them.
 public final class Revival {
   /// Longer chains of owners are circles, or made to be deep.
   static final int MAX_DEPTH = 32;
@@ -94,13 +95,10 @@ public final class Revival {
   /// Takes a key of the point. {@return false if it is no object, and so is the caller's}
   public boolean choose(KeyValue row, Asked asked) {
     Optional<ObjectKey> name = ObjectKey.find(row.key());
-    if (name.isEmpty()) {
+    if (name.isEmpty() || !Metadata.looksLikeObject(row.value())) {
       return false;
     }
     Candidate candidate = new Candidate(name.get(), row, Candidate.Role.CHOSEN, "");
-    if (candidate.metadata.isEmpty() && !row.value().startsWith(Bytes.ofUtf8("k8s"))) {
-      return false;
-    }
     if (asked == Asked.BY_NAME) {
       named.add(row.key());
     }
@@ -167,6 +165,7 @@ public final class Revival {
         if (isBack || isRewritten(one)) {
           String reason = "needed by " + one.name.told();
           bring(family.owners(one), Candidate.Role.NEEDED, reason, next);
+          bring(isBack ? one.claims : List.of(), Candidate.Role.NEEDED, reason, next);
           bring(
               one.name.findDefinition().map(ObjectKey::key).stream().toList(),
               Candidate.Role.NEEDED,
@@ -180,7 +179,9 @@ public final class Revival {
 
   private void bring(List<Bytes> keys, Candidate.Role role, String reason, List<Candidate> next) {
     past.find(
-        keys.stream().filter(key -> !candidates.containsKey(key)).toList(),
+        keys.stream()
+            .filter(key -> !candidates.containsKey(key) && ObjectKey.find(key).isPresent())
+            .toList(),
         row -> {
           Candidate candidate =
               new Candidate(ObjectKey.find(row.key()).orElseThrow(), row, role, reason);
@@ -315,9 +316,9 @@ public final class Revival {
       } else if (one.isInTheWay() && !overwrites(one)) {
         hazards.add(
             new Hazard(
-                Hazard.Weight.WARNING,
+                Hazard.Weight.UNMET,
                 one.name.told()
-                    + " was created anew with another UID, and stays; --overwrite replaces it"));
+                    + " was created anew with another UID, and stays; to get the old one, delete that first"));
       } else if (comesBack(one)
           && !one.name.namespace().isEmpty()
           && searched.add(one.name.namespace())) {

@@ -72,6 +72,10 @@ final class Stages {
           ? LATE
           : ROOTS + depth(one, 0);
     }
+    // A StatefulSet would make a new one.
+    if (one.name.is("persistentvolumeclaims")) {
+      return ROOTS - Math.max(1, depth(one, 0));
+    }
     // Its owner may be any, so it goes together with the last of them.
     return isEncrypted && hasDefinition ? DEFINITIONS : ROOTS - depth(one, 0);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -220,7 +221,7 @@ class RevivalTest {
   @Test
   void aKeyThatNoLivingValueUsesIsGraveWhereOthersWouldSuffer() {
     Hazards hazards = new Hazards(living);
-    hazards.note(key(SECRET), past.rows.get(key(SECRET)).value());
+    hazards.note(key(SECRET), past.rows.get(key(SECRET)).value(), Optional.empty());
     assertThat(hazards.find()).isEmpty();
     delete(SECRET);
     assertThat(hazards.find()).extracting(Hazard::weight).containsExactly(Hazard.Weight.WARNING);

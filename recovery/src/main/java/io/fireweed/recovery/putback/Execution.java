@@ -65,7 +65,7 @@ final class Execution {
     batches(this::remove)
         .finish(
             plan.wishes(PlanFile.Order.FORWARDS),
-            wish -> wish.manner() == Manner.GATE && wish.seenRevision() > 0);
+            wish -> wish.isWritten(Manner.GATE) && wish.seenRevision() > 0);
     if (stageCount > 0) {
       pause(pace.afterRemoval());
       stageCount = 0;
@@ -73,7 +73,7 @@ final class Execution {
     batches(this::write).finish(plan.wishes(PlanFile.Order.FORWARDS), _ -> true);
     if (tally.count(Verdict.HELD_BACK) == 0) {
       batches(this::attach)
-          .finish(plan.wishes(PlanFile.Order.BACKWARDS), wish -> wish.manner() == Manner.ORPHANED);
+          .finish(plan.wishes(PlanFile.Order.BACKWARDS), wish -> wish.isWritten(Manner.ORPHANED));
     }
     enter(0);
     readBack();
@@ -98,7 +98,7 @@ final class Execution {
 
   private void write(List<Wish> wishes) {
     enter(wishes.getFirst().stage());
-    if (!isCheckedForGates && wishes.stream().anyMatch(wish -> wish.manner() == Manner.GATE)) {
+    if (!isCheckedForGates && wishes.stream().anyMatch(wish -> wish.isWritten(Manner.GATE))) {
       isCheckedForGates = true;
       int gateStage = stage;
       forEachWritten(this::writeAgain);
@@ -138,7 +138,7 @@ final class Execution {
   }
 
   private static Wish asWritten(Wish wish) {
-    return switch (wish.manner()) {
+    return switch (wish.target().isEmpty() ? Manner.PLAIN : wish.manner()) {
       case PLAIN -> wish;
       case GATE -> wish.seenAt(0);
       case ORPHANED ->

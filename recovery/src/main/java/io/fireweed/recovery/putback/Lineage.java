@@ -6,6 +6,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.revival.Hazard;
 import io.fireweed.recovery.history.Moment;
 import io.fireweed.recovery.history.MomentCursor;
 import io.fireweed.recovery.point.OpenPoint;
@@ -23,41 +24,46 @@ import java.util.stream.Stream;
 ///
 /// Ids alone do not tell: a cluster that is founded again with the same flags has the old ones. But
 /// a key that a cluster has not written since the point must be there exactly as the point has it.
-record Lineage(OpenPoint point, Moment moment, LivingKeys living) {
+record Lineage(OpenPoint point, Moment moment, LivingKeys living, Selection selection) {
   private static final int SAMPLE_KEYS = 64;
 
-  /// {@return why it is another cluster, or cannot be shown to be the same}
-  Optional<String> findDoubt(ResponseHeader cluster) {
+  /// {@return a warning if nothing but its ids speaks for the cluster}
+  ///
+  /// @throws RefusedException if it is another, or cannot be shown to be the same
+  Optional<Hazard> require(ResponseHeader cluster) {
     if (cluster.getRevision() < moment.revision()) {
-      return Optional.of(
+      throw other(
           "it is at revision "
               + cluster.getRevision()
               + ", below the point's "
               + moment.revision());
     }
+    Selection all = new Selection(List.of(Bytes.EMPTY), List.of(), Optional.empty());
+    boolean mayReadAll = Landmarks.find(living, 0, all.ranges()).isPresent();
+    return require(cluster, mayReadAll ? all : selection);
+  }
+
+  /// @param readable what this user may read
+  private Optional<Hazard> require(ResponseHeader cluster, Selection readable) {
     PastKeys past = new PastKeys(moment);
-    List<Bytes> sample = sample();
-    List<KeyValue> rows = new ArrayList<>();
-    Optional<Bytes> lacking = Optional.empty();
-    try {
-      living.scanKeys(Bytes.EMPTY, row -> sample.add(row.key()) && sample.size() < 3 * SAMPLE_KEYS);
-      if (readThen(sample, rows)) {
-        Set<Bytes> had = rows.stream().map(KeyValue::key).collect(Collectors.toSet());
-        lacking =
-            sample.stream()
-                .filter(key -> !had.contains(key) && past.find(key).isPresent())
-                .findFirst();
-      }
-    } catch (RefusedException notPermitted) {
-      // A user who may read only some keys has the ids to go by.
+    List<Bytes> sample = sample(readable);
+    for (Bytes prefix : readable.ranges()) {
+      living.scanKeys(0, prefix, row -> sample.add(row.key()) && sample.size() < 3 * SAMPLE_KEYS);
     }
+    List<KeyValue> rows = new ArrayList<>();
+    boolean isThen = readThen(sample, rows);
+    Set<Bytes> had = rows.stream().map(KeyValue::key).collect(Collectors.toSet());
+    Optional<Bytes> lacking =
+        sample.stream()
+            .filter(key -> isThen && !had.contains(key) && past.find(key).isPresent())
+            .findFirst();
     Optional<Bytes> differing =
         rows.stream()
             .filter(row -> contradicts(row, past.find(row.key())))
             .map(KeyValue::key)
             .findFirst();
     if (differing.isPresent() || lacking.isPresent()) {
-      return Optional.of(
+      throw other(
           "its key "
               + Printable.text(differing.orElseGet(lacking::orElseThrow))
               + " was not at revision "
@@ -67,22 +73,36 @@ record Lineage(OpenPoint point, Moment moment, LivingKeys living) {
     boolean hasNewestRow =
         !sample.isEmpty()
             && past.find(sample.getFirst()).map(Lineage::brief).filter(rows::contains).isPresent();
-    return hasNewestRow || hasKnownId(cluster.getClusterId())
+    if (!hasNewestRow && !hasKnownId(cluster.getClusterId())) {
+      throw other(
+          "its cluster id "
+              + Long.toHexString(cluster.getClusterId())
+              + " and its members are not the point's, and nothing shows that it was restored from there");
+    }
+    return rows.stream().anyMatch(row -> row.modRevision() <= moment.revision())
         ? Optional.empty()
         : Optional.of(
-            "its cluster id "
-                + Long.toHexString(cluster.getClusterId())
-                + " and its members are not the point's, and nothing shows that it was restored from there");
+            new Hazard(
+                Hazard.Weight.WARNING,
+                "no key is left to compare with the point, so the cluster is known only by its ids, which all have that were founded with the same flags"));
+  }
+
+  private static RefusedException other(String why) {
+    return new RefusedException(
+        "expected the cluster of the point or its continuation, found another: " + why,
+        "check --endpoints and the point; to write into it all the same, add --other-cluster");
   }
 
   /// {@return the point's newest keys, the very newest first, and some from all over}
-  private List<Bytes> sample() {
+  private List<Bytes> sample(Selection readable) {
     NavigableMap<Long, Bytes> newest = new TreeMap<>();
     NavigableMap<Long, Bytes> scattered = new TreeMap<>();
     MomentCursor cursor = moment.cursor();
     while (cursor.next()) {
-      keepHighest(newest, cursor.modRevision(), cursor);
-      keepHighest(scattered, cursor.modRevision() * 0x9e3779b97f4a7c15L, cursor);
+      if (readable.matches(cursor.key())) {
+        keepHighest(newest, cursor.modRevision(), cursor);
+        keepHighest(scattered, cursor.modRevision() * 0x9e3779b97f4a7c15L, cursor);
+      }
     }
     return Stream.concat(newest.reversed().values().stream(), scattered.values().stream())
         .distinct()

@@ -114,8 +114,10 @@ final class LivingKeys implements Keyspace {
   }
 
   /// The same without values.
-  void scanKeys(Bytes prefix, Predicate<KeyValue> goesOn) {
-    scan(RangeRequest.newBuilder().setKeysOnly(true), prefix, goesOn);
+  ///
+  /// @param revision 0 for the newest
+  void scanKeys(long revision, Bytes prefix, Predicate<KeyValue> goesOn) {
+    scan(RangeRequest.newBuilder().setKeysOnly(true).setRevision(revision), prefix, goesOn);
   }
 
   private void scan(RangeRequest.Builder request, Bytes prefix, Predicate<KeyValue> goesOn) {

@@ -19,6 +19,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Iterator;
+import java.util.Optional;
 
 /// A file of wishes: a plan, or what takes one back. `docs/undo.md` has the layout.
 ///
@@ -38,7 +39,7 @@ final class PlanFile implements AutoCloseable {
   }
 
   /// @param seenRevision where the cluster was when the preview began
-  record Head(long clusterId, long seenRevision, Order order) {}
+  record Head(long clusterId, long seenRevision, Optional<Landmarks> landmarks, Order order) {}
 
   private final Arena arena;
   private final MemorySegment records;

@@ -6,6 +6,8 @@ import io.fireweed.format.wire.ProtoWriter;
 import io.fireweed.kubernetes.revival.Manner;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The records of a [PlanFile] as protobuf. `docs/undo.md` has the fields.
 final class PlanRecords {
@@ -14,26 +16,43 @@ final class PlanRecords {
   private PlanRecords() {}
 
   static ProtoWriter encode(PlanFile.Head head) {
-    return new ProtoWriter()
-        .varint(1, head.clusterId())
-        .varint(2, head.seenRevision())
-        .varintUnlessZero(3, head.order() == PlanFile.Order.BACKWARDS ? 1 : 0);
+    ProtoWriter out =
+        new ProtoWriter()
+            .varint(1, head.clusterId())
+            .varint(2, head.seenRevision())
+            .varintUnlessZero(3, head.order() == PlanFile.Order.BACKWARDS ? 1 : 0);
+    head.landmarks()
+        .ifPresent(
+            marks -> {
+              out.bytes(4, marks.prefix());
+              marks.revisions().forEach((key, revision) -> out.bytes(5, key).varint(6, revision));
+            });
+    return out;
   }
 
   static PlanFile.Head head(ProtoReader fields) {
     long clusterId = 0;
     long seenRevision = 0;
     boolean isBackwards = false;
+    Optional<Bytes> prefix = Optional.empty();
+    Bytes key = Bytes.EMPTY;
+    SortedMap<Bytes, Long> revisions = new TreeMap<>();
     while (fields.next()) {
       switch (fields.field()) {
         case 1 -> clusterId = fields.varint();
         case 2 -> seenRevision = fields.varint();
         case 3 -> isBackwards = fields.bool();
-        default -> throw fields.corrupt("field", "1 to 3", String.valueOf(fields.field()));
+        case 4 -> prefix = Optional.of(fields.bytes());
+        case 5 -> key = fields.bytes();
+        case 6 -> revisions.put(key, fields.varint());
+        default -> throw fields.corrupt("field", "1 to 6", String.valueOf(fields.field()));
       }
     }
     return new PlanFile.Head(
-        clusterId, seenRevision, isBackwards ? PlanFile.Order.BACKWARDS : PlanFile.Order.FORWARDS);
+        clusterId,
+        seenRevision,
+        prefix.map(begin -> new Landmarks(begin, revisions)),
+        isBackwards ? PlanFile.Order.BACKWARDS : PlanFile.Order.FORWARDS);
   }
 
   static ProtoWriter encode(Wish wish) {

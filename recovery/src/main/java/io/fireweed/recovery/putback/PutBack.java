@@ -6,6 +6,7 @@ import io.fireweed.client.EtcdClient;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.revival.Hazard;
 import io.fireweed.recovery.history.Moment;
 import io.fireweed.recovery.point.OpenPoint;
@@ -21,6 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// A preview of what would be written, which can be saved and run.
 public final class PutBack {
@@ -84,24 +87,34 @@ public final class PutBack {
       throws IOException {
     ResponseHeader cluster = living.header();
     try (Moment moment = point.history().at(point.revision(), KeyRange.all())) {
-      if (!liberties.contains(Liberty.OTHER_CLUSTER)) {
-        requireNone(new Lineage(point, moment, living).findDoubt(cluster));
-      }
-      return survey(cluster, new Wishes(moment, living, selection, liberties)::into);
+      Optional<Hazard> doubt =
+          liberties.contains(Liberty.OTHER_CLUSTER)
+              ? Optional.empty()
+              : new Lineage(point, moment, living, selection).require(cluster);
+      Wishes wishes = new Wishes(moment, living, selection, liberties);
+      return survey(
+          cluster,
+          Stream.concat(Stream.of(Bytes.EMPTY), selection.ranges().stream()).toList(),
+          (sink, tally) ->
+              Stream.concat(doubt.stream(), wishes.into(sink, tally).stream()).toList());
     }
   }
 
   /// {@return what is still to do of a saved plan, or of an undo file}
   ///
+  /// @param liberties with [Liberty#OVERWRITE] an undo file also replaces values that have changed
   /// @throws RefusedException if it was made for another cluster
-  public Preview preview(Path planFile) throws IOException {
+  public Preview preview(Path planFile, Set<Liberty> liberties) throws IOException {
     try (PlanFile plan = PlanFile.open(scratch.disk(), planFile)) {
       ResponseHeader cluster = living.header();
       PlanFile.Head head = plan.head();
       if (cluster.getClusterId() != head.clusterId()
-          || cluster.getRevision() < head.seenRevision()) {
+          || cluster.getRevision() < head.seenRevision()
+          || head.landmarks()
+              .filter(marks -> marks.contradict(living, head.seenRevision()))
+              .isPresent()) {
         throw new RefusedException(
-            "%s: expected cluster %x at revision %d or later, found cluster %x at revision %d"
+            "%s: expected cluster %x as it was at revision %d, found another: %x at revision %d"
                 .formatted(
                     planFile,
                     head.clusterId(),
@@ -112,29 +125,34 @@ public final class PutBack {
       }
       return survey(
           cluster,
+          head.landmarks().map(Landmarks::prefix).stream().toList(),
           (sink, _) -> {
-            plan.wishes(head.order()).forEach(sink);
+            for (Wish wish : plan.wishes(head.order())) {
+              boolean isFree =
+                  liberties.contains(Liberty.OVERWRITE)
+                      && wish.target().isPresent()
+                      && wish.condition() instanceof Wish.Condition.Written;
+              sink.accept(isFree ? wish.replacing(Wish.Condition.ANY) : wish);
+            }
             return List.of();
           });
     }
   }
 
-  private void requireNone(Optional<String> doubt) {
-    if (doubt.isPresent()) {
-      throw new RefusedException(
-          client.endpoints().getFirst()
-              + ": expected the cluster of the point or its continuation, found another: "
-              + doubt.get(),
-          "check --endpoints and the point; to write into it all the same, add --other-cluster");
-    }
-  }
-
+  /// @param prefixes where to look for landmarks
   private Preview survey(
-      ResponseHeader cluster, BiFunction<Consumer<Wish>, Tally, List<Hazard>> wishes)
+      ResponseHeader cluster,
+      List<Bytes> prefixes,
+      BiFunction<Consumer<Wish>, Tally, List<Hazard>> wishes)
       throws IOException {
     Tally tally = new Tally(listener);
-    try (PlanWriter plan = writer("plan", cluster, PlanFile.Order.FORWARDS);
-        PlanWriter undo = writer("undo", cluster, PlanFile.Order.BACKWARDS)) {
+    Optional<Landmarks> marks = Landmarks.find(living, cluster.getRevision(), prefixes);
+    Function<PlanFile.Order, PlanFile.Head> head =
+        order -> new PlanFile.Head(cluster.getClusterId(), cluster.getRevision(), marks, order);
+    try (PlanWriter plan =
+            new PlanWriter(scratch.fresh("plan"), head.apply(PlanFile.Order.FORWARDS));
+        PlanWriter undo =
+            new PlanWriter(scratch.fresh("undo"), head.apply(PlanFile.Order.BACKWARDS))) {
       Survey survey = new Survey(living, plan, undo, tally);
       Batches batches = new Batches(survey::look);
       List<Hazard> hazards = new ArrayList<>(wishes.apply(batches::add, tally));
@@ -142,13 +160,6 @@ public final class PutBack {
       hazards.addAll(survey.hazards());
       return new Preview(plan.finish(), undo.finish(), cluster, tally, hazards);
     }
-  }
-
-  private PlanWriter writer(String name, ResponseHeader cluster, PlanFile.Order order)
-      throws IOException {
-    return new PlanWriter(
-        scratch.fresh(name),
-        new PlanFile.Head(cluster.getClusterId(), cluster.getRevision(), order));
   }
 
   /// Saves the plan under a new name, readable by its owner alone.

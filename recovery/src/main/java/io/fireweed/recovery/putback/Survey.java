@@ -50,7 +50,7 @@ final class Survey {
           || verdict == Verdict.DELETE) {
         plan.add(wish.seenAt(row.map(KeyValue::modRevision).orElse(0L)));
         undo.add(opposite(wish, row));
-        hazards.note(wish.key(), wish.value());
+        hazards.note(wish.key(), wish.value(), row);
       }
     }
     seenCount += wishes.size();
@@ -105,13 +105,17 @@ final class Survey {
                 .flatMap(now -> Metadata.find(now.value()))
                 .map(Metadata::isTerminating)
                 .orElse(true);
-    return Wish.plain(
+    // Stage and manner are kept for the day that this is taken back in turn.
+    return new Wish(
         wish.key(),
         row.map(Wish.Content::of),
         wish.target().isEmpty()
             ? new Wish.Condition.Seen(0)
             : new Wish.Condition.Written(
                 Wish.Condition.Written.digestOf(wish.value()),
-                isRevived ? Metadata.find(wish.value()).map(Metadata::uid).orElse("") : ""));
+                isRevived ? Metadata.find(wish.value()).map(Metadata::uid).orElse("") : ""),
+        wish.stage(),
+        row.isEmpty() || wish.target().isEmpty() ? wish.manner() : Manner.PLAIN,
+        "");
   }
 }

@@ -61,7 +61,16 @@ record Wish(
   }
 
   Wish seenAt(long modRevision) {
-    return new Wish(key, target, new Condition.Seen(modRevision), stage, manner, reason);
+    return replacing(new Condition.Seen(modRevision));
+  }
+
+  Wish replacing(Condition other) {
+    return new Wish(key, target, other, stage, manner, reason);
+  }
+
+  /// {@return whether it is written in that manner; a deletion has none}
+  boolean isWritten(Manner wanted) {
+    return target.isPresent() && manner == wanted;
   }
 
   /// {@return the revision that a write compares; only for a wish of a plan}

@@ -66,7 +66,24 @@ record Wishes(Moment moment, LivingKeys living, Selection selection, Set<Liberty
               one.manner(),
               one.reason()));
     }
-    return outcome.hazards();
+    return Stream.concat(outcome.hazards().stream(), endedLeases(past).stream()).toList();
+  }
+
+  private List<Hazard> endedLeases(PastKeys past) {
+    List<Hazard> hazards = new ArrayList<>();
+    past.find(
+        selection.keys(),
+        row -> {
+          if (!living.hasLease(row.lease()) && living.find(row.key()).isEmpty()) {
+            hazards.add(
+                new Hazard(
+                    Hazard.Weight.UNMET,
+                    "the lease of "
+                        + row.key().toUtf8()
+                        + " has ended; to write it without one, use get --value-only and etcdctl put"));
+          }
+        });
+    return hazards;
   }
 
   private static Wish.Condition condition(boolean overwrites) {
@@ -89,6 +106,7 @@ record Wishes(Moment moment, LivingKeys living, Selection selection, Set<Liberty
         .forEach(
             prefix ->
                 living.scanKeys(
+                    0,
                     prefix,
                     row -> {
                       deleting.accept(row);
@@ -100,17 +118,15 @@ record Wishes(Moment moment, LivingKeys living, Selection selection, Set<Liberty
   /// Each part must name something, so that a mistyped one is not passed over. A name must mean one
   /// object.
   private Predicate<Bytes> requireMeant(PastKeys past) {
-    if (!liberties.contains(Liberty.DELETE_NEWER)) {
-      for (Bytes prefix : selection.prefixes()) {
-        MomentCursor cursor = moment.cursorFrom(prefix);
-        if (!cursor.next() || !cursor.key().startsWith(prefix)) {
-          throw absent("keys with the prefix " + Printable.text(prefix));
-        }
+    for (Bytes prefix : selection.prefixes()) {
+      MomentCursor cursor = moment.cursorFrom(prefix);
+      if (!cursor.next() || !cursor.key().startsWith(prefix)) {
+        throw absent("keys with the prefix " + Printable.text(prefix));
       }
-      for (Bytes key : selection.keys()) {
-        if (past.find(key).isEmpty()) {
-          throw absent("the key " + Printable.text(key));
-        }
+    }
+    for (Bytes key : selection.keys()) {
+      if (past.find(key).isEmpty()) {
+        throw absent("the key " + Printable.text(key));
       }
     }
     if (selection.objects().isEmpty()) {

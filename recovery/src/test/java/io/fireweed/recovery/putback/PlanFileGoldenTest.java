@@ -14,14 +14,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Format 1 of plans and undo files, which every later release must read.
 class PlanFileGoldenTest {
   private static final PlanFile.Head HEAD =
-      new PlanFile.Head(0xcdf818194e3a8c32L, 656, PlanFile.Order.BACKWARDS);
+      new PlanFile.Head(
+          0xcdf818194e3a8c32L,
+          656,
+          Optional.of(new Landmarks(Bytes.EMPTY, new TreeMap<>(Map.of(Bytes.ofUtf8("b"), 600L)))),
+          PlanFile.Order.BACKWARDS);
   private static final List<Wish> WISHES =
       List.of(
           new Wish(
