@@ -86,6 +86,13 @@ public final class Bench {
         System.exit(0);
       }
     }
+    if (words.size() == 3 && words.getFirst().equals("undo") && words.get(1).matches("[1-9]")) {
+      machine();
+      new UndoBench(
+              root.resolve(words.get(2)), work.resolve("undo"), Integer.parseInt(words.get(1)))
+          .run();
+      System.exit(0);
+    }
     if (words.size() == 3 && words.getFirst().equals("recover") && words.get(1).matches("[1-9]")) {
       machine();
       new RecoverBench(
@@ -96,7 +103,7 @@ public final class Bench {
     IO.print(
         """
         usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
-               ./dev bench start|recover [rounds [installation]]  or
+               ./dev bench start|recover|undo [rounds [installation]]  or
                ./dev bench backup [rounds [installation] [runs|harm|replay|tenfold|file|s3|base...]]  or
                ./dev bench agent [rounds [installation] [lag|cost|idle|flat...]]  or
                ./dev bench member|cluster [rounds [seconds [row...]]]

@@ -1,0 +1,143 @@
+package io.fireweed.bench;
+
+import com.google.protobuf.ByteString;
+import io.fireweed.api.rpc.PutRequest;
+import io.fireweed.bench.member.BusyCluster;
+import io.fireweed.fixtures.LoggedProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/// How long it takes to serve a point, and to put 100,000 keys back; `docs/benchmarks.md` has the
+/// method.
+final class UndoBench {
+  private static final int KEYS = 100_000;
+  private static final int VALUE_BYTES = 1_000;
+  private static final List<String> PREFIXES = List.of("/shop/", "/registry/configmaps/shop/");
+
+  private final Installation installation;
+  private final int rounds;
+
+  UndoBench(Path root, Path work, int rounds) {
+    this.installation = new Installation(root, work);
+    this.rounds = rounds;
+  }
+
+  private interface Job {
+    Sample run() throws IOException;
+  }
+
+  /// Prints a table in Markdown.
+  void run() throws IOException {
+    installation.remove("");
+    Files.createDirectories(installation.folder());
+    IO.println("| job | seconds | range | heap MiB |\n|---|---:|---:|---:|");
+    new GeneratedHistory(KEYS, VALUE_BYTES)
+        .writeSnapshot(installation.folder().resolve("served.db"), 3 * KEYS / 4);
+    row(
+        "`serve`, %d MB, until `etcdctl get` has its answer"
+            .formatted(installation.folder().resolve("served.db").toFile().length() / 1_000_000),
+        this::serve);
+    for (String prefix : PREFIXES) {
+      for (String left : List.of("cluster", "store", "state")) {
+        installation.remove(left);
+      }
+      try (BusyCluster cluster =
+          installation.startCluster(3, new GeneratedHistory(1, VALUE_BYTES), 1)) {
+        putBack(cluster, prefix);
+      }
+    }
+    installation.remove("");
+  }
+
+  private void putBack(BusyCluster cluster, String prefix) throws IOException {
+    String configuration =
+        installation.configure(
+            "file:store",
+            cluster.endpoints(),
+            installation.encryption() + "backup: {work-dir: state}\n");
+    AtomicInteger count = new AtomicInteger();
+    String value = "{\"metadata\":{\"uid\":\"%d\"},\"data\":\"" + "v".repeat(VALUE_BYTES) + "\"}";
+    double _ =
+        cluster.write(
+            KEYS,
+            5_000,
+            () ->
+                PutRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8(prefix + count.incrementAndGet()))
+                    .setValue(ByteString.copyFromUtf8(value.formatted(count.get())))
+                    .build(),
+            _ -> {});
+    Sample _ = installation.fireweed("backup", "-c", configuration);
+    row(
+        "`put-back --prefix " + prefix + "`",
+        () -> {
+          Sample _ = etcdctl(cluster.endpoints(), "del", "--prefix", prefix);
+          Sample sample =
+              installation.fireweed(
+                  "put-back", "@latest", "--prefix", prefix, "-c", configuration, "--confirm");
+          installation.requireSaid("done: " + KEYS + " written");
+          return sample;
+        });
+  }
+
+  private Sample serve() throws IOException {
+    long start = System.nanoTime();
+    installation.remove("serve.log");
+    List<String> command =
+        List.of(
+            installation.root().resolve("bin/fireweed").toString(),
+            "serve",
+            "served.db",
+            "--listen",
+            "unix:past.sock");
+    try (LoggedProcess serving =
+        LoggedProcess.start(
+            command, installation.folder().resolve("serve.log"), installation.folder(), Map.of())) {
+      serving.awaitLog("etcdctl --endpoints");
+      Sample _ =
+          etcdctl(
+              "unix://" + installation.folder().resolve("past.sock"),
+              "get",
+              "--prefix",
+              "",
+              "--limit=1");
+      Duration wall = Duration.ofNanos(System.nanoTime() - start);
+      serving.stop();
+      return new Sample(wall, Duration.ZERO, 0, 0, 0);
+    }
+  }
+
+  private Sample etcdctl(String endpoints, String... words) throws IOException {
+    return installation.run(
+        Stream.concat(
+                Stream.of(
+                    Installation.goPrograms().etcdctl().toString(),
+                    "--endpoints=" + endpoints,
+                    "--command-timeout=1m"),
+                Stream.of(words))
+            .toList());
+  }
+
+  private void row(String name, Job job) throws IOException {
+    double[] seconds = new double[rounds];
+    for (int round = 0; round < rounds; round++) {
+      seconds[round] = job.run().wall().toMillis() / 1e3;
+    }
+    Arrays.sort(seconds);
+    IO.println(
+        "| %s | %.1f | %.1f–%.1f | %s |"
+            .formatted(
+                name,
+                seconds[rounds / 2],
+                seconds[0],
+                seconds[rounds - 1],
+                name.contains("put-back") ? installation.heapMebibytes() : ""));
+  }
+}
