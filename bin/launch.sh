@@ -303,8 +303,8 @@ choose_flags() {
       # It lasts, and is to stay small: a young generation that caches hold, an old one that shrinks
       # again, and what the compilers took goes back to the system.
       choose_flags long
-      tuning="$tuning -Xmn12m -Xms24m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=40
-        -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=10000
+      tuning="$tuning -Xmn12m -Xms24m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20
+        -XX:MarkSweepDeadRatio=0 -XX:-ShrinkHeapInSteps -XX:+ExitOnOutOfMemoryError -XX:TrimNativeHeapInterval=10000
         -XX:FreqInlineSize=100 -Dio.netty.allocator.type=pooled -Dio.netty.leakDetection.level=disabled"
       export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
       ;;

@@ -176,6 +176,7 @@ public final class Agent {
   }
 
   private void supervise(Supervisor supervisor) throws IOException {
+    Footprint footprint = new Footprint();
     try {
       for (int round = 0;
           !stopping.await(MAIL.toMillis(), TimeUnit.MILLISECONDS);
@@ -191,6 +192,7 @@ public final class Agent {
         }
         if (round == 0) {
           supervisor.alive(review());
+          footprint.trim();
         }
       }
     } catch (InterruptedException e) {
