@@ -286,9 +286,11 @@ choose_flags() {
     flags="$flags -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
   no_log='-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider
     -Dslf4j.internal.verbosity=WARN'
+  # 256 MiB, or half of the memory if that is less. In a container, the memory is its limit.
+  tool_heap='-XX:+UseSerialGC -XX:ErgoHeapSizeLimit=256m -XX:MaxRAMPercentage=50'
   case $1 in
     short)
-      tuning="-XX:+UseSerialGC -Xmx256m -XX:TieredStopAtLevel=1 $no_log"
+      tuning="$tool_heap -XX:TieredStopAtLevel=1 $no_log"
       # Netty sets up only the kind of allocator that gRPC uses.
       tuning="$tuning -Dio.netty.allocator.type=pooled"
       ;;
@@ -308,7 +310,7 @@ choose_flags() {
         -XX:FreqInlineSize=100 -Dio.netty.allocator.type=pooled -Dio.netty.leakDetection.level=disabled"
       export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
       ;;
-    long) tuning="-XX:+UseSerialGC -Xmx256m -XX:InlineSmallCode=500 $no_log" ;;
+    long) tuning="$tool_heap -XX:InlineSmallCode=500 $no_log" ;;
     server)
       tuning='-XX:+UseG1GC -Xms32m -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError
         -XX:TrimNativeHeapInterval=10000 -Dio.netty.leakDetection.level=disabled'
