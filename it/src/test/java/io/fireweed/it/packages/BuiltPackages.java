@@ -36,7 +36,7 @@ record BuiltPackages(Path root, Path folder) {
     return here("sh", "-c", "command -v " + program).exitCode() == 0;
   }
 
-  private static ProgramRun here(String... command) {
+  static ProgramRun here(String... command) {
     return ProgramRun.of(List.of(command), Map.of(), Duration.ofHours(1));
   }
 }

@@ -55,7 +55,8 @@ class PackagesIT {
   void toolsRestoreADebianEtcdThatTheirInstallationLeftRunning() throws IOException {
     machine.run(DEBIANS);
     String pid = machine.run(PID);
-    assertThat(follow(InstallPage.SUMS).lines()).hasSize(3);
+    assertThat(follow(InstallPage.SUMS).lines().filter(line -> !line.contains(".oci.tar")))
+        .hasSize(3);
     follow(InstallPage.TOOLS);
     follow(InstallPage.BACK_UP);
     assertThat(machine.run(PID)).isEqualTo(pid);
@@ -84,7 +85,7 @@ class PackagesIT {
         .isEmpty();
     machine.run("! systemctl is-enabled fireweed-backup.timer fireweed-agent");
     assertThat(machine.run("ls /usr/share/fireweed").lines())
-        .containsExactly("alerts.yaml", "dashboard.json");
+        .contains("alerts.yaml", "dashboard.json");
     machine.run(
         """
         sed -i -E 's/^#(repository|cluster|  name|  endpoints)/\\1/' /etc/fireweed/fireweed.yaml

@@ -3,6 +3,8 @@
 /// `PackagesIT` types the commands of `docs/install.md` into a `DebianMachine`. It runs with
 /// `-Dslow=true`, as root, and builds the packages from a clone of what is committed, unless
 /// `-Dfireweed.packages=DIR` names some. `SystemdIT` runs the units in a `BootedDebian`.
+///
+/// `ImageIT` runs the programs of an `UnpackedImage` in a `Container`.
 @NullMarked
 package io.fireweed.it.packages;
 
