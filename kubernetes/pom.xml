@@ -9,7 +9,7 @@
   <artifactId>fireweed-kubernetes</artifactId>
   <packaging>jar</packaging>
   <name>fireweed-kubernetes</name>
-  <description>The keys and values of Kubernetes; no network</description>
+  <description>The keys and values of Kubernetes, and kubeadm's files; no network</description>
   <properties>
     <test.forks>1</test.forks>
     <!-- docs/objects.md names this version. -->
@@ -26,6 +26,10 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>

@@ -5,6 +5,7 @@ import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.net.tls.FileStamp;
+import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -45,7 +46,7 @@ final class Reloading {
     named = files(named);
     read = FileStamp.of(named);
     last = read;
-    return SettingsFile.read(file, environment);
+    return KubeadmSettings.requireManifest(KubeadmSettings.read(file, environment));
   }
 
   private List<Path> files(List<Path> known) {
@@ -59,6 +60,7 @@ final class Reloading {
         .ifPresent(home -> all.add(RawWords.path(home + "/.aws/credentials")));
     try {
       all.addAll(SettingsFile.namedFiles(file, environment));
+      all.addAll(KubeadmSettings.sources(KubeadmSettings.read(file, environment)));
     } catch (Fault | IOException unread) {
       // Reading it tells what is wrong.
     }

@@ -79,6 +79,11 @@ public record ClientOptions(
         Wires.unlimited());
   }
 
+  /// {@return the same at other endpoints}
+  public ClientOptions withEndpoints(List<Endpoint> others) {
+    return new ClientOptions(others, callLimit, dialLimit, tls, login, token, wires);
+  }
+
   /// {@return the same with another limit a call}
   public ClientOptions withCallLimit(Duration limit) {
     return new ClientOptions(endpoints, limit, dialLimit, tls, login, token, wires);

@@ -1,5 +1,6 @@
 package io.fireweed.archive.capture;
 
+import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.settings.Settings;
@@ -19,6 +20,7 @@ public record BackupJob(
     Path workDir,
     Settings.Schedule schedule,
     Optional<Keep> keep,
+    FileSelection files,
     Scope scope,
     Inspection inspection,
     Elsewhere elsewhere) {
@@ -34,7 +36,7 @@ public record BackupJob(
 
   BackupJob with(Scope other) {
     return new BackupJob(
-        repository, cluster, machine, workDir, schedule, keep, other, inspection, elsewhere);
+        repository, cluster, machine, workDir, schedule, keep, files, other, inspection, elsewhere);
   }
 
   Path workspace() {

@@ -79,6 +79,7 @@ final class Step implements SlowWork {
     } catch (IOException failure) {
       throw new IOException(recorded(failure), failure);
     }
+    new FileSaving(run).carryOut();
     Rivals.check(run);
     run.writer()
         .publish(
@@ -199,7 +200,13 @@ final class Step implements SlowWork {
   }
 
   private LiveCluster reach() throws IOException {
-    return LiveCluster.reach(dialer, run.job().cluster().client(), run.writer().findHead());
+    Optional<Head> head = run.writer().findHead();
+    List<String> known =
+        head.stream()
+            .flatMap(last -> last.notes(Head.ENDPOINT).stream())
+            .map(line -> line.split(" ", 2)[0])
+            .toList();
+    return LiveCluster.reach(dialer, run.job().cluster().clientKnowing(known), head);
   }
 
   /// @param earlier the head before it

@@ -27,6 +27,7 @@ import java.util.Optional;
 /// | `ended-<history>` | the last head of each of its earlier histories, for [Ends] |
 /// | `surroundings` | the leases that are known |
 /// | `lease-turn` | the last of the [Leases] that was asked for again |
+/// | `files` | what [FileSaving] has last stored |
 /// | `last-row` | a [LastRow] |
 /// | `ledger/` | a [RowLedger]: `start`, then a piece a segment, named by the link before it |
 /// | `ticked` | empty, unless ticks of this machine may be in the store |

@@ -181,6 +181,7 @@ public record Catalog(
       List<ObjectStore.Entry> entries, Map<String, NavigableMap<ObjectName, Long>> into) {
     for (ObjectStore.Entry entry : entries) {
       ObjectName.parse(Folder.lastName(entry.name()))
+          .filter(name -> name.kind() != ObjectKind.FILES)
           .ifPresent(
               name ->
                   into.computeIfAbsent(

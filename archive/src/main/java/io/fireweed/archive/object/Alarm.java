@@ -18,6 +18,8 @@ public record Alarm(Kind kind, String text) {
     SPLIT,
     /// The newest base lacks a change that no watch gives.
     STALE,
+    /// Files that are to be saved beside the data were not.
+    FILES,
     /// Of a later release.
     OTHER;
 

@@ -16,6 +16,9 @@ public final class Head {
   /// File name and kind.
   public static final String NAME = "head";
 
+  /// The note with an endpoint of the cluster, and after a blank the name of its member.
+  public static final String ENDPOINT = "endpoint";
+
   private static final Duration LAG_MEMORY = Duration.ofDays(1);
 
   private final Label label;

@@ -23,16 +23,23 @@ import java.util.regex.Pattern;
 public final class Label {
   static final int MAX_BYTES = 1 << 20;
   private static final int FORMAT = 1;
+
+  /// The one kind that has a format 2, for steps that earlier releases must refuse.
+  private static final String PLAN = "plan";
+
   private static final Pattern FIRST_LINE = Pattern.compile("fireweed (\\d{1,9}) ([a-z]+)\n");
   private static final Pattern LAST_LINES =
       Pattern.compile("(?<=\n)sha256 ([0-9a-f]{64})\n(?:seal ([0-9a-f]{8}) ([0-9a-f]{64})\n)?\\z");
 
+  private final int format;
   private final String kind;
   private final Map<String, List<String>> fields;
   private final String where;
   private final boolean isSealed;
 
-  private Label(String kind, Map<String, List<String>> fields, String where, boolean isSealed) {
+  private Label(
+      int format, String kind, Map<String, List<String>> fields, String where, boolean isSealed) {
+    this.format = format;
     this.kind = kind;
     this.fields = fields;
     this.where = where;
@@ -40,7 +47,7 @@ public final class Label {
   }
 
   public static Label of(String kind) {
-    return new Label(kind, Map.of(), kind, false);
+    return new Label(FORMAT, kind, Map.of(), kind, false);
   }
 
   /// {@return the label of an object with a name of its own}
@@ -66,9 +73,16 @@ public final class Label {
       throw new CorruptException(
           where + ": sha256 of the label expected " + last.group(1) + ", found " + digest.toHex());
     }
-    if (Integer.parseInt(first.group(1)) != FORMAT) {
+    int format = Integer.parseInt(first.group(1));
+    int newest = kind.equals(PLAN) ? 2 : FORMAT;
+    if (format < FORMAT || format > newest) {
       throw new UnsupportedException(
-          where + ": format expected " + FORMAT + ", found " + first.group(1),
+          where
+              + ": format expected "
+              + (newest > FORMAT ? "1 or " : "")
+              + newest
+              + ", found "
+              + first.group(1),
           "a later release wrote it: upgrade fireweed");
     }
     if (keys.hasLinkKey()) {
@@ -86,7 +100,7 @@ public final class Label {
             .add(parts[1].replace("%0a", "\n").replace("%25", "%"));
       }
     }
-    return new Label(kind, fields, where, last.group(2) != null);
+    return new Label(format, kind, fields, where, last.group(2) != null);
   }
 
   private static void requireSeal(Matcher last, Bytes digest, Keys keys, String where) {
@@ -115,7 +129,7 @@ public final class Label {
   }
 
   public Bytes encode(Keys keys) {
-    StringBuilder text = new StringBuilder("fireweed " + FORMAT + " " + kind + "\n");
+    StringBuilder text = new StringBuilder("fireweed " + format + " " + kind + "\n");
     fields.forEach(
         (field, values) -> {
           for (String value : values) {
@@ -145,7 +159,7 @@ public final class Label {
   public Label withAll(String field, List<String> values) {
     Map<String, List<String>> changed = new LinkedHashMap<>(fields);
     changed.put(field, List.copyOf(values));
-    return new Label(kind, changed, where, isSealed);
+    return new Label(format, kind, changed, where, isSealed);
   }
 
   public Label with(String field, String value) {
@@ -163,6 +177,14 @@ public final class Label {
 
   public Label with(String field, Instant value) {
     return with(field, Math.max(0, value.toEpochMilli()));
+  }
+
+  public Label inFormat(int other) {
+    return new Label(other, kind, fields, where, isSealed);
+  }
+
+  public int format() {
+    return format;
   }
 
   public String kind() {

@@ -12,7 +12,9 @@ public enum ObjectKind {
   HISTORY,
   HOLE,
   RESTORE,
-  EXPIRY;
+  EXPIRY,
+  /// Certificates, keys and settings of one machine. They lie in a folder of their own.
+  FILES;
 
   /// {@return what names and labels call it}
   public String word() {
@@ -21,6 +23,6 @@ public enum ObjectKind {
 
   /// {@return whether it is a label in plain text, which a machine without an identity can read}
   public boolean isRecord() {
-    return this != BASE && this != SEGMENT && this != TICK && this != WITNESS;
+    return this != BASE && this != SEGMENT && this != TICK && this != WITNESS && this != FILES;
   }
 }

@@ -26,7 +26,7 @@ public record ObjectName(
   /// Finds names in any text.
   public static final Pattern PATTERN =
       Pattern.compile(
-          "(base|segment|tick|witness|history|hole|restore|expiry)-(\\d{12,19})-(\\d{12,19})-(\\d{1,18})"
+          "(base|segment|tick|witness|history|hole|restore|expiry|files)-(\\d{12,19})-(\\d{12,19})-(\\d{1,18})"
               + "-(0|\\d{8}t\\d{6}\\.\\d{3}z)-[a-z0-9.]{1,32}-[0-9a-f]{32}\\.(?:zst\\.age|zst|txt)");
 
   /// Older first, by revision and then in the order of writing.

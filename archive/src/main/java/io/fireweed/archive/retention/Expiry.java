@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.files.StoredSet;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
@@ -49,6 +50,7 @@ public final class Expiry {
   private final Repository repository;
   private final Instant now;
   private final Set<String> planned = new HashSet<>();
+  private final Set<String> gone = new HashSet<>();
 
   /// What goes.
   public enum Scope {
@@ -356,6 +358,26 @@ public final class Expiry {
     }
     if (change.scope() == Scope.HISTORY) {
       forget(folder);
+    }
+    if (!change.deleted().isEmpty()) {
+      deleteFiles(change);
+    }
+  }
+
+  /// A point in the folder of any machine needs the files of every machine.
+  private void deleteFiles(Change change) throws IOException {
+    change.deleted().forEach(name -> gone.add(change.folder().path() + name));
+    List<StoredSet> sets = StoredSet.all(repository, change.folder().path());
+    List<ObjectName> staying =
+        catalog.folders().stream()
+            .filter(folder -> folder.cluster().equals(change.folder().cluster()))
+            .flatMap(
+                folder ->
+                    folder.data().stream().filter(name -> !gone.contains(folder.path() + name)))
+            .toList();
+    for (StoredSet set :
+        change.scope() == Scope.HISTORY ? sets : StoredSet.unneeded(sets, staying)) {
+      repository.store().delete(set.path());
     }
   }
 

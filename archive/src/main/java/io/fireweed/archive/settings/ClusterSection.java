@@ -28,19 +28,28 @@ final class ClusterSection {
         "key|key-file|client-key");
   }
 
-  static Settings.Cluster read(Setting setting) throws IOException {
+  /// @param own how kubeadm's member is reached, for what the section does not say
+  static Settings.Cluster read(Setting setting, Optional<ClientOptions> own) throws IOException {
     Section cluster = of(setting);
     Setting name = cluster.require("name");
     ClientOptions client =
-        ClientOptions.of(endpoints(cluster))
-            .withTls(cluster.find("tls").map(ClusterSection::tls).orElseGet(TlsFiles::system));
+        ClientOptions.of(
+                own.isPresent() && cluster.find("endpoints").isEmpty()
+                    ? own.get().endpoints()
+                    : endpoints(cluster, own.isPresent() || cluster.find("tls").isPresent()))
+            .withTls(
+                cluster
+                    .find("tls")
+                    .map(ClusterSection::tls)
+                    .or(() -> own.map(ClientOptions::tls))
+                    .orElseGet(TlsFiles::system));
     return new Settings.Cluster(
         Settings.folderName(name.text(), name.where() + ":"),
-        login(cluster).map(client::withLogin).orElse(client));
+        login(cluster).map(client::withLogin).orElse(client),
+        own.isPresent() ? Settings.Listing.OWN_MEMBER : Settings.Listing.EVERY_MEMBER);
   }
 
-  private static List<Endpoint> endpoints(Section cluster) {
-    boolean hasTls = cluster.find("tls").isPresent();
+  private static List<Endpoint> endpoints(Section cluster, boolean hasTls) {
     List<Endpoint> endpoints = new ArrayList<>();
     for (Setting item : cluster.require("endpoints").items()) {
       for (String word : item.words()) {

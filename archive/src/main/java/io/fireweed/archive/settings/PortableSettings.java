@@ -46,7 +46,8 @@ public final class PortableSettings {
       Path file, Map<String, String> environment, Optional<Path> rcloneConf) throws IOException {
     Section top = SettingsFile.top(file, environment);
     rcloneConf.ifPresent(_ -> top.values().remove(RCLONE));
-    PortableSettings portable = new PortableSettings(SettingsFile.read(top));
+    PortableSettings portable =
+        new PortableSettings(SettingsFile.read(top, ControlPlane.Reader.NONE));
     portable.gather(top, rcloneConf.or(() -> top.find(RCLONE).map(Setting::path)));
     return portable;
   }
@@ -125,9 +126,13 @@ public final class PortableSettings {
     Stream.of(
             top.find("backup").flatMap(part -> SettingsFile.backupOf(part).find("work-dir")),
             member.flatMap(part -> part.find("data-dir")),
+            top.find("kubeadm"),
             member.flatMap(part -> part.find("wal-dir")))
         .flatMap(Optional::stream)
         .forEach(place -> replace(place, place.path().toString()));
+    top.find("files").stream()
+        .flatMap(part -> part.items().stream())
+        .forEach(file -> replace(file, file.path().toString()));
     Stream.of(top.find("machine-id"), member.flatMap(part -> part.find("name")))
         .flatMap(Optional::stream)
         .filter(own -> own.variables().isEmpty())

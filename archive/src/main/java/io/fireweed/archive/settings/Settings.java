@@ -1,17 +1,21 @@
 package io.fireweed.archive.settings;
 
+import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.client.ClientOptions;
+import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.wire.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -22,6 +26,8 @@ import java.util.stream.Stream;
 /// @param environment for the store: that of the process, and what the file adds
 /// @param machineId absent for that of systemd
 /// @param workDir absent for the usual place
+/// @param kubeadm the folder whose manifests tell the member; there is none while they cannot be
+///     read
 public record Settings(
     String repository,
     Optional<String> second,
@@ -33,6 +39,8 @@ public record Settings(
     Schedule schedule,
     Optional<Keep> keep,
     Optional<Member> member,
+    Optional<Path> kubeadm,
+    FileSelection files,
     AgentSettings agent) {
   public Settings {
     environment = Map.copyOf(environment);
@@ -59,17 +67,47 @@ public record Settings(
                 schedule,
                 keep,
                 member,
+                kubeadm,
+                files,
                 agent));
   }
 
   /// A cluster to back up.
-  public record Cluster(String name, ClientOptions client) {}
+  public record Cluster(String name, ClientOptions client, Listing listing) {
+    public Cluster(String name, ClientOptions client) {
+      this(name, client, Listing.EVERY_MEMBER);
+    }
+
+    /// {@return how to reach it, also at some URLs that were learned if not all are configured}
+    public ClientOptions clientKnowing(List<String> urls) {
+      SequencedSet<Endpoint> all = new LinkedHashSet<>(client.endpoints());
+      for (String url : listing == Listing.OWN_MEMBER ? urls : List.<String>of()) {
+        try {
+          all.add(Endpoint.parse(url));
+        } catch (IllegalArgumentException odd) {
+          // Members may advertise anything.
+        }
+      }
+      return client.withEndpoints(List.copyOf(all));
+    }
+  }
+
+  /// Whose endpoints a configuration has.
+  public enum Listing {
+    EVERY_MEMBER,
+    /// The others are learned from it, and kept in the head.
+    OWN_MEMBER
+  }
+
+  /// The shell commands for those clients of a machine that must not see a recovery.
+  public record Clients(String start, String stop) {}
 
   /// The member of this machine.
   ///
   /// @param start a shell command that returns once it has started the member
   /// @param release of the etcd that `start` starts
   /// @param founder the name of the member that the others join after a restore
+  /// @param kubeadm the folder of its static pod, which then has neither `start` nor `stop`
   public record Member(
       String name,
       Path dataDir,
@@ -77,7 +115,9 @@ public record Settings(
       Optional<String> start,
       Optional<String> stop,
       Optional<EtcdRelease> release,
-      Optional<String> founder) {}
+      Optional<String> founder,
+      Optional<Clients> clients,
+      Optional<Path> kubeadm) {}
 
   /// How often there is a run, a base and a witness.
   public record Schedule(Duration every, Duration full, Duration witness) {

@@ -1,11 +1,15 @@
 package io.fireweed.archive.settings;
 
+import io.fireweed.archive.files.FileSelection;
+import io.fireweed.archive.files.FileSource;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.store.Stores;
+import io.fireweed.client.ClientOptions;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.RawWords;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -23,15 +27,28 @@ import java.util.stream.Stream;
 /// Reads `fireweed.yaml`. A setting that cannot be honoured is refused with its line.
 public final class SettingsFile {
   private static final String FILE_SCHEME = "file:";
+  private static final String USUAL_ENDPOINT = "https://127.0.0.1:2379";
 
   private SettingsFile() {}
 
   /// {@return what the file says}
   ///
   /// @param environment of the process, for variables in values and for the store
+  /// @param kubeadm is asked if the file names such a folder
   /// @throws io.fireweed.format.fault.RefusedException for a mistake in it; no secret is shown
-  public static Settings read(Path file, Map<String, String> environment) throws IOException {
-    return read(top(file, environment));
+  public static Settings read(
+      Path file, Map<String, String> environment, ControlPlane.Reader kubeadm) throws IOException {
+    return read(top(file, environment), kubeadm);
+  }
+
+  /// {@return whether the file says anything: that of the package has only comments}
+  public static boolean isFilledIn(Path file) throws IOException {
+    if (!Files.isReadable(file)) {
+      return false;
+    }
+    try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
+      return lines.anyMatch(line -> !line.isBlank() && !line.strip().startsWith("#"));
+    }
   }
 
   static Section top(Path file, Map<String, String> environment) throws IOException {
@@ -46,6 +63,9 @@ public final class SettingsFile {
         "cluster",
         "clusters",
         "member",
+        "clients|client",
+        "kubeadm",
+        "files|file",
         "machine-id",
         "backup",
         "keep",
@@ -59,7 +79,16 @@ public final class SettingsFile {
         "pins");
   }
 
-  static Settings read(Section top) throws IOException {
+  static Settings read(Section top, ControlPlane.Reader reader) throws IOException {
+    top.refuseBoth("kubeadm", "member");
+    top.refuseBoth("kubeadm", "clusters");
+    Optional<Path> kubeadm = top.find("kubeadm").map(SettingsFile::kubeadm);
+    Optional<ControlPlane> plane = kubeadm.flatMap(reader::find);
+    Optional<Settings.Clients> clients = clients(top);
+    Optional<Settings.Member> member =
+        plane
+            .map(found -> withClients(found.member(), clients))
+            .or(() -> top.find("member").map(part -> member(part, clients)));
     Optional<Section> backup = top.find("backup").map(SettingsFile::backupOf);
     Optional<Setting> encryption = top.find("encryption");
     List<String> places = locations(top);
@@ -68,20 +97,32 @@ public final class SettingsFile {
         places.stream().skip(1).findFirst(),
         environment(top),
         encryption.isPresent() ? keys(encryptionOf(encryption.get())) : Keys.NONE,
-        clusters(top),
+        clusters(
+            top,
+            kubeadm.map(
+                _ ->
+                    plane
+                        .map(ControlPlane::client)
+                        .orElseGet(() -> ClientOptions.of(USUAL_ENDPOINT)))),
         top.find("machine-id").map(id -> Settings.folderName(id.text(), id.where() + ":")),
         backup.flatMap(part -> part.find("work-dir")).map(Setting::path),
         backup.map(SettingsFile::schedule).orElse(Settings.Schedule.USUAL),
         top.find("keep").map(SettingsFile::keep),
-        top.find("member").map(SettingsFile::member),
+        member,
+        kubeadm,
+        files(top, member, plane.map(ControlPlane::files)),
         AgentSections.read(top, backup));
   }
 
   /// {@return the file itself, and each file that a value in it names}
   public static List<Path> namedFiles(Path file, Map<String, String> environment)
       throws IOException {
-    Setting whole = top(file, environment).whole();
-    return Stream.concat(Stream.of(file), whole.texts().flatMap(text -> text.findFile().stream()))
+    return namedFiles(top(file, environment).whole());
+  }
+
+  private static List<Path> namedFiles(Setting whole) {
+    return Stream.concat(
+            Stream.of(whole.file()), whole.texts().flatMap(text -> text.findFile().stream()))
         .toList();
   }
 
@@ -217,10 +258,11 @@ public final class SettingsFile {
     return keys;
   }
 
-  private static List<Settings.Cluster> clusters(Section top) throws IOException {
+  private static List<Settings.Cluster> clusters(Section top, Optional<ClientOptions> own)
+      throws IOException {
     Map<String, Settings.Cluster> clusters = new LinkedHashMap<>();
     for (Setting item : clustersOf(top)) {
-      Settings.Cluster cluster = ClusterSection.read(item);
+      Settings.Cluster cluster = ClusterSection.read(item, own);
       if (clusters.put(cluster.name(), cluster) != null) {
         throw item.mistake("each name once", "'" + cluster.name() + "' twice");
       }
@@ -249,7 +291,7 @@ public final class SettingsFile {
     return new Keep(counts[0], counts[1], counts[2], counts[3], counts[4], counts[5]);
   }
 
-  private static Settings.Member member(Setting setting) {
+  private static Settings.Member member(Setting setting, Optional<Settings.Clients> clients) {
     Section member = memberOf(setting);
     return new Settings.Member(
         member.require("name").text(),
@@ -258,7 +300,77 @@ public final class SettingsFile {
         member.find("start").map(Setting::literal),
         member.find("stop").map(Setting::literal),
         member.find("release").map(SettingsFile::release),
-        member.find("founder").map(Setting::text));
+        member.find("founder").map(Setting::text),
+        clients,
+        Optional.empty());
+  }
+
+  private static Settings.Member withClients(
+      Settings.Member own, Optional<Settings.Clients> clients) {
+    return new Settings.Member(
+        own.name(),
+        own.dataDir(),
+        own.walDir(),
+        own.start(),
+        own.stop(),
+        own.release(),
+        own.founder(),
+        clients,
+        own.kubeadm());
+  }
+
+  private static Path kubeadm(Setting setting) {
+    if (setting.literal().matches("(?i)true|false|yes|no|on|off")) {
+      throw setting.mistake("a folder, such as /etc/kubernetes");
+    }
+    return setting.path().normalize();
+  }
+
+  private static Optional<Settings.Clients> clients(Section top) {
+    Optional<Setting> part = top.find("clients");
+    if (part.isPresent() && top.find("member").isEmpty() && top.find("kubeadm").isEmpty()) {
+      throw part.get().mistake("member: beside it, whose recovery stops them", "none");
+    }
+    return part.map(setting -> Section.of(setting, "start", "stop"))
+        .map(
+            clients ->
+                new Settings.Clients(
+                    clients.require("start").literal(), clients.require("stop").literal()));
+  }
+
+  /// With kubeadm, a new machine gets this configuration too, and the files that it names.
+  private static FileSelection files(
+      Section top, Optional<Settings.Member> member, Optional<FileSelection> ofKubeadm) {
+    List<Path> named =
+        top.find("files").stream()
+            .flatMap(part -> part.items().stream())
+            .map(item -> item.path().normalize())
+            .toList();
+    Path file = top.whole().file().toAbsolutePath().normalize();
+    if (ofKubeadm.isEmpty()) {
+      return new FileSelection(
+          named,
+          List.of(),
+          List.of(),
+          new FileSource(
+              member.map(Settings.Member::name),
+              List.of(),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty()));
+    }
+    FileSelection own = ofKubeadm.get();
+    FileSource source = own.source();
+    return new FileSelection(
+        Stream.concat(own.needed().stream(), named.stream()).toList(),
+        Stream.concat(own.optional().stream(), namedFiles(top.whole()).stream()).toList(),
+        own.doubts(),
+        new FileSource(
+            source.member(),
+            source.peerUrls(),
+            Optional.of(file),
+            source.kubeadm(),
+            source.manifests()));
   }
 
   private static EtcdRelease release(Setting setting) {

@@ -56,7 +56,7 @@ class SettingsFileTest {
     Path file =
         Files.writeString(
             folder.resolve("f"), yaml.replace("\n", "\r\n"), Charset.forName(charset));
-    Settings settings = SettingsFile.read(file, Map.of());
+    Settings settings = SettingsFile.read(file, Map.of(), ControlPlane.Reader.NONE);
     assertThat(settings.repository()).isEqualTo("rclone:backup:prod");
     assertThat(settings.clusters())
         .containsExactly(
@@ -315,7 +315,8 @@ class SettingsFileTest {
           .content()
           .doesNotContain("AGE-SECRET", "hunter");
     }
-    Settings there = SettingsFile.read(elsewhere.resolve("fireweed.yaml"), VARIABLES);
+    Settings there =
+        SettingsFile.read(elsewhere.resolve("fireweed.yaml"), VARIABLES, ControlPlane.Reader.NONE);
     assertThat(there.repository()).isEqualTo(portable.settings().repository());
     assertThat(there.clusters().getFirst().client().login())
         .contains(new UserLogin("null", "in a file"));
@@ -328,7 +329,7 @@ class SettingsFileTest {
   }
 
   private Settings read(String yaml) throws IOException {
-    return SettingsFile.read(write("fireweed.yaml", yaml), VARIABLES);
+    return SettingsFile.read(write("fireweed.yaml", yaml), VARIABLES, ControlPlane.Reader.NONE);
   }
 
   private Path write(String name, String text) throws IOException {

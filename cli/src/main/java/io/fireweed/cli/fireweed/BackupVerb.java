@@ -21,6 +21,7 @@ import io.fireweed.cli.print.Json;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.recovery.backup.MachineBackup;
+import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -119,7 +120,7 @@ final class BackupVerb {
     PrintStream err = call.terminal().err();
     MachineBackup backup =
         new MachineBackup(
-            settings,
+            KubeadmSettings.requireManifest(settings),
             cluster,
             MachineFlag.id(call, settings),
             call.terminal().environment(),

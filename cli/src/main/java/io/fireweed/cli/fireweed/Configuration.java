@@ -8,12 +8,11 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// The flag `--config`, and the file that it names.
 final class Configuration {
@@ -35,7 +34,7 @@ final class Configuration {
 
   /// {@return what the file says; a mistake in it counts as wrong usage}
   static Settings read(Invocation call) throws IOException {
-    Settings settings = read(call, SettingsFile::read);
+    Settings settings = read(call, KubeadmSettings::read);
     return !call.isGiven(SECOND) || !call.isOn(SECOND)
         ? settings
         : settings
@@ -49,6 +48,11 @@ final class Configuration {
                             + " expected two places under repositories: in "
                             + call.text(FLAG)
                             + ", found one"));
+  }
+
+  /// {@return the same for a command that needs this machine's member, if manifests tell of that}
+  static Settings readWithManifest(Invocation call) throws IOException {
+    return KubeadmSettings.requireManifest(read(call));
   }
 
   static Flag secondFlag() {
@@ -68,15 +72,8 @@ final class Configuration {
     }
   }
 
-  /// {@return whether the file says anything: that of the package has only comments}
   static boolean isFilledIn(Invocation call) throws IOException {
-    Path file = call.pathFlag(FLAG);
-    if (!Files.isReadable(file)) {
-      return false;
-    }
-    try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
-      return lines.anyMatch(line -> !line.isBlank() && !line.strip().startsWith("#"));
-    }
+    return SettingsFile.isFilledIn(call.pathFlag(FLAG));
   }
 
   static CommandFailure usage(RefusedException mistake) {

@@ -68,6 +68,7 @@ public final class Fireweed {
                     InspectVerb.command(),
                     RestoreVerb.command(),
                     ExtractVerb.command(),
+                    FilesVerbs.command(),
                     RecoverVerb.command(),
                     NodeVerbs.command(),
                     SalvageVerb.command(),

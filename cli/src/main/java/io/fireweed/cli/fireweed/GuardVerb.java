@@ -5,10 +5,12 @@ import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Failures;
+import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.node.Guard;
 import io.fireweed.recovery.node.Machine;
+import io.fireweed.recovery.node.PodGuard;
 import io.fireweed.recovery.plan.Plan;
 import java.io.IOException;
 import java.time.Instant;
@@ -18,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// `fireweed node guard`, which `fireweed-guard.service` runs before etcd.
+/// `fireweed node guard`, which a systemd unit runs before etcd, or before the kubelet.
 final class GuardVerb {
 
   private static final String DETAILS =
@@ -27,7 +29,11 @@ final class GuardVerb {
       being stopped, or its directory is a copy of another member's. In every other case it ends with
       0: without a configuration, without member: in it, and if the store does not answer within 5 s, unless this machine remembers a
       recovery that forbids the start.
+      With kubeadm: a blank directory is refused too, unless the store has no backups of the cluster.
+      --hold then acts on the answer: it moves the manifests out of the kubelet's folder, or back, and
+      adds --initial-cluster-state=existing to etcd's, which restarts that pod once.
       """;
+  private static final String HOLD = "hold";
 
   private GuardVerb() {}
 
@@ -37,7 +43,11 @@ final class GuardVerb {
         "[-c FILE]",
         "Keeps a member of a replaced cluster from starting",
         DETAILS,
-        RepositoryFlags.flags(MachineFlag.flag()),
+        RepositoryFlags.flags(
+            MachineFlag.flag(),
+            Flag.onOff(
+                HOLD,
+                "with kubeadm: keep the static pods from the kubelet if etcd must not start")),
         new Command.Body.Leaf(ArgumentCount.exactly(0), GuardVerb::run));
   }
 
@@ -47,23 +57,13 @@ final class GuardVerb {
       Settings settings = Configuration.read(call);
       if (settings.member().isPresent()) {
         Machine machine = NodeVerbs.machine(call, settings);
-        Guard guard = new Guard(machine);
-        Map<String, List<Plan>> byPlace = plans(call, settings, machine.cluster().name());
-        // Within one repository numbers give the order, whatever the clocks were.
-        List<Plan> plans =
-            byPlace.values().stream()
-                .filter(some -> !some.isEmpty())
-                .sorted(Comparator.comparing(some -> some.getLast().opening().time()))
-                .flatMap(List::stream)
-                .toList();
-        objection =
-            guard
-                .findObjection(plans, Instant.now())
-                .map(found -> aimed(found, call, settings, machine, byPlace));
-        if (objection.isEmpty()) {
-          guard.tidy(plans, Instant.now());
+        objection = findObjection(call, settings, machine);
+        PodGuard pods = new PodGuard(machine, call.terminal().err()::println);
+        if (call.isOn(HOLD) && objection.isPresent()) {
+          pods.hold();
+        } else if (call.isOn(HOLD)) {
+          pods.allow();
         }
-        guard.remember(plans, Instant.now());
       }
     } catch (IOException | RuntimeException failure) {
       RemarkPrinter.note(
@@ -73,6 +73,39 @@ final class GuardVerb {
       throw objection.get();
     }
     return ExitCode.DONE;
+  }
+
+  /// {@return why etcd must not start here}
+  static Optional<RefusedException> findObjection(
+      Invocation call, Settings settings, Machine machine) throws IOException {
+    Guard guard = new Guard(machine);
+    Map<String, List<Plan>> byPlace = plans(call, settings, machine.cluster().name());
+    // Within one repository numbers give the order, whatever the clocks were.
+    List<Plan> plans =
+        byPlace.values().stream()
+            .filter(some -> !some.isEmpty())
+            .sorted(Comparator.comparing(some -> some.getLast().opening().time()))
+            .flatMap(List::stream)
+            .toList();
+    Optional<RefusedException> objection =
+        guard
+            .findObjection(plans, Instant.now())
+            .map(found -> aimed(found, call, settings, machine, byPlace));
+    if (objection.isEmpty()) {
+      objection =
+          new PodGuard(machine, _ -> {})
+              .findObjection(() -> PlanReading.lacksBackups(settings, machine.cluster().name()));
+    }
+    try {
+      if (objection.isEmpty()) {
+        guard.tidy(plans, Instant.now());
+      }
+      guard.remember(plans, Instant.now());
+    } catch (IOException | RuntimeException failure) {
+      RemarkPrinter.note(
+          call, (objection.isEmpty() ? "etcd may start: " : "") + Failures.message(failure));
+    }
+    return objection;
   }
 
   /// {@return those of each repository; none of a store that does not tell}

@@ -48,7 +48,13 @@ final class InitVerb {
       With --encrypt the kit holds the only copy of a new secret key, and is an identity file for
       age. A repository that exists stays as it is; if it has other keys, the exit code is 4.
 
+      With --kubeadm it reads DIR (default /etc/kubernetes), writes the whole configuration, encrypts,
+      and takes the first backup. On the other machines of the control plane, add --identity with the
+      kit of the first. --guard keeps a blank disk from founding an empty cluster; it restarts etcd
+      on this machine once, so give it on one machine after the other.
+
         fireweed init s3://backups/etcd --encrypt --output recovery-kit.txt
+        fireweed init s3://backups/etcd --kubeadm --guard --output recovery-kit.txt
       """;
   private static final String OUTPUT = "output";
   private static final String RECIPIENT = "recipient";
@@ -61,7 +67,7 @@ final class InitVerb {
   static Command command() {
     return new Command(
         "init",
-        "[REPO]",
+        "[REPO] [--kubeadm [DIR]]",
         "Makes a repository for backups and prints its recovery kit",
         DETAILS,
         List.of(
@@ -71,16 +77,34 @@ final class InitVerb {
             Flag.strings(RECIPIENT, "", "encrypt to this public `key` of age; may be repeated"),
             Flag.onOff(
                 WRITE_CONFIG, "add the new keys for writing to the configuration, with --encrypt"),
+            Flag.onOff(
+                KubeadmInit.FLAG,
+                "write the configuration for this machine of a kubeadm control plane"),
+            Flag.onOff(KubeadmInit.GUARD, "with --kubeadm: enable the guard before the kubelet"),
+            Flag.string(
+                    RepositoryFlags.IDENTITY,
+                    "",
+                    "with --kubeadm: take the keys for writing from this recovery kit `file`")
+                .orShort("i"),
+            Flag.string(
+                RepositoryFlags.CLUSTER,
+                "",
+                "with --kubeadm: the `name` of the cluster (default that of kubeadm)"),
+            MachineFlag.flag(),
             Flag.string(
                     OUTPUT,
                     "",
                     "write the recovery kit to this new `file` (default standard output)")
                 .orShort("o")),
-        new Command.Body.Leaf(new ArgumentCount.Between(0, 1), InitVerb::run));
+        new Command.Body.Leaf(new ArgumentCount.Between(0, 2), InitVerb::run));
   }
 
   private static ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
+    Optional<KubeadmInit> kubeadm = KubeadmInit.find(call);
+    if (kubeadm.isPresent()) {
+      return runForKubeadm(call, format, kubeadm.get());
+    }
     Optional<Settings> settings =
         call.arguments().isEmpty() || call.isGiven(Configuration.FLAG) || call.isOn(WRITE_CONFIG)
             ? Optional.of(Configuration.read(call))
@@ -104,7 +128,14 @@ final class InitVerb {
     try (ObjectStore store = Stores.open(location, environment);
         ObjectStore other = second.isPresent() ? Stores.open(second.get(), environment) : null) {
       List<ObjectStore> stores = other == null ? List.of(store) : List.of(store, other);
-      RecoveryKit kit = kit(call, stores.stream().map(ObjectStore::location).toList(), configured);
+      RecoveryKit kit =
+          kit(
+              call,
+              stores.stream().map(ObjectStore::location).toList(),
+              configured,
+              settings.flatMap(Settings::kubeadm).isPresent()
+                  ? RecoveryKit.Setup.KUBEADM
+                  : RecoveryKit.Setup.ANY_ETCD);
       Keys keys = keys(kit);
       boolean hasNewKeys = configured.isEmpty() && kit.keys().isPresent();
       if (hasNewKeys) {
@@ -143,6 +174,38 @@ final class InitVerb {
     return ExitCode.DONE;
   }
 
+  /// The configuration is written before the repository is marked, so a second call goes on by it.
+  private static ExitCode runForKubeadm(Invocation call, WriteOut format, KubeadmInit init)
+      throws IOException {
+    if (init.configured()) {
+      return init.finish();
+    }
+    Optional<WritingKeys> given = init.findGivenKeys();
+    try (ObjectStore store =
+        Stores.open(call.arguments().getFirst(), call.terminal().environment())) {
+      RecoveryKit kit = kit(call, List.of(store.location()), given, RecoveryKit.Setup.KUBEADM);
+      Repository repository = new Repository(store, keys(kit));
+      String text = init.text(kit.keys().orElseThrow());
+      if (given.isEmpty() && store.exists(Repository.MARK)) {
+        throw new RefusedException(
+            store.location()
+                + ": expected a new place for new keys, found a repository; it stays as it is",
+            "if another machine of this cluster has made it, add --identity with its recovery kit; else name another place");
+      }
+      if (given.isEmpty()) {
+        requireUnused(store);
+      }
+      Place place = new Place(repository, !repository.isInitialized());
+      RepositoryFlags.probe(call, store);
+      if (given.isEmpty()) {
+        handOver(call, format, kit, List.of(place));
+      }
+      init.write(text);
+      initialize(call, place, kit);
+    }
+    return init.finish();
+  }
+
   private static void initialize(Invocation call, Place place, RecoveryKit kit) throws IOException {
     place.repository().initialize(Instant.now());
     call.terminal()
@@ -167,7 +230,10 @@ final class InitVerb {
   }
 
   private static RecoveryKit kit(
-      Invocation call, List<String> locations, Optional<WritingKeys> configured) {
+      Invocation call,
+      List<String> locations,
+      Optional<WritingKeys> configured,
+      RecoveryKit.Setup setup) {
     if (call.isGiven(RECIPIENT)) {
       if (configured.isPresent() || call.list(RECIPIENT).isEmpty()) {
         throw new CommandFailure(
@@ -178,16 +244,18 @@ final class InitVerb {
       return new RecoveryKit(
           locations,
           Optional.of(new WritingKeys(call.list(RECIPIENT), Keys.newLinkKey())),
-          Optional.empty());
+          Optional.empty(),
+          setup);
     }
-    if (configured.isPresent() || !call.isOn("encrypt")) {
-      return new RecoveryKit(locations, configured, Optional.empty());
+    if (configured.isPresent() || !(call.isOn("encrypt") || call.isOn(KubeadmInit.FLAG))) {
+      return new RecoveryKit(locations, configured, Optional.empty(), setup);
     }
     Keys.Pair pair = Keys.newPair();
     return new RecoveryKit(
         locations,
         Optional.of(new WritingKeys(List.of(pair.recipient()), Keys.newLinkKey())),
-        Optional.of(pair.identity()));
+        Optional.of(pair.identity()),
+        setup);
   }
 
   private static KeysAddition addition(

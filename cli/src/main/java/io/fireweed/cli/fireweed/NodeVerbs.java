@@ -16,6 +16,8 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.recovery.backup.ThisMachine;
+import io.fireweed.recovery.kubeadm.KubeadmSettings;
+import io.fireweed.recovery.node.Aftermath;
 import io.fireweed.recovery.node.Agreement;
 import io.fireweed.recovery.node.Backups;
 import io.fireweed.recovery.node.Machine;
@@ -44,6 +46,9 @@ final class NodeVerbs {
       The part member: of the configuration says which member this is, where its directories are, and
       how it is stopped and started. The old directory is kept under another name. After an
       interruption, run the same command again.
+      With clients: or kubeadm:, the clients are stopped first, and started when all members are in
+      and equal. A kubeadm machine that has lost everything needs only --identity with the recovery
+      kit: it gets its certificates, manifests and configuration from the repository.
 
       Exit codes: 0 the member is in and has caught up; 3 it is, but writes are known to be missing,
       or members differ; 4 a quorum may live, room is lacking, or the plan is finished, expired or
@@ -117,6 +122,8 @@ final class NodeVerbs {
                 RepositoryFlags.flags(),
                 new Command.Body.Leaf(
                     ArgumentCount.exactly(0), call -> RecoverVerb.status(call, ""))),
+            SwitchVerbs.stopCommand(),
+            SwitchVerbs.startCommand(),
             GuardVerb.command()));
   }
 
@@ -161,7 +168,7 @@ final class NodeVerbs {
     return call.isOn(OTHER_HISTORY) ? Orders.Kin.ANY : Orders.Kin.OF_THE_BACKUPS;
   }
 
-  private static Flag timeoutFlag() {
+  static Flag timeoutFlag() {
     return Flag.span(TIMEOUT, "24h", "how long to wait for other machines");
   }
 
@@ -174,9 +181,19 @@ final class NodeVerbs {
     return new Machine(
         MachineFlag.id(call, settings),
         clusters.getFirst(),
-        settings.member().orElseThrow(() -> incomplete(call)),
+        KubeadmSettings.requireManifest(settings).member().orElseThrow(() -> incomplete(call)),
         ThisMachine.workDir(settings),
         call.terminal().environment());
+  }
+
+  /// {@return this machine, if its member can be stopped and started}
+  static Machine controlledMachine(Invocation call) throws IOException {
+    Machine machine = machine(call, Configuration.read(call));
+    Settings.Member member = machine.member();
+    if (member.kubeadm().isEmpty() && (member.start().isEmpty() || member.stop().isEmpty())) {
+      throw incomplete(call);
+    }
+    return machine;
   }
 
   private static CommandFailure incomplete(Invocation call) {
@@ -186,18 +203,16 @@ final class NodeVerbs {
             + ": expected member: with name, data-dir, start and stop, found less");
   }
 
-  private static Patience patience(Invocation call) {
+  static Patience patience(Invocation call) {
     return new Patience(call.duration(TIMEOUT), call.terminal().err()::println);
   }
 
   private static ExitCode run(Invocation call, Orders.Role role) throws IOException {
     WriteOut format = WriteOut.of(call);
     Patience patience = patience(call);
-    Machine machine = machine(call, Configuration.read(call));
-    if (machine.member().start().isEmpty() || machine.member().stop().isEmpty()) {
-      throw incomplete(call);
-    }
     Optional<String> copy = RecoverVerb.given(call, "from");
+    Furnishing.ifBare(call, copy);
+    Machine machine = controlledMachine(call);
     if (role != Orders.Role.JOIN) {
       PlanReading.requireNoneInOther(call, Configuration.read(call), machine.cluster().name());
     }
@@ -246,15 +261,16 @@ final class NodeVerbs {
         out.println(
             outcome
                 .agreement()
-                .map(
-                    agreement ->
-                        "in        "
-                            + line(agreement)
-                            + "\nnext      before clients come in: fireweed node wait --all")
+                .map(agreement -> "in        " + line(agreement))
                 .orElse(
                     "stopped   "
                         + machine.member().name()
                         + " is not a member of the new cluster; keep its etcd from starting"));
+        if (outcome.clients().isPresent()) {
+          print(outcome.clients().get(), out);
+        } else if (outcome.agreement().isPresent()) {
+          out.println("next      before clients come in: fireweed node wait --all");
+        }
       }
       case JSON -> {
         Json json =
@@ -266,6 +282,19 @@ final class NodeVerbs {
                 .value(outcome.plan().orElse(""));
         outcome.verdict().ifPresent(verdict -> PlanPrinter.describe(json, verdict));
         outcome.agreement().ifPresent(agreement -> describe(json, agreement));
+        outcome
+            .clients()
+            .ifPresent(
+                after ->
+                    json.name("clients")
+                        .beginObject()
+                        .name("lost")
+                        .values(after.lost())
+                        .name("warnings")
+                        .values(after.warnings())
+                        .name("next")
+                        .values(after.next())
+                        .end());
         out.println(
             json.name("missing")
                 .values(outcome.missing())
@@ -276,18 +305,36 @@ final class NodeVerbs {
     }
   }
 
+  private static void print(Aftermath after, PrintStream out) {
+    out.println("clients   started");
+    after.lost().forEach(text -> out.println("lost      " + PointsPrinter.shown(text)));
+    after.warnings().forEach(text -> out.println("warning   " + PointsPrinter.shown(text)));
+    after.next().forEach(text -> out.println("next      " + text));
+  }
+
+  /// {@return nothing if the store does not answer}
+  static Optional<Plans> findPlans(Invocation call, OpenRepository access, Machine machine) {
+    try {
+      return Optional.of(new Plans(access.repository(), machine.cluster().name()));
+    } catch (Fault | IOException unreachable) {
+      RemarkPrinter.note(
+          call, "going by the members and this directory alone: " + Failures.message(unreachable));
+      return Optional.empty();
+    }
+  }
+
+  static void print(Agreement agreement, WriteOut format, PrintStream out) {
+    out.println(
+        format == WriteOut.JSON
+            ? describe(new Json().beginObject(), agreement).end().toString()
+            : "in        " + line(agreement));
+  }
+
   private static ExitCode await(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     Machine machine = machine(call, Configuration.read(call));
     try (OpenRepository access = RepositoryFlags.open(call)) {
-      Optional<Plans> plans = Optional.empty();
-      try {
-        plans = Optional.of(new Plans(access.repository(), machine.cluster().name()));
-      } catch (Fault | IOException unreachable) {
-        RemarkPrinter.note(
-            call,
-            "going by the members and this directory alone: " + Failures.message(unreachable));
-      }
+      Optional<Plans> plans = findPlans(call, access, machine);
       Agreement agreement =
           new MemberWait(
                   machine,
@@ -297,12 +344,7 @@ final class NodeVerbs {
                       RecoverVerb.given(call, "history")),
                   patience(call))
               .await(plans, InstantSource.system());
-      call.terminal()
-          .out()
-          .println(
-              format == WriteOut.JSON
-                  ? describe(new Json().beginObject(), agreement).end().toString()
-                  : "in        " + line(agreement));
+      print(agreement, format, call.terminal().out());
     }
     return ExitCode.DONE;
   }

@@ -39,6 +39,32 @@ final class PlanReading {
     Thread.ofPlatform().daemon().start(reading);
   }
 
+  /// {@return whether every repository tells in time that it has nothing of a cluster}
+  static boolean lacksBackups(Settings settings, String cluster) {
+    FutureTask<Boolean> listing =
+        new FutureTask<>(
+            () -> {
+              for (String location : settings.repositories()) {
+                try (ObjectStore store = Stores.open(location, settings.environment())) {
+                  // A disk that is not mounted is empty too.
+                  if (!store.exists(Repository.MARK) || !store.list(cluster + "/").isEmpty()) {
+                    return false;
+                  }
+                }
+              }
+              return true;
+            });
+    Thread.ofPlatform().daemon().start(listing);
+    try {
+      return listing.get(STORE_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException | ExecutionException silent) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
   /// {@return none if the store does not tell in time}
   ///
   /// @param silence hears why not

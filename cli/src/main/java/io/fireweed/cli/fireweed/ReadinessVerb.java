@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
@@ -31,13 +32,14 @@ final class ReadinessVerb {
 
   static ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    Machine machine = NodeVerbs.machine(call, Configuration.read(call));
+    Settings settings = Configuration.read(call);
+    Machine machine = NodeVerbs.machine(call, settings);
     List<Readiness.Item> items;
     try (OpenRepository access = RepositoryFlags.open(call);
         Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       items =
-          new Readiness(machine, access.repository(), Instant.now())
+          new Readiness(machine, access.repository(), settings.files(), Instant.now())
               .examine(
                   () -> RepositoryFlags.probe(call, access.repository().store()),
                   RecoverVerb.given(call, "history"),

@@ -51,7 +51,7 @@ final class RunVerb {
   }
 
   private static ExitCode run(Invocation call) throws IOException {
-    Settings settings = Configuration.read(call);
+    Settings settings = Configuration.readWithManifest(call);
     PrintStream err = call.terminal().err();
     Agent.Host host =
         new Agent.Host(

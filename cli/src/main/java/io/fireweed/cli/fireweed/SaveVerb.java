@@ -4,6 +4,7 @@ import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.GuardedSnapshot;
 import io.fireweed.archive.capture.Problem;
+import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.settings.AgentSettings;
 import io.fireweed.archive.settings.Settings;
@@ -168,6 +169,8 @@ final class SaveVerb {
           Settings.Schedule.USUAL,
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
+          FileSelection.NONE,
           AgentSettings.USUAL);
     } catch (RefusedException mistake) {
       throw Configuration.usage(mistake);

@@ -1,13 +1,19 @@
 package io.fireweed.cli.kit;
 
 import io.fireweed.archive.settings.WritingKeys;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.HumanText;
+import io.fireweed.format.text.PastedText;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// What a restore needs besides the repository, as an age identity file with comments.
@@ -16,7 +22,15 @@ import java.util.stream.Collectors;
 /// @param keys absent without encryption
 /// @param identity absent if the operator has their own
 public record RecoveryKit(
-    List<String> locations, Optional<WritingKeys> keys, Optional<String> identity) {
+    List<String> locations, Optional<WritingKeys> keys, Optional<String> identity, Setup setup) {
+  /// What the backups are of.
+  public enum Setup {
+    ANY_ETCD,
+    KUBEADM
+  }
+
+  private static final int MAX_BYTES = 1 << 20;
+
   private static final String BACKING_UP =
       """
       Then back up the new cluster, on each machine:
@@ -40,11 +54,61 @@ public record RecoveryKit(
         || found.equals(Bytes.ofUtf8(text.replace(comments(BACKING_UP), "")));
   }
 
+  /// {@return the repositories that the kit in a file names; none if it is a bare identity}
+  public static List<String> locationsIn(Path file) throws IOException {
+    return Pattern.compile(
+            "(?mi)^\\W*(?:Second repository, if that is lost|Repository): *(\\S.*?)\\s*$")
+        .matcher(textOf(file))
+        .results()
+        .map(found -> found.group(1))
+        .toList();
+  }
+
+  /// {@return the keys for writing that the kit in a file holds}
+  public static WritingKeys keysIn(Path file) throws IOException {
+    String text = textOf(file);
+    List<String> recipients =
+        Pattern.compile("(?i)\\bage1[a-z0-9]+")
+            .matcher(text)
+            .results()
+            .map(MatchResult::group)
+            .distinct()
+            .toList();
+    return Pattern.compile("(?i)FIREWEED-LINK-KEY-\\w+")
+        .matcher(text)
+        .results()
+        .filter(_ -> !recipients.isEmpty())
+        .map(link -> new WritingKeys(recipients, link.group()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new RefusedException(
+                    file
+                        + ": expected the recipients and the link key of a recovery kit, found none",
+                    "name the file that the first fireweed init wrote"));
+  }
+
+  private static String textOf(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return PastedText.plain(HumanText.decode(in.readNBytes(MAX_BYTES), file.toString()));
+    }
+  }
+
   /// @param fileName what its commands call the kit
   public String text(String fileName) {
     String location = locations.getFirst();
     String file = ShellWord.of(fileName);
     String reading = keys.isPresent() ? " --identity " + file : "";
+    String second =
+        locations.stream()
+            .skip(1)
+            .map(other -> "\nSecond repository, if that is lost: " + other)
+            .collect(Collectors.joining());
+    String access =
+        locations.stream()
+            .map(RecoveryKit::access)
+            .distinct()
+            .collect(Collectors.joining("\n  - "));
     String text =
         """
         Fireweed recovery kit. Keep it away from the cluster and from the repository.
@@ -65,19 +129,13 @@ public record RecoveryKit(
         """
             .formatted(
                 location,
-                locations.stream()
-                    .skip(1)
-                    .map(second -> "\nSecond repository, if that is lost: " + second)
-                    .collect(Collectors.joining()),
+                second,
                 ShellWord.of(location),
                 ShellWord.of(location + "@latest"),
                 reading,
                 BACKING_UP,
-                locations.stream()
-                    .map(RecoveryKit::access)
-                    .distinct()
-                    .collect(Collectors.joining("\n  - ")));
-    return comments(text)
+                access);
+    return comments(setup == Setup.KUBEADM ? forKubeadm(location, second, file, access) : text)
         + keys.map(writing -> encryption(writing, file))
             .orElseGet(
                 () ->
@@ -128,5 +186,24 @@ public record RecoveryKit(
   @Override
   public String toString() {
     return "recovery kit of " + locations.getFirst();
+  }
+
+  private static String forKubeadm(String location, String second, String file, String access) {
+    return """
+      Fireweed recovery kit. Keep it away from the cluster and from the repository.
+
+      Repository: %s%s
+
+      If the control plane is lost, run this as root on each of its machines, old or new.
+      A new one needs the old address and host name, a kubelet with its runtime, and Fireweed:
+        fireweed node recover --identity %s
+
+      The backups hold the certificates, keys and manifests of each machine. Keep with this kit:
+        - %s
+        - the package or tarball of Fireweed
+        - the key of a KMS, if the API server uses one
+
+      """
+        .formatted(location, second, file, access);
   }
 }

@@ -7,6 +7,7 @@ import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.capture.Inspection;
+import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
@@ -17,6 +18,7 @@ import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.host.Progress;
 import java.io.ByteArrayInputStream;
@@ -52,6 +54,7 @@ final class BackedUp {
   Keys keys = Keys.NONE;
   String cluster = "prod";
   Optional<Keep> keep = Optional.empty();
+  FileSelection files = FileSelection.NONE;
 
   /// That of the last run; the next is 30 seconds later.
   volatile Instant now = Instant.now().minus(Duration.ofHours(1)).truncatedTo(ChronoUnit.SECONDS);
@@ -94,6 +97,7 @@ final class BackedUp {
                   NEVER,
                   due == Due.WITNESS ? Duration.ofSeconds(1) : NEVER),
               keep,
+              files,
               due == Due.BASE ? BackupJob.Scope.WITH_BASE : BackupJob.Scope.WHAT_IS_DUE,
               Inspection.NONE,
               Elsewhere.NOTHING);
@@ -111,9 +115,14 @@ final class BackedUp {
     return FireweedRun.of(words(verb, point, more).toArray());
   }
 
+  FireweedRun runBy(EarlierRelease release, String verb, String point, Object... more) {
+    ProgramRun run = release.run(words(verb, point, more));
+    return new FireweedRun(run.exitCode(), run.out(), run.err());
+  }
+
   List<Object> words(String verb, String point, Object... more) {
-    List<Object> words =
-        new ArrayList<>(List.of(verb, root + (point.isEmpty() ? "" : "@" + point)));
+    List<Object> words = new ArrayList<>(List.of(verb.split(" ")));
+    words.add(root + (point.isEmpty() ? "" : "@" + point));
     words.addAll(List.of(more));
     if (Files.exists(kit)) {
       words.add("--identity=" + kit);

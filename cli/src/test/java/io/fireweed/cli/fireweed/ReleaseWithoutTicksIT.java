@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.cli.fireweed.BackedUp.Due;
+import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,13 +24,12 @@ class ReleaseWithoutTicksIT extends TickScene {
   }
 
   private FireweedRun ls(String point) {
-    return earlier.run(repo, "ls", point, "--values", "-w", "json").requireExit(0);
+    return repo.runBy(earlier, "ls", point, "--values", "-w", "json").requireExit(0);
   }
 
   private void restoreInto(String name) {
-    earlier
-        .run(
-            repo,
+    repo.runBy(
+            earlier,
             "restore",
             "latest",
             "--members=" + plan.initialCluster(),
@@ -43,8 +43,8 @@ class ReleaseWithoutTicksIT extends TickScene {
   void itReadsTheRecordedRepository(String kind) throws IOException {
     RecordedFiles.unpack(TicksGoldenTest.RECORDED, folder);
     repo = new BackedUp(folder.resolve(kind));
-    earlier.run(repo, "verify", "").requireExit(0);
-    earlier.run(repo, "points", "").requireExit(0);
+    repo.runBy(earlier, "verify", "").requireExit(0);
+    repo.runBy(earlier, "points", "").requireExit(0);
     assertThat(ls("latest").out()).isEqualTo(repo.ls("rev:6").requireExit(0).out());
     restoreInto("new");
     repo.verify().requireExit(0);
@@ -68,7 +68,7 @@ class ReleaseWithoutTicksIT extends TickScene {
     byte[] before = Files.readAllBytes(head);
     a.write(2).step().write(1).close();
     Files.write(head, before);
-    earlier.run(repo, "verify", "").requireExit(0);
+    repo.runBy(earlier, "verify", "").requireExit(0);
     requireSound(etcd);
     restoreInto("new");
     assertThat(only("new").at(1011)).isEqualTo(etcd.at(11));
@@ -84,11 +84,11 @@ class ReleaseWithoutTicksIT extends TickScene {
       repo.save(etcd.compact(etcd.revision()), "a", Due.BASE);
     }
     agent(etcd, "a").write(1).close();
-    earlier.run(repo, "expire", "", "--keep-last=1", "--now", "--confirm").requireExit(0);
+    repo.runBy(earlier, "expire", "", "--keep-last=1", "--now", "--confirm").requireExit(0);
     assertThat(repo.files("base-")).hasSize(2);
     etcd.requireShown(ls("rev:5"), 5);
     etcd.requireShown(repo.ls("pin:kept").requireExit(0), 5);
-    earlier.run(repo, "verify", "").requireExit(0);
+    repo.runBy(earlier, "verify", "").requireExit(0);
     requireSound(etcd);
   }
 }

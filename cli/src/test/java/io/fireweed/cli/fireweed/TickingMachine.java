@@ -5,6 +5,7 @@ import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.capture.Inspection;
 import io.fireweed.archive.capture.LastingCapture;
 import io.fireweed.archive.capture.SharedWatch;
+import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.AgentSettings;
 import io.fireweed.archive.settings.Settings;
@@ -44,6 +45,7 @@ final class TickingMachine implements AutoCloseable {
                 Path.of(repo.root + ".work", machine),
                 new Settings.Schedule(Duration.ofSeconds(30), NEVER, NEVER),
                 Optional.empty(),
+                FileSelection.NONE,
                 BackupJob.Scope.WHAT_IS_DUE,
                 Inspection.NONE,
                 Elsewhere.NOTHING),

@@ -176,7 +176,12 @@ class ModulesTest {
         new Fence("org.bouncycastle..", Set.of("server.auth..", "server.tls..", "fixtures..")),
         new Fence(
             "org.snakeyaml..",
-            Set.of("archive.settings..", "recovery.restore..", "server.config..")),
+            Set.of(
+                "archive.settings..",
+                "kubernetes.kubeadm..",
+                "it.kubeadm..",
+                "recovery.restore..",
+                "server.config..")),
         new Fence(
             "org.slf4j..",
             Set.of("net.port..", "net.tls..", "server..", "cli.etcd..", "embedded..")),

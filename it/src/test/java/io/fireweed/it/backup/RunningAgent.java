@@ -6,7 +6,6 @@ import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.Trouble;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.fireweed.Fireweed;
@@ -15,6 +14,7 @@ import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.host.Waiting;
 import io.fireweed.recovery.backup.MachineBackup;
+import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +46,7 @@ public final class RunningAgent implements AutoCloseable {
     this.configuration = configuration;
     this.environment = new HashMap<>(more);
     environment.putIfAbsent("PATH", System.getenv("PATH"));
-    Settings settings = SettingsFile.read(configuration, environment);
+    Settings settings = KubeadmSettings.read(configuration, environment);
     this.agent =
         new Agent(
             configuration,
@@ -109,7 +109,7 @@ public final class RunningAgent implements AutoCloseable {
   /// {@return what the agent of a configuration says of each cluster and repository, if one runs}
   public static List<Coverage> coverages(Path configuration, Map<String, String> environment)
       throws IOException {
-    Settings settings = SettingsFile.read(configuration, environment);
+    Settings settings = KubeadmSettings.read(configuration, environment);
     List<Coverage> all = new ArrayList<>();
     for (Settings.Cluster cluster : settings.clusters()) {
       for (String location : settings.repositories()) {

@@ -9,6 +9,7 @@ import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.capture.Inspection;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
@@ -91,6 +92,7 @@ final class Saver {
         workDir,
         schedule,
         Optional.empty(),
+        FileSelection.NONE,
         BackupJob.Scope.WHAT_IS_DUE,
         Inspection.NONE,
         Elsewhere.NOTHING);

@@ -30,6 +30,7 @@ class CoverageTest {
     "docs/etcdutl.md, ToolPagesIT",
     "docs/extract.md, ExtractPageIT",
     "docs/fireweed.md, ToolPagesIT",
+    "docs/kubernetes.md, ../kubeadm/KubeadmIT ../kubeadm/DaemonSetIT",
     "docs/proxy.md, ProxyPageIT",
     "docs/recover.md, RecoverPageIT",
     "docs/salvage.md, ToolPagesIT",

@@ -19,17 +19,17 @@ import java.util.stream.Stream;
 /// | `# on m1, m2` as first line | the block runs on each of these machines in turn |
 /// | `# of m4` | the word `ID` in this command is that member's id |
 /// | `# exit 3` | the exit code that is expected, in place of 0 |
-record Page(String name, String text) {
+public record Page(String name, String text) {
   private static final Pattern PART = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```|^#+ ([^\n]+)");
   private static final Pattern MACHINE = Pattern.compile("\\bm(\\d)\\b");
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
   /// @param machine its number; 1 where the page names none
-  record Step(String heading, int machine, String command) {}
+  public record Step(String heading, int machine, String command) {}
 
   private record Block(String heading, String text) {}
 
-  static Page of(String name) {
+  public static Page of(String name) {
     try {
       return new Page(name, Files.readString(Checkout.root().resolve(name)));
     } catch (IOException e) {
@@ -38,7 +38,7 @@ record Page(String name, String text) {
   }
 
   /// {@return the commands, without `./dev` and `sudo`: they change this checkout or machine}
-  List<Step> steps() {
+  public List<Step> steps() {
     List<Step> steps = new ArrayList<>();
     for (Block block : blocks("sh")) {
       List<String> lines = block.text().replace("\\\n", " ").lines().toList();

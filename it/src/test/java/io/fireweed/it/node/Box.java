@@ -3,7 +3,6 @@ package io.fireweed.it.node;
 import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
@@ -17,6 +16,7 @@ import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.durability.LoopDisk;
 import io.fireweed.it.failure.Host;
 import io.fireweed.it.served.Ask;
+import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -57,6 +57,9 @@ final class Box {
 
   /// More of the part `member:`, each setting with a comma before it.
   String memberSettings = "";
+
+  /// More settings of this machine alone, each a line.
+  String settings = "";
 
   /// The words before etcd's.
   String launcher = "";
@@ -166,7 +169,7 @@ final class Box {
                 home,
                 wal.map(path -> ", wal-dir: '" + path + "'").orElse(""),
                 memberSettings,
-                site.settings));
+                site.settings + "\n" + settings));
   }
 
   private Path file(String fileName, String text) {
@@ -186,7 +189,7 @@ final class Box {
   }
 
   Settings settings() throws IOException {
-    return SettingsFile.read(configure(), environment());
+    return KubeadmSettings.read(configure(), environment());
   }
 
   private Map<String, String> environment() {

@@ -80,6 +80,8 @@ class PlanFilesGoldenTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty()),
                 folder,
                 Map.of()));

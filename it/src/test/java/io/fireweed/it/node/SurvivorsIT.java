@@ -9,6 +9,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
@@ -220,5 +221,21 @@ class SurvivorsIT extends Scenarios {
     site.recover();
     site.requireRecovered();
     site.requireBackupsGoOn();
+  }
+
+  @Test
+  @Slow
+  void aDiskOnWhichEtcdFoundNoClusterToJoinIsAsBlankAsBefore() throws IOException {
+    loseAllButTheFirst();
+    m1.kill();
+    site.etcdFlags = "--initial-cluster-state existing";
+    m2.start();
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () -> m2.findPid().isEmpty() && m2.log().contains("cannot fetch cluster info"));
+
+    assertThat(site.recover()).doesNotContain("missing");
+    site.requireRecovered();
   }
 }

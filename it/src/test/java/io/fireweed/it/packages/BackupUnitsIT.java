@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fireweed.archive.settings.PortableSettings;
 import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.cli.kit.InstallKit;
 import io.fireweed.cli.kit.Installation;
 import io.fireweed.fixtures.EtcdPrograms;
@@ -15,6 +14,7 @@ import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
 import io.fireweed.it.cluster.Kind;
+import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ class BackupUnitsIT {
   void theShippedConfigurationWorksOnceItsMarksAreRemoved() throws IOException {
     run(
         "touch rclone.conf; sed -E 's/^#([a-z]|  [^ ])/\\1/' \"$SOURCE/packaging/systemd/fireweed.yaml\" >f");
-    assertThat(SettingsFile.read(folder.resolve("f"), Map.of()).schedule())
+    assertThat(KubeadmSettings.read(folder.resolve("f"), Map.of()).schedule())
         .isEqualTo(Settings.Schedule.USUAL);
   }
 
@@ -124,7 +124,7 @@ class BackupUnitsIT {
     run("rm machine/etc/systemd/system/*.wants/*; " + INSTALL + " --replace-config");
     assertThat(run("find machine/etc -type l")).as("a disabled guard").isEmpty();
     Settings settings =
-        SettingsFile.read(folder.resolve("machine/etc/fireweed/fireweed.yaml"), Map.of());
+        KubeadmSettings.read(folder.resolve("machine/etc/fireweed/fireweed.yaml"), Map.of());
     assertThat(settings.member().orElseThrow().name()).isEqualTo("m2");
     assertThat(settings.clusters().getFirst().name()).isEqualTo("c");
 

@@ -8,7 +8,8 @@ import java.util.Optional;
 /// Source: kube-apiserver 1.34.
 public record Encryption(String provider, String keyName) {
   public static final Bytes MAGIC = Bytes.ofUtf8("k8s:enc:");
-  private static final int MAX_HEAD_BYTES = 512;
+  /// How much of a value tells its key.
+  public static final int MAX_HEAD_BYTES = 512;
 
   public static Optional<Encryption> find(Bytes value) {
     if (!value.startsWith(MAGIC)) {

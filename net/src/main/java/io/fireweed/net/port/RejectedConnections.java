@@ -15,7 +15,9 @@ record RejectedConnections(String endpoint) {
 
   /// @param host that the client called, empty if it did not say
   void log(Channel channel, String host, Throwable cause) {
-    LOG.atWarn()
+    // An API server opens dozens of connections at its start, and drops those that it does not
+    // need.
+    (cause instanceof ClosedChannelException ? LOG.atDebug() : LOG.atWarn())
         .addKeyValue("remote-addr", addressOf(channel))
         .addKeyValue("server-name", host)
         .addKeyValue("error", words(cause))

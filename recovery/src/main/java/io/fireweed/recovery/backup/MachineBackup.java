@@ -51,6 +51,7 @@ public record MachineBackup(
         ThisMachine.workDir(settings),
         settings.schedule(),
         settings.keep().filter(_ -> isConfigured),
+        settings.files(),
         scope,
         // Only the place of the plans must be the same on every machine.
         settings.second().equals(Optional.of(location))

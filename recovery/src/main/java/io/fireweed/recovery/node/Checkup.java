@@ -91,7 +91,8 @@ public final class Checkup implements Inspection {
         .toList();
   }
 
-  /// {@return the configured ones} One that is silent keeps its member while that is silent too.
+  /// {@return the configured or learned ones} One that is silent keeps its member while that is
+  /// silent too.
   List<KnownEndpoint> endpoints(List<KnownEndpoint> before, Sighting seen) {
     List<Peer> members = seen.members().stream().map(RollCall::peerOf).toList();
     List<String> silent =
@@ -101,7 +102,9 @@ public final class Checkup implements Inspection {
                     one -> seen.answers().stream().noneMatch(answer -> answer.member() == one.id()))
                 .toList());
     List<KnownEndpoint> known = new ArrayList<>();
-    for (Endpoint endpoint : cluster.client().endpoints()) {
+    List<String> advertised =
+        members.stream().flatMap(member -> member.clientUrls().stream()).toList();
+    for (Endpoint endpoint : cluster.clientKnowing(advertised).endpoints()) {
       Optional<String> member =
           members.stream()
               .filter(

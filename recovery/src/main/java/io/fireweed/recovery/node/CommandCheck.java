@@ -1,5 +1,8 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.kubernetes.kubeadm.Component;
+import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -14,7 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Reads `member.start` and `member.stop` without running them, and the flags that the first gives.
+/// Reads what starts and stops the member and its clients without running it, and the flags that
+/// the member has got.
 ///
 /// @param process of this machine's member, if it can be seen
 record CommandCheck(Machine machine, Optional<RunningMember> process) {
@@ -30,13 +34,19 @@ record CommandCheck(Machine machine, Optional<RunningMember> process) {
 
   List<Flaw> flaws() throws IOException {
     List<Flaw> flaws = new ArrayList<>();
-    find("member.start", machine.member().start(), STOPPING).ifPresent(flaws::add);
-    find("member.stop", machine.member().stop(), STARTING).ifPresent(flaws::add);
-    if (flaws.isEmpty() && machine.member().start().equals(machine.member().stop())) {
-      flaws.add(
-          new Flaw(
-              "member.start and member.stop expected two commands, found the same",
-              "correct one of them"));
+    Optional<KubeadmFolder> kubeadm = machine.findKubeadm();
+    flaws.addAll(
+        kubeadm.isPresent()
+            ? inPods(kubeadm.get())
+            : inPair("member", machine.member().start(), machine.member().stop()));
+    Optional<Settings.Clients> clients = machine.member().clients();
+    if (clients.isPresent()) {
+      flaws.addAll(
+          new CommandCheck(machine, Optional.empty())
+              .inPair(
+                  "clients",
+                  clients.map(Settings.Clients::start),
+                  clients.map(Settings.Clients::stop)));
     }
     if (process
         .flatMap(one -> one.findFlag("force-new-cluster"))
@@ -46,6 +56,37 @@ record CommandCheck(Machine machine, Optional<RunningMember> process) {
           new Flaw(
               "member.start expected to start a member of its cluster, found that etcd runs with --force-new-cluster, and would leave the cluster at each start",
               "take the flag out of etcd's settings, and restart it"));
+    }
+    return flaws;
+  }
+
+  private List<Flaw> inPair(String part, Optional<String> start, Optional<String> stop)
+      throws IOException {
+    List<Flaw> flaws = new ArrayList<>();
+    find(part + ".start", start, STOPPING).ifPresent(flaws::add);
+    find(part + ".stop", stop, STARTING).ifPresent(flaws::add);
+    if (flaws.isEmpty() && start.equals(stop)) {
+      flaws.add(
+          new Flaw(
+              part + ".start and " + part + ".stop expected two commands, found the same",
+              "correct one of them"));
+    }
+    return flaws;
+  }
+
+  private static List<Flaw> inPods(KubeadmFolder folder) throws IOException {
+    List<Flaw> flaws = new ArrayList<>();
+    for (Component component : Component.values()) {
+      for (Path copy : folder.copiesOf(component, folder.manifests())) {
+        flaws.add(
+            new Flaw(
+                "expected one manifest of "
+                    + component.podName()
+                    + ", found also "
+                    + copy
+                    + ", which the kubelet may run instead",
+                "move it out of that folder"));
+      }
     }
     return flaws;
   }

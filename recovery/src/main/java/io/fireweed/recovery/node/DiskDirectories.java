@@ -14,6 +14,7 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.hash.HashKv;
@@ -155,13 +156,31 @@ final class DiskDirectories implements Directories {
 
   @Override
   public Optional<MemberDir> findRemains() throws IOException {
-    if (!disk.exists(place.db()) && segments(disk, place).isEmpty()) {
+    if (segments(disk, place).isEmpty() && (!disk.exists(place.db()) || isDbUnused())) {
       return Optional.empty();
     }
     // A log on another disk may be all that is left.
     make(place.dataDir());
     make(place.memberDir());
     return Optional.of(place);
+  }
+
+  /// An etcd that finds no cluster to join leaves a db in which nothing was ever written.
+  private boolean isDbUnused() throws IOException {
+    if (disk.list(place.snapDir()).size() > 1) {
+      return false;
+    }
+    try (DbFile file = DbFile.open(disk, place.db());
+        ReadTx tx = file.read()) {
+      for (EtcdBucket bucket : List.of(EtcdBucket.KEY, EtcdBucket.MEMBERS)) {
+        if (tx.findBucket(bucket.bytes()).filter(rows -> rows.cursor().first()).isPresent()) {
+          return false;
+        }
+      }
+      return MetaRows.of(tx).consistentIndex().orElse(0L) == 0;
+    } catch (Fault damaged) {
+      return false;
+    }
   }
 
   /// Refuses disks on which a new member does not fit beside the old one.

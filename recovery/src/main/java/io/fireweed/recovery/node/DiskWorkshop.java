@@ -27,6 +27,7 @@ import io.fireweed.format.wal.RestoreRelease;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalWriter;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Verdict;
@@ -94,13 +95,24 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
 
   @Override
   public Optional<Ending> findEnding(MemberDir place, UncommittedTail tail) throws IOException {
+    return findIn(place, tail, DiskWorkshop::ending);
+  }
+
+  /// What is wanted of a db.
+  interface Reading<T> {
+    T of(ReadTx tx) throws IOException;
+  }
+
+  /// {@return something of a directory with all of its log; nothing if that cannot be read}
+  <T> Optional<T> findIn(MemberDir place, UncommittedTail tail, Reading<T> reading)
+      throws IOException {
     Scratch scratch = backups.scratch();
     Path file = scratch.fresh("old.db");
     try {
       if (directories.isInUse(place)) {
         try (DbFile db = DbFile.open(disk, place.db());
             ReadTx tx = db.read()) {
-          return Optional.of(ending(tx));
+          return Optional.of(reading.of(tx));
         }
       }
       Salvage salvage = DiskSalvage.salvage(backups);
@@ -109,7 +121,7 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
           salvage.carryOut(inquest, SalvagePlan.decide(inquest.evidence(), tail), file);
       try (SnapshotImage image = SnapshotImage.open(scratch.disk(), file);
           ReadTx tx = image.db().read()) {
-        return Optional.of(ending(tx));
+        return Optional.of(reading.of(tx));
       }
     } catch (Fault unreadable) {
       node.patience()
@@ -206,6 +218,14 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   public void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException {
     restoreOf(backups.build(plan, verdict.offer()))
         .recordOnce(made, verdict.startRevision(), plan.opening().time());
+  }
+
+  @Override
+  public Aftermath review(Plan plan, Verdict verdict, Optional<MemberDir> late) throws IOException {
+    Optional<KubeadmFolder> folder = node.machine().findKubeadm();
+    return folder.isEmpty()
+        ? Aftermath.NONE
+        : new KubernetesReview(this, folder.get(), plan, verdict).carryOut(late);
   }
 
   private RepositoryRestore restoreOf(BuiltPoint point) {

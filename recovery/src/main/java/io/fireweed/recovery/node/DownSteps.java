@@ -45,7 +45,8 @@ final class DownSteps {
       plan.renew(
           Step.DOWN,
           seat.name(),
-          Plan.stopping(Plan.blank(), seat.voter()).with("time", node.now()));
+          new Barrier(node, plan)
+              .marked(Plan.stopping(Plan.blank(), seat.voter()).with("time", node.now())));
       renewed = Optional.of(now);
       node.remember();
     }

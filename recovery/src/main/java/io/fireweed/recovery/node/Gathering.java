@@ -34,6 +34,7 @@ final class Gathering {
   private final Census census;
   private final DownSteps down;
   private final Vigil vigil;
+  private final Barrier barrier;
 
   /// The last that was taken, and for which voters.
   private Optional<Map.Entry<Opening, PlanRole>> taken = Optional.empty();
@@ -43,6 +44,7 @@ final class Gathering {
     this.plan = plan;
     this.census = new Census(node);
     this.down = new DownSteps(node, plan);
+    this.barrier = new Barrier(node, plan);
     this.vigil = new Vigil(node, plan, census, down);
   }
 
@@ -59,11 +61,14 @@ final class Gathering {
       requireNoOldCluster();
     } else if (plan.has(Step.REPORT, seat.name())) {
       new OldDirectory(node, plan, seat.name()).requireAsReported();
+      // A reboot may have started them again.
+      node.stopClients();
     } else {
       report();
     }
     node.orders().decisions().record(plan);
     while (!isFixed()) {
+      barrier.keep(seat().name());
       if (node.orders().access() == Orders.Access.COPY) {
         throw new RefusedException(
             "plan "
@@ -73,6 +78,7 @@ final class Gathering {
                 + WITHOUT_STORE);
       }
       List<String> unreported = plan.unreported();
+      List<String> unkept = barrier.unkept();
       Opening counted = plan.opening();
       if (!unreported.isEmpty()) {
         node.patience()
@@ -83,6 +89,13 @@ final class Gathering {
                     + String.join(",", unreported)
                     + ", which loses the writes after the last backup that only their disks hold; first make sure that no etcd serves there"
                     + Sharing.doubt(node, plan));
+      } else if (!unkept.isEmpty()) {
+        node.patience()
+            .pause(
+                "for "
+                    + unkept
+                    + " to tell that their clients are stopped: run this command there again, with this release of Fireweed. Or stop their clients yourself, and go on with --without "
+                    + String.join(",", unkept));
       } else if (vigil.mayFix(seat().name()) && !isFixed() && counted.equals(plan.opening())) {
         fix();
       }
@@ -90,6 +103,7 @@ final class Gathering {
     // The point holds the voters that it was fixed for.
     Verdict _ = plan.confirmVerdict();
     warnOfLeftOut();
+    warnOfClients();
     return seat();
   }
 
@@ -112,6 +126,24 @@ final class Gathering {
               "warning: make sure that etcd is off on "
                   + leftOut
                   + ": too few logs survive to show that no member was removed since the last backup, and what is left of such a cluster can serve by itself");
+    }
+  }
+
+  private void warnOfClients() {
+    List<String> absent =
+        plan.opening().names().stream()
+            .filter(
+                name ->
+                    !plan.has(Step.REPORT, name)
+                        && !plan.isLost(name)
+                        && !name.equals(node.machine().name()))
+            .toList();
+    if (node.clients().isPresent() && !absent.isEmpty()) {
+      node.patience()
+          .say(
+              "warning: nothing has stopped the clients on "
+                  + absent
+                  + "; make sure that they cannot reach the new members");
     }
   }
 
@@ -189,6 +221,7 @@ final class Gathering {
     }
     PlanRole seat = seat();
     node.patience().say("no quorum can live; stopping " + seat.name());
+    node.stopClients();
     node.directories().keepStopped(plan.id());
     node.process().stop();
     Report report =
@@ -218,7 +251,8 @@ final class Gathering {
         plan.write(
             Step.REPORT,
             seat.name(),
-            Plan.stopping(new Revival(node, plan).stamped(report.label()), seat().voter())
+            Plan.stopping(
+                    barrier.marked(new Revival(node, plan).stamped(report.label())), seat().voter())
                 .with("machine", node.machine().id())
                 .with("access", node.orders().access().name().toLowerCase(Locale.ROOT)));
     node.remember();

@@ -9,10 +9,9 @@ import java.util.stream.Stream;
 ///
 /// @param member the name of the one that has last answered there
 record KnownEndpoint(String url, Optional<String> member) {
-  private static final String NOTE = "endpoint";
 
   static List<KnownEndpoint> all(Head head) {
-    return head.notes(NOTE).stream()
+    return head.notes(Head.ENDPOINT).stream()
         .map(line -> line.split(" ", 2))
         .map(parts -> new KnownEndpoint(parts[0], Stream.of(parts).skip(1).findFirst()))
         .toList();
@@ -20,7 +19,7 @@ record KnownEndpoint(String url, Optional<String> member) {
 
   static Head into(Head head, List<KnownEndpoint> all) {
     return head.withNotes(
-        NOTE,
+        Head.ENDPOINT,
         all.stream().map(one -> one.url + one.member.map(name -> " " + name).orElse("")).toList());
   }
 }

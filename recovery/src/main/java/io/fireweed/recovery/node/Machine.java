@@ -4,8 +4,10 @@ import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /// The machine that a command runs on.
 ///
@@ -24,6 +26,10 @@ public record Machine(
 
   String name() {
     return member.name();
+  }
+
+  Optional<KubeadmFolder> findKubeadm() {
+    return member.kubeadm().map(KubeadmFolder::new);
   }
 
   MemberDir place() {

@@ -182,7 +182,9 @@ final class MemberCheck {
     machine
         .member()
         .release()
-        .filter(release -> runs.isPresent() && release != runs.get())
+        // The tag of an image is no setting, and changes a moment before the member does.
+        .filter(
+            release -> runs.isPresent() && release != runs.get() && machine.findKubeadm().isEmpty())
         .ifPresent(
             release ->
                 flaws.add(

@@ -1,10 +1,18 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.format.disk.Disk;
 import java.io.IOException;
 import java.util.List;
 
 /// This machine's member as a process.
 interface MemberProcess {
+  static MemberProcess of(Machine machine, Disk disk, Directories directories, Patience patience) {
+    return machine
+        .findKubeadm()
+        .<MemberProcess>map(folder -> new PodProcess(folder, directories, patience))
+        .orElseGet(() -> new ShellProcess(machine, disk, directories, patience));
+  }
+
   /// Stops it, or keeps a service manager from starting it again.
   void stop() throws IOException;
 

@@ -1,7 +1,10 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.object.Head;
+import io.fireweed.client.Endpoint;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
@@ -11,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// What the parts of one command on one machine share.
 ///
@@ -23,6 +27,7 @@ record Node(
     Directories directories,
     WorkFiles files,
     MemberProcess process,
+    Optional<Clients> clients,
     Network network,
     Function<Node, Workshop> works,
     Patience patience,
@@ -44,7 +49,8 @@ record Node(
         new Plans(backups.repository(), machine.cluster().name()),
         directories,
         new WorkFiles.OnDisk(disk, machine),
-        new ShellProcess(machine, disk, directories, patience),
+        MemberProcess.of(machine, disk, directories, patience),
+        MachineClients.find(machine, disk, patience),
         new SocketNetwork(),
         node -> new DiskWorkshop(node, backups, disk, directories),
         patience,
@@ -108,6 +114,34 @@ record Node(
 
   /// @param urls beside the configured endpoints
   RollCall rollCall(List<String> urls, RollCall.Haste haste) throws IOException {
-    return new RollCall(network, machine.cluster().client(), urls, haste);
+    return new RollCall(network, machine.cluster().clientKnowing(learnedUrls()), urls, haste);
+  }
+
+  /// {@return where the members were at the last backup, and where the last plan has put them}
+  private List<String> learnedUrls() {
+    Endpoint own = machine.cluster().client().endpoints().getFirst();
+    return Stream.concat(
+            backups.catalog().folders().stream()
+                .flatMap(folder -> folder.head().stream())
+                .max(Comparator.comparing(Head::reached))
+                .stream()
+                .flatMap(head -> KnownEndpoint.all(head).stream())
+                .map(KnownEndpoint::url),
+            plans.all().reversed().stream()
+                .limit(1)
+                .flatMap(plan -> plan.opening().members().stream())
+                .flatMap(member -> Address.all(member.peerUrls()).stream())
+                .map(
+                    peer ->
+                        (own.transport().isEncrypted() ? "https://" : "http://")
+                            + new Address(peer.host(), own.port())))
+        .toList();
+  }
+
+  /// Stops this machine's clients, if it has any.
+  void stopClients() throws IOException {
+    if (clients.isPresent()) {
+      clients.get().stop();
+    }
   }
 }

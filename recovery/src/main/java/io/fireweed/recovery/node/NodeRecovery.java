@@ -6,6 +6,8 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.recovery.kubeadm.Certificates;
+import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.ConditionalWrite;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
@@ -55,6 +57,9 @@ public final class NodeRecovery {
   }
 
   private Outcome locked() throws IOException {
+    if (machine.findKubeadm().isPresent()) {
+      new Certificates(machine.findKubeadm().get()).requireValid(node.now());
+    }
     Optional<Plan> plan = findPlan();
     while (plan.isEmpty() && orders.role() == Orders.Role.JOIN) {
       Optional<Outcome> joined = new Entering(node).findJoined();
@@ -203,10 +208,31 @@ public final class NodeRecovery {
     }
   }
 
+  /// A member that moves to this machine needs certificates for its address.
+  private void requireCertificates(Opening opening) throws IOException {
+    Optional<String> old = opening.findVoter(machine.name()).flatMap(NodeRecovery::findHost);
+    Optional<String> fresh =
+        opening
+            .findMember(machine.name())
+            .filter(node.network()::isLocal)
+            .flatMap(NodeRecovery::findHost);
+    if (machine.findKubeadm().isPresent()
+        && old.isPresent()
+        && fresh.isPresent()
+        && !old.equals(fresh)) {
+      new Certificates(machine.findKubeadm().get()).requireFor(old.get(), fresh.get());
+    }
+  }
+
+  private static Optional<String> findHost(Peer peer) {
+    return Address.all(peer.peerUrls()).stream().map(Address::host).findFirst();
+  }
+
   private Outcome follow(Plan plan) throws IOException {
     requireRole(plan.opening().founder());
 
     requireHistory(plan.opening());
+    requireCertificates(plan.opening());
     Keys keys = node.backups().repository().keys();
     if (keys.hasLinkKey() && !keys.hasRecipient()) {
       throw new RefusedException(

@@ -4,8 +4,12 @@ import io.fireweed.archive.capture.Sighting;
 import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.files.FileSelection;
+import io.fireweed.archive.files.FileSet;
+import io.fireweed.archive.files.StoredSet;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -15,10 +19,15 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.host.Progress;
+import io.fireweed.kubernetes.kubeadm.Component;
+import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
+import io.fireweed.recovery.files.MachineFiles;
+import io.fireweed.recovery.kubeadm.GuardUnit;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
@@ -42,6 +51,7 @@ public final class Readiness {
 
   private final Machine machine;
   private final Repository repository;
+  private final FileSelection files;
   private final Instant now;
   private final Network network = new SocketNetwork();
   private final List<Item> items = new ArrayList<>();
@@ -55,7 +65,9 @@ public final class Readiness {
     BACKUPS,
     ROOM,
     MACHINES,
-    GUARD
+    GUARD,
+    /// Only where some are to be saved beside the data.
+    FILES
   }
 
   public enum State {
@@ -78,7 +90,8 @@ public final class Readiness {
     void run() throws IOException;
   }
 
-  public Readiness(Machine machine, Repository repository, Instant now) {
+  public Readiness(Machine machine, Repository repository, FileSelection files, Instant now) {
+    this.files = files;
     this.machine = machine;
     this.repository = repository;
     this.now = now;
@@ -104,10 +117,14 @@ public final class Readiness {
     if (catalog.isPresent()) {
       attempt(Part.BACKUPS, () -> examineBackups(catalog.get(), history, scratch, progress));
       attempt(Part.MACHINES, () -> examineMachines(catalog.get(), voters));
+      if (!files.isEmpty()) {
+        attempt(Part.FILES, () -> examineFiles(catalog.get(), history));
+      }
     }
     attempt(Part.GUARD, () -> examineGuard(catalog));
     for (Part part : Part.values()) {
-      if (items.stream().noneMatch(item -> item.part() == part)) {
+      if (items.stream().noneMatch(item -> item.part() == part)
+          && !(part == Part.FILES && files.isEmpty())) {
         items.add(
             new Item(
                 part, State.WARNING, "not checked, because of another finding", Optional.empty()));
@@ -258,7 +275,9 @@ public final class Readiness {
           machine.name()
               + " has "
               + machine.place().dataDir()
-              + "; start and stop were read, not run");
+              + (machine.findKubeadm().isPresent()
+                  ? ", as its manifest says"
+                  : "; start and stop were read, not run"));
     }
   }
 
@@ -415,6 +434,74 @@ public final class Readiness {
     }
   }
 
+  private void examineFiles(Catalog catalog, Optional<String> history) throws IOException {
+    Keys keys = catalog.repository().keys();
+    if (!keys.hasRecipient()) {
+      throw new RefusedException(
+          "files: expected an encrypted repository, found no recipients: nothing is saved",
+          "make a new one: fireweed init NEW_REPO --encrypt");
+    }
+    FileSet here = FileSet.of(files);
+    here.lacks()
+        .forEach(
+            lack ->
+                add(
+                    Part.FILES,
+                    State.FAILED,
+                    new Flaw(
+                        "expected every file to be saved, found " + lack,
+                        "put it there, or correct files:")));
+    Optional<MachineFiles> own =
+        MachineFiles.all(catalog, new Lines(catalog).choose(new Moment.Latest(), history)).stream()
+            .filter(one -> one.machine().equals(machine.id()))
+            .findFirst();
+    if (own.isEmpty()) {
+      throw new NotFoundException(
+          "expected the files of this machine in the repository, found none",
+          "save them: fireweed backup -c FILE");
+    }
+    StoredSet newest = own.get().newest();
+    if (keys.hasIdentity()) {
+      FileSet _ = own.get().read(newest);
+    }
+    if (!newest.holds(here, keys)) {
+      add(
+          Part.FILES,
+          State.WARNING,
+          new Flaw(
+              "the files here are not those that were last saved, at " + newest.name().time(),
+              "save them: fireweed backup -c FILE"));
+    } else if (here.lacks().isEmpty()) {
+      ok(Part.FILES, "those of this machine are saved as they are");
+    }
+  }
+
+  private void examinePodGuard(KubeadmFolder folder) throws IOException {
+    boolean cannotFound =
+        folder
+            .require(Component.ETCD)
+            .findFlag(PodGuard.STATE)
+            .equals(Optional.of(PodGuard.EXISTING));
+    if (new GuardUnit(folder).isEnabled() && cannotFound) {
+      ok(Part.GUARD, "it runs before the kubelet, and would let this member start");
+      return;
+    }
+    add(
+        Part.GUARD,
+        State.WARNING,
+        new Flaw(
+            cannotFound
+                ? "expected "
+                    + GuardUnit.NAME
+                    + " before the kubelet, found it not enabled: after a recovery, nothing keeps an old member from starting"
+                : "expected --"
+                    + PodGuard.STATE
+                    + "="
+                    + PodGuard.EXISTING
+                    + " in etcd's manifest, found none: on a blank disk it would found an empty cluster",
+            "on one machine after the other, since it may restart etcd: fireweed init --kubeadm --guard"));
+  }
+
   private void examineGuard(Optional<Catalog> catalog) throws IOException {
     Optional<RefusedException> objection =
         new Guard(machine)
@@ -422,7 +509,9 @@ public final class Readiness {
     if (objection.isPresent()) {
       throw objection.get();
     }
-    if (Stream.of("/etc", "/lib", "/usr/lib")
+    if (machine.findKubeadm().isPresent()) {
+      examinePodGuard(machine.findKubeadm().get());
+    } else if (Stream.of("/etc", "/lib", "/usr/lib")
         .map(top -> Path.of(top, "systemd/system"))
         .anyMatch(
             units -> Files.exists(units.resolve("etcd.service.wants/fireweed-guard.service")))) {

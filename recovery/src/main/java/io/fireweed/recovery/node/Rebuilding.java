@@ -52,6 +52,9 @@ final class Rebuilding {
             || (!verdict.voters().contains(seat)
                 && (plan.has(Step.WITHOUT, seat) || plan.isLost(machine.name())));
     Optional<Peer> member = plan.opening().findMember(seat);
+    if (!plan.has(Step.IN, seat)) {
+      node.stopClients();
+    }
     if (member.isEmpty()) {
       directories.keepStopped(plan.id());
       node.process().stop();
@@ -60,7 +63,8 @@ final class Rebuilding {
           Optional.of(verdict),
           Optional.empty(),
           kept,
-          old.missing(directories.findRemains(), isLate));
+          old.missing(directories.findRemains(), isLate),
+          Optional.empty());
     }
     NewCluster cluster = plan.opening().clusterOf(verdict.voters());
     List<String> urls = member.get().peerUrls();
@@ -82,6 +86,7 @@ final class Rebuilding {
       if (own.isEmpty()) {
         requireOthers(plan, verdict);
         workshop.requireRoom(workshop.prepare(plan, verdict));
+        takeFromKubelet();
       }
       id =
           joining(cluster.id().value(), urls)
@@ -124,10 +129,50 @@ final class Rebuilding {
                   + plan.path(Step.IN, seat));
     }
     List<String> missing = old.missing(directories.findKept(plan.id()), isLate);
+    Optional<Aftermath> aftermath = Optional.empty();
+    if (node.clients().isPresent()) {
+      // Until this is done the directory keeps its note, by which a second call finds the plan.
+      aftermath =
+          Optional.of(
+              workshop.review(
+                  plan, verdict, directories.findKept(plan.id()).filter(_ -> !missing.isEmpty())));
+      agreement = awaitAll(plan, cluster.id().value());
+      directories.deleteMark();
+      node.clients().get().start();
+    }
     directories.finish();
     node.remember();
     return new Outcome(
-        Optional.of(plan.id()), Optional.of(verdict), Optional.of(agreement), kept, missing);
+        Optional.of(plan.id()),
+        Optional.of(verdict),
+        Optional.of(agreement),
+        kept,
+        missing,
+        aftermath);
+  }
+
+  /// The kubelet starts a member that fails again and again, whatever its directory holds just
+  /// then.
+  private void takeFromKubelet() throws IOException {
+    if (machine.findKubeadm().isPresent()) {
+      node.process().stop();
+    }
+  }
+
+  private Agreement awaitAll(Plan plan, long cluster) throws IOException {
+    while (true) {
+      try (RollCall call = node.rollCall(List.of(), RollCall.Haste.THOROUGH)) {
+        switch (Agreement.look(call, one -> one == cluster, _ -> plan.expected())) {
+          case Agreement.Look.Agreed(Agreement agreement) -> {
+            return agreement;
+          }
+          case Agreement.Look.Pending(String what) ->
+              waiting.pause(
+                  what
+                      + ", before the clients start; to go on without a machine: fireweed recover REPO --without NAME");
+        }
+      }
+    }
   }
 
   /// Joins a cluster that needs no plan. Its leader sends all the data.
@@ -145,6 +190,10 @@ final class Rebuilding {
     boolean isAtWork = own.isEmpty() || directories.findNote().isPresent();
     if (own.isEmpty()) {
       workshop.requireRoom(dbBytes);
+      if (missed.isPresent()) {
+        node.stopClients();
+      }
+      takeFromKubelet();
     }
     if (directories.findNote().filter(note -> !note.isOfStop()).isEmpty()) {
       directories.keep(new Directories.Note("", "", urls));
@@ -166,9 +215,15 @@ final class Rebuilding {
             ? new OldDirectory(node, missed.get(), machine.name())
                 .missing(directories.findKept(missed.get().id()), true)
             : List.of();
+    Optional<Aftermath> aftermath = Optional.empty();
+    if (node.clients().isPresent() && node.clients().get().areStopped()) {
+      node.clients().get().start();
+      aftermath = Optional.of(Aftermath.NONE);
+    }
     directories.finish();
     node.remember();
-    return new Outcome(Optional.empty(), Optional.empty(), Optional.of(agreement), kept, missing);
+    return new Outcome(
+        Optional.empty(), Optional.empty(), Optional.of(agreement), kept, missing, aftermath);
   }
 
   /// {@return the plan that made a cluster without this machine}

@@ -55,6 +55,14 @@ interface Workshop {
   /// {@return directories with nothing but a member's ids}
   MemberDir stageEmpty(WalMetadata identity) throws IOException;
 
+  /// Looks at the restored point as this machine's clients will, and refuses if they cannot work.
+  ///
+  /// @param late an old directory with writes beyond the point
+  default Aftermath review(Plan plan, Verdict verdict, Optional<MemberDir> late)
+      throws IOException {
+    return Aftermath.NONE;
+  }
+
   /// Records the new cluster once, so that its backups continue this history.
   void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException;
 }

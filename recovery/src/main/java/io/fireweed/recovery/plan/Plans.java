@@ -40,7 +40,7 @@ public final class Plans {
   private final String cluster;
   private final NavigableSet<String> listed = new TreeSet<>();
 
-  /// Only `down` ever changes, so what was read once is kept.
+  /// Only `down` and the format of a `report` ever change, so what was read once is kept.
   private final Map<String, Label> labels = new HashMap<>();
 
   /// What this process wrote is there, whatever a list says.

@@ -75,7 +75,9 @@ final class Execution {
       batches(this::attach)
           .finish(plan.wishes(PlanFile.Order.BACKWARDS), wish -> wish.isWritten(Manner.ORPHANED));
     }
-    enter(0);
+    if (stage != 0 && stageCount > 0) {
+      pause(pace.afterLastStage(stageCount));
+    }
     readBack();
   }
 

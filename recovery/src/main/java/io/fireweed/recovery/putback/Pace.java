@@ -13,6 +13,11 @@ public record Pace(long keysPerSecond, Duration settling) {
     return settling.plus(settling.multipliedBy(objectCount).dividedBy(1_000));
   }
 
+  /// {@return the pause before all is read back} No write waits for it, so it need not be as long.
+  Duration afterLastStage(long objectCount) {
+    return afterStage(Math.min(objectCount, 2_000));
+  }
+
   /// {@return the time in which a controller ends a deletion that it has begun}
   Duration afterRemoval() {
     return settling.multipliedBy(3);

@@ -31,7 +31,7 @@ final class Transactions {
   /// A key that comes and goes may be absent at each look, and there at each write.
   private static final int MAX_ATTEMPTS = 10;
 
-  private static final int SIDE_BY_SIDE = 16;
+  private static final int SIDE_BY_SIDE = LivingKeys.MAX_OPERATIONS;
 
   private final EtcdClient client;
   private final LivingKeys living;

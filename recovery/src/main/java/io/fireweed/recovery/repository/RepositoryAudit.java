@@ -5,8 +5,12 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.TickDisputes;
+import io.fireweed.archive.files.StoredSet;
+import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.Audit;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -53,6 +57,7 @@ public record RepositoryAudit(
         results.add(
             share < 1 ? audit.sample(folder, share, new SecureRandom()) : audit.whole(folder));
         findings.addAll(results.getLast().findings());
+        findings.addAll(damagedFiles(catalog.repository(), folder));
       }
     }
     if (results.stream().allMatch(result -> result.windows().complete().isEmpty())) {
@@ -60,6 +65,22 @@ public record RepositoryAudit(
     }
     return new RepositoryAudit(
         results, List.copyOf(findings), lostHeads(catalog), conflicts(catalog));
+  }
+
+  /// They are small, so a sample reads them all.
+  private static List<String> damagedFiles(Repository repository, Folder folder)
+      throws IOException {
+    List<String> damage = new ArrayList<>();
+    for (StoredSet set : StoredSet.all(repository, folder.path())) {
+      try {
+        set.verify(repository);
+      } catch (CorruptException damaged) {
+        damage.add(String.valueOf(damaged.getMessage()));
+      } catch (NotFoundException expired) {
+        // Since the list was read.
+      }
+    }
+    return damage;
   }
 
   public boolean isSound() {

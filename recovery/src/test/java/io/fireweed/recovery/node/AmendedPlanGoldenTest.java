@@ -76,6 +76,8 @@ class AmendedPlanGoldenTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()),
             folder,
             Map.of());

@@ -34,6 +34,8 @@ class CommandCheckTest {
                 Optional.of(start),
                 Optional.of(stop),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()),
             folder,
             Map.of("PATH", folder.toString()));

@@ -92,6 +92,8 @@ final class ModelMachine {
             Optional.of("start"),
             Optional.of("stop"),
             Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         Path.of("/var/lib/fireweed"),
         Map.of());

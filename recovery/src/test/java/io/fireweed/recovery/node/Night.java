@@ -37,6 +37,7 @@ final class Night {
 
   private final Random random;
   private final ModelWorld world = new ModelWorld();
+  private final ModelClients clients;
   private final List<ModelMachine> backingUp = new ArrayList<>();
 
   /// When each machine's last command ended.
@@ -71,7 +72,7 @@ final class Night {
   Night(Random random) {
     this.random = random;
     // The first draws of seeds that follow each other are alike.
-    random.nextLong();
+    this.clients = new ModelClients(world, random.nextLong());
     this.isMild = oneIn(4);
     this.diligence = any(List.of(1, 2, 5));
   }
@@ -479,6 +480,7 @@ final class Night {
                       machine.directories(),
                       machine.files(),
                       machine.process(),
+                      clients.of(machine),
                       new ModelNetwork(machine),
                       node -> new ModelWorkshop(node, machine),
                       patience(machine, Duration.ofSeconds(any(List.of(0, 5, 20)))),
@@ -498,6 +500,7 @@ final class Night {
       machine.isAtWork = false;
       ended.put(machine, world.nanos);
       requireWholeReport(machine);
+      clients.requireStoppedBeforeEveryPoint();
       world.settle();
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
@@ -180,6 +181,8 @@ class LibraryRoundTripIT {
             Settings.Schedule.USUAL,
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
+            FileSelection.NONE,
             AgentSettings.USUAL);
     MachineBackup backup = new MachineBackup(settings, cluster, "a", Map.of(), _ -> {});
     try (ObjectStore store = backup.open(repository(), _ -> {})) {

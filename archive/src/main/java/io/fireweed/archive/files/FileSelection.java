@@ -1,0 +1,25 @@
+package io.fireweed.archive.files;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/// What a machine saves beside the data. Directories are saved with all below them.
+///
+/// @param needed a set that lacks one of them is not whole
+/// @param optional saved if they are there
+/// @param doubts why the selection itself may lack something
+public record FileSelection(
+    List<Path> needed, List<Path> optional, List<String> doubts, FileSource source) {
+  public static final FileSelection NONE =
+      new FileSelection(List.of(), List.of(), List.of(), FileSource.UNKNOWN);
+
+  public FileSelection {
+    needed = List.copyOf(needed);
+    optional = List.copyOf(optional);
+    doubts = List.copyOf(doubts);
+  }
+
+  public boolean isEmpty() {
+    return needed.isEmpty();
+  }
+}

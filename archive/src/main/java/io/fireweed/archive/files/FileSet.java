@@ -1,0 +1,102 @@
+package io.fireweed.archive.files;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.OpenObject;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.wire.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
+
+/// The files of one machine at one moment. The label of its object has a line `file` for each, and
+/// the body is their contents in that order.
+///
+/// Source: `docs/repository.md`, files 1.
+///
+/// @param files in the order of their paths
+/// @param lacks what could not be saved, and why
+public record FileSet(List<SavedFile> files, List<String> lacks, FileSource source) {
+  /// Fifty times what a control plane has, and little enough for one label.
+  static final int MAX_FILES = 2000;
+
+  static final int MAX_BYTES = 16 << 20;
+
+  private static final int MAX_LACKS = 10;
+
+  public FileSet {
+    files = List.copyOf(files);
+    lacks = lacks.stream().limit(MAX_LACKS).toList();
+  }
+
+  /// {@return what this machine has now}
+  public static FileSet of(FileSelection selection) {
+    return new FileWalk(selection).run();
+  }
+
+  /// {@return that of an object, every byte checked}
+  static FileSet read(OpenObject object, Keys keys) throws IOException {
+    List<SavedFile> files = new ArrayList<>();
+    long leftBytes = MAX_BYTES;
+    for (String line : object.label().all("file")) {
+      files.add(SavedFile.read(line, object, leftBytes));
+      leftBytes -= files.getLast().content().length();
+    }
+    object.finish();
+    FileSet set = new FileSet(files, object.label().all("lacks"), FileSource.of(object.label()));
+    if (keys.hasLinkKey() && !set.digest(keys).equals(object.label().bytes("link"))) {
+      throw new CorruptException(
+          object.where() + ": expected the files that its label has sealed, found others");
+    }
+    return set;
+  }
+
+  public Optional<SavedFile> find(Path path) {
+    return files.stream().filter(file -> file.path().equals(path)).findFirst();
+  }
+
+  /// {@return this, and what only an earlier set has}
+  FileSet over(FileSet earlier) {
+    SortedMap<Path, SavedFile> all = new TreeMap<>();
+    Stream.concat(earlier.files.stream(), files.stream())
+        .forEach(file -> all.put(file.path(), file));
+    return new FileSet(List.copyOf(all.values()), lacks, source);
+  }
+
+  /// {@return what tells it from any other set, and nothing of it to those without the link key}
+  public Bytes digest(Keys keys) {
+    Mac mac = keys.mac();
+    for (SavedFile file : files) {
+      mac.update(Bytes.ofUtf8("files " + file.line() + "\0").buffer());
+      mac.update(file.content().buffer());
+    }
+    return Bytes.of(mac.doFinal());
+  }
+
+  Label into(Label label, Keys keys) {
+    return source
+        .into(label)
+        .with("link", digest(keys))
+        .with("verdict", lacks.isEmpty() ? StoredSet.WHOLE : "part")
+        .withAll("lacks", lacks)
+        .withAll("file", files.stream().map(SavedFile::line).toList());
+  }
+
+  InputStream body() {
+    return new SequenceInputStream(
+        Collections.enumeration(
+            files.stream()
+                .map(file -> new ByteArrayInputStream(file.content().toArray()))
+                .toList()));
+  }
+}

@@ -1,0 +1,56 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.Persistence;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.kit.RecoveryKit;
+import io.fireweed.format.text.RawWords;
+import io.fireweed.recovery.node.NewMachine;
+import io.fireweed.recovery.repository.OpenRepository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// The first step of `fireweed node` on a kubeadm machine that has lost its files.
+final class Furnishing {
+  private Furnishing() {}
+
+  /// Gets them from the repository that the configuration names, or without one, the recovery kit.
+  ///
+  /// @param copy a directory to take in place of that repository
+  static void ifBare(Invocation call, Optional<String> copy) throws IOException {
+    Optional<Settings> settings =
+        Configuration.isFilledIn(call) ? Optional.of(Configuration.read(call)) : Optional.empty();
+    Optional<String> location =
+        settings.isPresent() ? Optional.of(settings.get().repository()) : findInKit(call);
+    if (location.isEmpty() || (settings.isPresent() && !NewMachine.isBare(settings.get()))) {
+      return;
+    }
+    try (OpenRepository access =
+        RepositoryFlags.open(
+            call,
+            copy.or(() -> location),
+            settings,
+            RepositoryFlags.patient(call, Persistence.Scope.DOWNLOADS))) {
+      // Without such files, the command goes on to tell what is missing.
+      boolean _ =
+          new NewMachine(
+                  access.catalogOfOne(),
+                  RecoverVerb.given(call, "history"),
+                  call.pathFlag(Configuration.FLAG),
+                  call.terminal().err()::println)
+              .furnish();
+    }
+  }
+
+  private static Optional<String> findInKit(Invocation call) throws IOException {
+    Optional<Path> kit =
+        new CallFacts(call).findIdentity().map(RawWords::path).filter(Files::isRegularFile);
+    return kit.isEmpty()
+        ? Optional.empty()
+        : RecoveryKit.locationsIn(kit.get()).stream()
+            .skip(call.isOn(Configuration.SECOND) ? 1 : 0)
+            .findFirst();
+  }
+}

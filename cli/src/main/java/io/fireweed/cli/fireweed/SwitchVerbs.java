@@ -1,0 +1,87 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.cli.command.Action;
+import io.fireweed.cli.command.ArgumentCount;
+import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.print.Json;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.node.Machine;
+import io.fireweed.recovery.node.MemberSwitch;
+import io.fireweed.recovery.repository.OpenRepository;
+import java.io.IOException;
+import java.util.Optional;
+
+/// `fireweed node stop` and `fireweed node start`.
+final class SwitchVerbs {
+  private static final String STOP =
+      """
+      Stops this machine's clients, then its member, and returns when they are gone. With kubeadm it
+      moves the manifests into manifests-stopped. Run it on every machine before you go back to an
+      earlier point with fireweed recover --at.
+      Exit codes: 0 they are stopped; 4 one did not stop.
+      """;
+  private static final String START =
+      """
+      Starts this machine's member unless the guard refuses, and its clients when the member has a
+      quorum. Run it on every machine after fireweed node stop, or after a recovery was cancelled.
+      Exit codes: 0 they run; 4 the guard refuses; 6 --timeout is over, or a client did not start.
+      """;
+
+  private SwitchVerbs() {}
+
+  static Command stopCommand() {
+    return command("stop", "Stops this machine's clients and member", STOP, SwitchVerbs::stop);
+  }
+
+  static Command startCommand() {
+    return command(
+        "start", "Starts this machine's member and clients again", START, SwitchVerbs::start);
+  }
+
+  private static Command command(String name, String summary, String details, Action action) {
+    return new Command(
+        name,
+        "[-c FILE]",
+        summary,
+        details,
+        PointFlags.flags(NodeVerbs.timeoutFlag(), MachineFlag.flag()),
+        new Command.Body.Leaf(ArgumentCount.exactly(0), action));
+  }
+
+  private static ExitCode stop(Invocation call) throws IOException {
+    WriteOut format = WriteOut.of(call);
+    Machine machine = NodeVerbs.controlledMachine(call);
+    new MemberSwitch(machine, NodeVerbs.patience(call)).stop();
+    String name = machine.member().name();
+    call.terminal()
+        .out()
+        .println(
+            format == WriteOut.JSON
+                ? new Json().beginObject().name("stopped").value(name).end().toString()
+                : "stopped   "
+                    + PointsPrinter.shown(name)
+                    + "\nnext      to go on as before: fireweed node start");
+    return ExitCode.DONE;
+  }
+
+  private static ExitCode start(Invocation call) throws IOException {
+    WriteOut format = WriteOut.of(call);
+    Machine machine = NodeVerbs.controlledMachine(call);
+    Optional<RefusedException> objection =
+        GuardVerb.findObjection(call, Configuration.read(call), machine);
+    if (objection.isPresent()) {
+      throw objection.get();
+    }
+    try (OpenRepository access = RepositoryFlags.open(call)) {
+      NodeVerbs.print(
+          new MemberSwitch(machine, NodeVerbs.patience(call))
+              .start(
+                  NodeVerbs.findPlans(call, access, machine), RecoverVerb.given(call, "history")),
+          format,
+          call.terminal().out());
+    }
+    return ExitCode.DONE;
+  }
+}

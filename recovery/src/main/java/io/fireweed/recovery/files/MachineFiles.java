@@ -1,0 +1,101 @@
+package io.fireweed.recovery.files;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.files.FileSet;
+import io.fireweed.archive.files.StoredSet;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// The sets of files that one machine has saved in a line of history.
+///
+/// @param sets at least one, the oldest first
+public record MachineFiles(Repository repository, String machine, List<StoredSet> sets) {
+  public MachineFiles {
+    sets = List.copyOf(sets);
+  }
+
+  /// {@return those of every machine that has any, the one that has saved last first}
+  public static List<MachineFiles> all(Catalog catalog, Line line) throws IOException {
+    Map<String, SortedSet<StoredSet>> byMachine = new TreeMap<>();
+    for (Folder folder : line.folders()) {
+      for (StoredSet set : StoredSet.all(catalog.repository(), folder.path())) {
+        byMachine
+            .computeIfAbsent(
+                folder.machine(),
+                _ -> new TreeSet<>(Comparator.comparing(StoredSet::name, ObjectName.ORDER)))
+            .add(set);
+      }
+    }
+    return byMachine.entrySet().stream()
+        .map(
+            one ->
+                new MachineFiles(catalog.repository(), one.getKey(), List.copyOf(one.getValue())))
+        .sorted(
+            Comparator.comparing((MachineFiles one) -> one.newest().name(), ObjectName.ORDER)
+                .reversed())
+        .toList();
+  }
+
+  public StoredSet newest() {
+    return sets.getLast();
+  }
+
+  /// {@return the last that was saved by then; else the first}
+  public StoredSet at(long revision) {
+    return last(name -> name.to() <= revision);
+  }
+
+  StoredSet at(Instant time) {
+    return last(name -> !name.time().isAfter(time));
+  }
+
+  private StoredSet last(Predicate<ObjectName> isEarlier) {
+    return sets.reversed().stream()
+        .filter(set -> isEarlier.test(set.name()))
+        .findFirst()
+        .orElse(sets.getFirst());
+  }
+
+  /// {@return the next set, if its files are other ones and may have been there at that revision}
+  public Optional<StoredSet> findChangeAround(long revision) {
+    StoredSet set = at(revision);
+    return sets.stream()
+        .skip(sets.indexOf(set) + 1)
+        .findFirst()
+        .filter(next -> !next.isLike(set) && next.name().from() < revision);
+  }
+
+  /// {@return the files of a set} One that is damaged is read from another with the same files.
+  public FileSet read(StoredSet set) throws IOException {
+    try {
+      return set.readCompleted(repository, sets);
+    } catch (CorruptException | NotFoundException damaged) {
+      for (StoredSet other : sets.reversed()) {
+        try {
+          if (other.isLike(set) && !other.equals(set)) {
+            return other.readCompleted(repository, sets);
+          }
+        } catch (CorruptException | NotFoundException also) {
+          damaged.addSuppressed(also);
+        }
+      }
+      throw new CorruptException(
+          String.valueOf(damaged.getMessage()),
+          "take the files of an earlier point, or those of another machine with --machine");
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.fireweed.recovery.kubeadm;
+
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.kubernetes.kubeadm.Component;
+import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
+import io.fireweed.kubernetes.kubeadm.StaticPod;
+import io.fireweed.net.tls.PemFiles;
+import io.fireweed.recovery.plan.Address;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Holds the certificates of a control plane against the day, and against a new address.
+public record Certificates(KubeadmFolder folder) {
+  /// One that a program shows to its callers.
+  private record Served(Path certificate, Path key) {}
+
+  /// Refuses those of etcd and its client that have expired: no member would hear another.
+  public void requireValid(Instant now) throws IOException {
+    List<Path> expired = new ArrayList<>();
+    for (Served served : served()) {
+      if (read(served.certificate()).getNotAfter().toInstant().isBefore(now)) {
+        expired.add(served.certificate());
+      }
+    }
+    if (!expired.isEmpty()) {
+      throw new RefusedException(
+          "expected certificates that are valid at "
+              + now.truncatedTo(ChronoUnit.SECONDS)
+              + ", found "
+              + expired
+              + " expired",
+          "if this machine's clock is right, run: kubeadm certs renew all; then this command again");
+    }
+  }
+
+  /// Refuses manifests and certificates that are not for the address which a plan gives this
+  /// member.
+  public void requireFor(String oldHost, String newHost) throws IOException {
+    StaticPod etcd = folder.require(Component.ETCD);
+    String host = Readdressing.bare(newHost);
+    if (Address.all(KubeadmSettings.peerUrls(etcd)).stream()
+        .noneMatch(own -> own.host().equals(newHost))) {
+      throw new RefusedException(
+          etcd.file()
+              + ": expected the address "
+              + host
+              + " of the plan, found "
+              + KubeadmSettings.peerUrls(etcd),
+          "replace the old address in the manifests and kubeconfigs; then run the command again");
+    }
+    List<Served> unfit = new ArrayList<>();
+    Set<String> names = new TreeSet<>();
+    for (Served served : served()) {
+      List<String> own = namesOf(served.certificate());
+      if (own.stream().noneMatch(name -> isSame(name, host))) {
+        unfit.add(served);
+      }
+      if (own.contains("kubernetes")) {
+        own.stream().filter(name -> !isSame(name, Readdressing.bare(oldHost))).forEach(names::add);
+      }
+    }
+    if (!unfit.isEmpty()) {
+      throw new RefusedException(
+          "expected certificates for "
+              + host
+              + ", found that these must be issued again: "
+              + unfit.stream()
+                  .map(one -> one.certificate().toString())
+                  .collect(Collectors.joining(", ")),
+          "run these two commands, then this one again:\n  rm "
+              + unfit.stream()
+                  .flatMap(one -> Stream.of(one.certificate(), one.key()))
+                  .map(ShellWord::of)
+                  .collect(Collectors.joining(" "))
+              + "\n  "
+              + issuing(host, names));
+    }
+  }
+
+  /// kubeadm makes only what is missing, with the authorities that are there.
+  private String issuing(String host, Set<String> names) throws IOException {
+    Optional<StaticPod> server = folder.find(Component.API_SERVER);
+    return "kubeadm init phase certs all --apiserver-advertise-address "
+        + ShellWord.of(host)
+        + server
+            .map(StaticPod::imageTag)
+            .filter(tag -> tag.matches("v\\d+\\.\\d+\\.\\d+"))
+            .map(tag -> " --kubernetes-version " + tag)
+            .orElse("")
+        + server
+            .flatMap(pod -> pod.findFlag("service-cluster-ip-range"))
+            .map(range -> " --service-cidr " + ShellWord.of(range))
+            .orElse("")
+        + server
+            .flatMap(pod -> pod.findVolume("k8s-certs"))
+            .map(folder::resolve)
+            .map(path -> " --cert-dir " + ShellWord.of(path))
+            .orElse("")
+        + (names.isEmpty()
+            ? ""
+            : " --apiserver-cert-extra-sans " + ShellWord.of(String.join(",", names)));
+  }
+
+  private List<Served> served() throws IOException {
+    List<Served> served = new ArrayList<>();
+    add(Component.ETCD, "cert-file", "key-file", served);
+    add(Component.ETCD, "peer-cert-file", "peer-key-file", served);
+    add(Component.API_SERVER, "tls-cert-file", "tls-private-key-file", served);
+    return served;
+  }
+
+  private void add(Component component, String certificate, String key, List<Served> served)
+      throws IOException {
+    folder
+        .find(component)
+        .flatMap(
+            pod ->
+                folder
+                    .findPath(pod, certificate)
+                    .flatMap(one -> folder.findPath(pod, key).map(other -> new Served(one, other))))
+        .ifPresent(served::add);
+  }
+
+  private static X509Certificate read(Path file) throws IOException {
+    try {
+      return PemFiles.certificates(file).getFirst();
+    } catch (GeneralSecurityException | NoSuchFileException unread) {
+      throw new RefusedException(
+          file
+              + ": expected a certificate, found "
+              + (unread instanceof NoSuchFileException ? "no such file" : "something else"),
+          "issue it with kubeadm init phase certs, or get it back: fireweed files restore REPO@latest "
+              + ShellWord.of(file)
+              + " --root / --overwrite");
+    }
+  }
+
+  private static List<String> namesOf(Path file) throws IOException {
+    try {
+      return Stream.ofNullable(read(file).getSubjectAlternativeNames())
+          .flatMap(Collection::stream)
+          .map(name -> name.get(1))
+          .flatMap(value -> value instanceof String text ? Stream.of(text) : Stream.empty())
+          .toList();
+    } catch (CertificateParsingException odd) {
+      return List.of();
+    }
+  }
+
+  private static boolean isSame(String name, String host) {
+    try {
+      return InetAddress.ofLiteral(name).equals(InetAddress.ofLiteral(host));
+    } catch (IllegalArgumentException noAddress) {
+      return name.equalsIgnoreCase(host);
+    }
+  }
+}

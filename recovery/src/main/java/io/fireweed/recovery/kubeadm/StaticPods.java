@@ -1,0 +1,158 @@
+package io.fireweed.recovery.kubeadm;
+
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
+import io.fireweed.kubernetes.kubeadm.Component;
+import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
+import io.fireweed.kubernetes.kubeadm.StaticPod;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Stops and starts the pods of a control plane. The kubelet does it some time after their
+/// manifests have moved, so that is waited for. Every call can be repeated.
+///
+/// @param say takes a line for the operator
+public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
+  /// A pod gets 30 s to end, and a kubelet that has missed the change looks again after 20 s.
+  private static final Duration STOP_LIMIT = Duration.ofMinutes(3);
+
+  /// Enough to pull an image, and for the startup probe.
+  public static final Duration START_LIMIT = Duration.ofMinutes(10);
+
+  /// A container that was about to start again may still do so.
+  private static final Duration QUIET = Duration.ofSeconds(2);
+
+  private static final Duration LOOK = Duration.ofMillis(250);
+
+  /// The check of our member's `/readyz` that fails until all members are in.
+  private static final String RECOVERY_CHECK = "recovery";
+
+  /// Returns when no process of them is left.
+  public void stop(List<Component> components) throws IOException {
+    Manifests manifests = new Manifests(folder);
+    manifests.forgetHold();
+    List<PodSigns> pods = new ArrayList<>();
+    boolean hasMoved = false;
+    for (Component component : components.reversed()) {
+      for (Path file : manifests.takeOut(component)) {
+        hasMoved = true;
+        say.accept("moved " + file + " to " + folder.stopped());
+      }
+      folder.find(component).map(PodSigns::new).ifPresent(pods::add);
+    }
+    Retry retry = Retry.every(LOOK).within(STOP_LIMIT);
+    Retry quiet = Retry.every(LOOK).within(hasMoved ? QUIET : Duration.ZERO);
+    for (List<String> left = running(pods);
+        !left.isEmpty() || !quiet.isOver();
+        left = running(pods)) {
+      if (!left.isEmpty() && retry.isOver()) {
+        throw new RefusedException(
+            "the kubelet expected to stop the pods whose manifests were moved, found "
+                + String.join(", ", left),
+            "start the kubelet, or stop the containers with crictl; then run the command again");
+      }
+      Waiting.pause(retry.nextPause());
+    }
+  }
+
+  private static List<String> running(List<PodSigns> pods) throws IOException {
+    List<String> running = new ArrayList<>();
+    for (PodSigns signs : pods) {
+      signs.findRunning().ifPresent(sign -> running.add(signs.pod().name() + " as " + sign));
+    }
+    return running;
+  }
+
+  public boolean runs(Component component) throws IOException {
+    Optional<StaticPod> pod = folder.find(component);
+    return pod.isPresent() && new PodSigns(pod.get()).findRunning().isPresent();
+  }
+
+  /// Keeps etcd's startup probe from killing a member that waits for a late machine.
+  ///
+  /// It stays so, since a change would restart the pod: the check is gone with the plan, and Go's
+  /// etcd has none.
+  public void spareWaitingMember() throws IOException {
+    Manifests manifests = new Manifests(folder);
+    if (manifests.isOut(Component.ETCD)) {
+      boolean _ =
+          manifests.edit(
+              StaticPod.read(folder.stopped().resolve(Component.ETCD.fileName())),
+              pod -> pod.startingWithout(RECOVERY_CHECK));
+    }
+  }
+
+  /// Returns when etcd is ready with the manifest as it is now. It may take its 30 s to end.
+  public void awaitRestartedEtcd() throws IOException {
+    PodSigns etcd = new PodSigns(folder.require(Component.ETCD));
+    Retry retry = Retry.every(LOOK.multipliedBy(4)).within(START_LIMIT);
+    while (etcd.isOutdated() || !etcd.isReady()) {
+      if (retry.isOver()) {
+        throw new UnavailableException(
+            "etcd expected to be ready again within "
+                + START_LIMIT.toMinutes()
+                + " minutes, found that it is not",
+            "see journalctl -u kubelet, and leave the other machines alone until it is");
+      }
+      Waiting.pause(retry.nextPause());
+    }
+  }
+
+  /// Does not wait for it.
+  public void startEtcd() throws IOException {
+    new Manifests(folder).forgetHold();
+    start(Component.ETCD);
+  }
+
+  public boolean areClientsStopped() throws IOException {
+    Manifests manifests = new Manifests(folder);
+    return Component.CLIENTS.stream().anyMatch(manifests::isOut)
+        || !manifests.othersOut().isEmpty();
+  }
+
+  /// Starts the API server, and when that is ready, controller manager and scheduler.
+  public void startClients() throws IOException {
+    Manifests manifests = new Manifests(folder);
+    for (String other : manifests.othersOut()) {
+      say.accept("starting " + other);
+      manifests.putIn(other);
+    }
+    start(Component.API_SERVER);
+    Optional<StaticPod> server = folder.find(Component.API_SERVER);
+    Retry retry = Retry.every(LOOK.multipliedBy(4)).within(START_LIMIT);
+    while (server.isPresent() && !new PodSigns(server.get()).isReady()) {
+      if (retry.isOver()) {
+        throw new UnavailableException(
+            "kube-apiserver expected to be ready within "
+                + START_LIMIT.toMinutes()
+                + " minutes, found that it is not",
+            "see journalctl -u kubelet, and the pod's log under /var/log/pods; then start the other pods: fireweed node start");
+      }
+      Waiting.pause(retry.nextPause());
+    }
+    start(Component.CONTROLLER_MANAGER);
+    start(Component.SCHEDULER);
+  }
+
+  private void start(Component component) throws IOException {
+    Manifests manifests = new Manifests(folder);
+    if (manifests.isOut(component)) {
+      say.accept("starting " + component.podName());
+      manifests.putIn(component.fileName());
+      for (Path copy : folder.copiesOf(component, folder.stopped())) {
+        say.accept(
+            "note: "
+                + copy
+                + " stays there; the kubelet would take it for a second "
+                + component.podName());
+      }
+    }
+  }
+}

@@ -1,0 +1,10 @@
+/// A control plane that kubeadm has set up.
+///
+/// [KubeadmSettings] reads a configuration whose member is told by manifests. [StaticPods] stops
+/// and starts them, and [GuardUnit] is what runs before the kubelet. For a recovery, [Readdressing]
+/// and [Certificates] fit the files to a new address, and [SecretKeys] sees that Secrets will
+/// decrypt. `recovery.node` decides when each is done.
+@NullMarked
+package io.fireweed.recovery.kubeadm;
+
+import org.jspecify.annotations.NullMarked;

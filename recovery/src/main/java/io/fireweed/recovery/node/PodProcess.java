@@ -1,0 +1,71 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.host.Retry;
+import io.fireweed.host.Waiting;
+import io.fireweed.kubernetes.kubeadm.Component;
+import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
+import io.fireweed.recovery.kubeadm.StaticPods;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/// Stops and starts this machine's member as a static pod.
+final class PodProcess implements MemberProcess {
+  private static final Duration UNLOCK_LIMIT = Duration.ofMinutes(3);
+
+  private final StaticPods pods;
+  private final Directories directories;
+  private final Patience patience;
+  private Duration lastSeen = Duration.ZERO;
+
+  PodProcess(KubeadmFolder folder, Directories directories, Patience patience) {
+    this.pods = new StaticPods(folder, patience::say);
+    this.directories = directories;
+    this.patience = patience;
+  }
+
+  @Override
+  public void stop() throws IOException {
+    pods.stop(List.of(Component.ETCD));
+    Retry retry = Retry.every(Duration.ofMillis(250)).within(UNLOCK_LIMIT);
+    while (directories.isInUse()) {
+      if (retry.isOver()) {
+        throw new RefusedException(
+            "expected no member on "
+                + directories.place().dataDir()
+                + " now that its manifest was moved, found one",
+            "start the kubelet, or stop that etcd yourself; then run the command again");
+      }
+      Waiting.pause(retry.nextPause());
+    }
+  }
+
+  @Override
+  public void start() throws IOException {
+    if (directories.findMark().isPresent()) {
+      pods.spareWaitingMember();
+    }
+    pods.startEtcd();
+    lastSeen = patience.elapsed();
+  }
+
+  @Override
+  public void requireAlive() throws IOException {
+    if (pods.runs(Component.ETCD)) {
+      lastSeen = patience.elapsed();
+    } else if (patience.elapsed().minus(lastSeen).compareTo(StaticPods.START_LIMIT) > 0) {
+      throw new UnavailableException(
+          "the kubelet expected to start etcd within "
+              + StaticPods.START_LIMIT.toMinutes()
+              + " minutes, found none running",
+          "see systemctl status kubelet, and the pod's log under /var/log/pods; then run the command again");
+    }
+  }
+
+  @Override
+  public List<RunningMember> running() {
+    return RunningMember.all();
+  }
+}
