@@ -6,6 +6,7 @@ import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.bbolt.DbOptions;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.bbolt.SnapshotSink;
+import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
@@ -199,8 +200,14 @@ public final class LiveState implements StateMachine, Upkeep, History, AutoClose
   private static LiveState open(Setup setup) throws IOException {
     WatchedDisk disk = new WatchedDisk(setup.disk());
     Path path = setup.path();
-    DbOptions form = disk.exists(path) ? DbOptions.existing() : DbOptions.create();
-    Db db = Db.open(disk, path, form.with(setup.options().durability()));
+    if (!disk.exists(path)) {
+      // A db that a crash has left without its meta pages would pass for a damaged one.
+      Path part = path.resolveSibling(path.getFileName() + AtomicFile.PART);
+      disk.delete(part);
+      Db.open(disk, part, DbOptions.create().with(setup.options().durability())).close();
+      AtomicFile.publish(disk, part, path);
+    }
+    Db db = Db.open(disk, path, DbOptions.existing().with(setup.options().durability()));
     try {
       Stores opened = Stores.over(db, setup.rules(), setup.hasher());
       LiveState state = new LiveState(setup, disk, db, opened);

@@ -20,9 +20,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The power fails, or the disk does, at every event of a member's life: while it commits, deletes
-/// what a compaction left, or rewrites its db. What the log holds is applied again, and then the db
-/// is that of a member to which nothing happened.
+/// The power fails, or the disk does, at every event of a member's life: while it makes its db,
+/// commits, deletes what a compaction left, or rewrites its db. What the log holds is applied
+/// again, and then the db is that of a member to which nothing happened.
 class LiveStateCrashPropertyTest {
   private static final int ROUNDS = TestTier.rounds(1, 6);
   private static final int ENTRIES = 120;
@@ -41,8 +41,7 @@ class LiveStateCrashPropertyTest {
           CrashDisk whole = CrashDisk.around(DB);
           assertThat(run(whole, entries, seed)).isTrue();
           assertThat(DbContent.of(whole, DB)).isEqualTo(expected);
-          int created = created();
-          for (int cut = created; cut < whole.eventCount(); cut++) {
+          for (int cut = 0; cut < whole.eventCount(); cut++) {
             CrashDisk disk = CrashDisk.around(DB);
             disk.stopBefore(cut);
             run(disk, entries, seed);
@@ -66,7 +65,7 @@ class LiveStateCrashPropertyTest {
           DbContent expected = DbContent.replayed(work.resolve("replayed"), entries);
           CrashDisk whole = CrashDisk.around(DB);
           assertThat(run(whole, entries, seed)).isTrue();
-          for (int failed = created(); failed < whole.eventCount(); failed++) {
+          for (int failed = 0; failed < whole.eventCount(); failed++) {
             CrashDisk disk = CrashDisk.around(DB);
             disk.failAt(failed);
             run(disk, entries, seed);
@@ -98,13 +97,6 @@ class LiveStateCrashPropertyTest {
 
   private static List<Entry> entries(long seed) {
     return new RandomRequests(new Random(seed), 6).next(ENTRIES);
-  }
-
-  /// {@return events until a new db is there, whole}
-  private static int created() throws IOException {
-    CrashDisk disk = CrashDisk.around(DB);
-    open(disk).close();
-    return disk.eventCount();
   }
 
   private static LiveState open(CrashDisk disk) throws IOException {
