@@ -26,6 +26,8 @@ spec:
           image: fireweed
           imagePullPolicy: IfNotPresent
           command: [fireweed, run, -c, /etc/fireweed/fireweed.yaml]
+          env:
+            - {name: STATE_DIRECTORY, value: /var/lib/fireweed}
           ports:
             - {name: metrics, containerPort: 9479}
           resources:
@@ -44,7 +46,9 @@ spec:
             - {name: work, mountPath: /var/lib/fireweed}
             - {name: tmp, mountPath: /tmp}
             - {name: kubernetes, mountPath: /etc/kubernetes, readOnly: true}
-            - {name: kubelet, mountPath: /var/lib/kubelet, readOnly: true, mountPropagation: HostToContainer}
+            - {name: kubelet-configuration, mountPath: /var/lib/kubelet/config.yaml, readOnly: true}
+            - {name: kubelet-flags, mountPath: /var/lib/kubelet/kubeadm-flags.env, readOnly: true}
+            - {name: kubelet-keys, mountPath: /var/lib/kubelet/pki, readOnly: true}
             - {name: etcd, mountPath: /var/lib/etcd, readOnly: true}
             - {name: units, mountPath: /etc/systemd/system, readOnly: true}
       volumes:
@@ -53,6 +57,8 @@ spec:
         - {name: work, hostPath: {path: /var/lib/fireweed, type: DirectoryOrCreate}}
         - {name: tmp, emptyDir: {}}
         - {name: kubernetes, hostPath: {path: /etc/kubernetes, type: Directory}}
-        - {name: kubelet, hostPath: {path: /var/lib/kubelet, type: Directory}}
+        - {name: kubelet-configuration, hostPath: {path: /var/lib/kubelet/config.yaml, type: File}}
+        - {name: kubelet-flags, hostPath: {path: /var/lib/kubelet/kubeadm-flags.env, type: File}}
+        - {name: kubelet-keys, hostPath: {path: /var/lib/kubelet/pki, type: Directory}}
         - {name: etcd, hostPath: {path: /var/lib/etcd, type: Directory}}
         - {name: units, hostPath: {path: /etc/systemd/system, type: Directory}}

@@ -4,6 +4,7 @@ import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.kit.RecoveryKit;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.node.NewMachine;
 import io.fireweed.recovery.repository.OpenRepository;
@@ -19,12 +20,14 @@ final class Furnishing {
   /// Gets them from the repository that the configuration names, or without one, the recovery kit.
   ///
   /// @param copy a directory to take in place of that repository
-  static void ifBare(Invocation call, Optional<String> copy) throws IOException {
+  static void ifNeeded(Invocation call, Optional<String> copy) throws IOException {
     Optional<Settings> settings =
         Configuration.isFilledIn(call) ? Optional.of(Configuration.read(call)) : Optional.empty();
     Optional<String> location =
         settings.isPresent() ? Optional.of(settings.get().repository()) : findInKit(call);
-    if (location.isEmpty() || (settings.isPresent() && !NewMachine.isBare(settings.get()))) {
+    NewMachine.State state =
+        settings.isPresent() ? NewMachine.stateOf(settings.get()) : NewMachine.State.BARE;
+    if (location.isEmpty() || state == NewMachine.State.WHOLE) {
       return;
     }
     try (OpenRepository access =
@@ -41,6 +44,15 @@ final class Furnishing {
                   call.pathFlag(Configuration.FLAG),
                   call.terminal().err()::println)
               .furnish();
+    } catch (Fault unfurnished) {
+      if (state == NewMachine.State.BARE) {
+        throw unfurnished;
+      }
+      call.terminal()
+          .err()
+          .println(
+              "warning: this machine lacks files, and did not get them: "
+                  + unfurnished.getMessage());
     }
   }
 

@@ -20,6 +20,7 @@ import io.fireweed.cli.kit.RecoveryKit;
 import io.fireweed.cli.print.Json;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -185,7 +186,6 @@ final class InitVerb {
         Stores.open(call.arguments().getFirst(), call.terminal().environment())) {
       RecoveryKit kit = kit(call, List.of(store.location()), given, RecoveryKit.Setup.KUBEADM);
       Repository repository = new Repository(store, keys(kit));
-      String text = init.text(kit.keys().orElseThrow());
       if (given.isEmpty() && store.exists(Repository.MARK)) {
         throw new RefusedException(
             store.location()
@@ -196,6 +196,12 @@ final class InitVerb {
         requireUnused(store);
       }
       Place place = new Place(repository, !repository.isInitialized());
+      if (given.isPresent() && place.isNew()) {
+        throw new NotFoundException(
+            store.location() + ": expected the repository of that recovery kit, found none",
+            "name the place that the kit names, and mount its disk. If the first init was interrupted, delete its kit and begin again");
+      }
+      String text = init.text(repository, kit.keys().orElseThrow());
       RepositoryFlags.probe(call, store);
       if (given.isEmpty()) {
         handOver(call, format, kit, List.of(place));

@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.ControlPlane;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.settings.WritingKeys;
@@ -18,11 +19,12 @@ import io.fireweed.format.text.RawWords;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
-import io.fireweed.recovery.kubeadm.GuardUnit;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.recovery.kubeadm.StaticPods;
+import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.node.PodGuard;
+import io.fireweed.recovery.node.SavedName;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -65,6 +67,12 @@ record KubeadmInit(Invocation call, KubeadmFolder folder, boolean configured) {
           "--kubeadm expected a REPO before it, found none\nhint: such as s3://bucket/prefix, or a directory that all machines mount");
     }
     ControlPlane _ = KubeadmSettings.describe(folder);
+    // A second call with the same words goes on where the first has ended.
+    boolean wantsKit = call.isGiven("output") && Files.notExists(call.pathFlag("output"));
+    if (wantsKit && (configured || call.isGiven(RepositoryFlags.IDENTITY))) {
+      throw usage(
+          "--output expected with new keys, found that this machine has or is given those of an earlier init\nhint: leave it out; the kit is the one that the first init wrote");
+    }
     return Optional.of(new KubeadmInit(call, folder, configured));
   }
 
@@ -111,18 +119,25 @@ record KubeadmInit(Invocation call, KubeadmFolder folder, boolean configured) {
   }
 
   /// {@return the configuration, which is checked before anything is written}
-  String text(WritingKeys keys) throws IOException {
+  String text(Repository repository, WritingKeys keys) throws IOException {
     String name =
-        call.isGiven(RepositoryFlags.CLUSTER)
-            ? call.text(RepositoryFlags.CLUSTER)
-            : folder
-                .find(Component.CONTROLLER_MANAGER)
-                .flatMap(pod -> pod.findFlag("cluster-name"))
-                .orElse("kubernetes");
+        Settings.folderName(
+            call.isGiven(RepositoryFlags.CLUSTER)
+                ? call.text(RepositoryFlags.CLUSTER)
+                : folder
+                    .find(Component.CONTROLLER_MANAGER)
+                    .flatMap(pod -> pod.findFlag("cluster-name"))
+                    .orElse("kubernetes"),
+            "--cluster");
     return configuration(
             quoted(place(call.arguments().getFirst())),
             quoted(folder.path().toString()),
-            quoted(Settings.folderName(name, "--cluster")))
+            quoted(SavedName.choose(repository, KubeadmSettings.describe(folder).member(), name)))
+        + (call.isGiven(MachineFlag.ID)
+            ? "machine-id: "
+                + quoted(Settings.folderName(call.text(MachineFlag.ID), "--machine-id"))
+                + "\n"
+            : "")
         + keys.yaml();
   }
 
@@ -157,12 +172,20 @@ record KubeadmInit(Invocation call, KubeadmFolder folder, boolean configured) {
             + machine.cluster().client().endpoints().getFirst()
             + " and in "
             + member.dataDir());
-    GuardUnit unit = new GuardUnit(folder);
+    Units unit = new Units(folder);
     if (call.isOn(GUARD)) {
-      unit.install(
+      unit.installGuard(
           Path.of(System.getProperty("fireweed.programs", "/usr/bin")),
-          call.pathFlag(Configuration.FLAG));
-      err.println("enabled " + GuardUnit.NAME);
+          call.pathFlag(Configuration.FLAG),
+          Stream.of(
+                  Stream.of(member.dataDir()),
+                  member.walDir().stream(),
+                  settings.repositories().stream()
+                      .filter(place -> place.startsWith("file:/"))
+                      .map(place -> RawWords.path(place.substring("file:".length())).normalize()))
+              .flatMap(paths -> paths)
+              .toList());
+      err.println("enabled " + Units.GUARD);
     }
     BackupReport report =
         BackupVerb.run(
@@ -170,9 +193,11 @@ record KubeadmInit(Invocation call, KubeadmFolder folder, boolean configured) {
     err.println("saved revision " + report.revision());
     if (call.isOn(GUARD)) {
       // The next machine's etcd must not restart before this one is back.
-      new PodGuard(machine, err::println).allow();
+      PodGuard guard = new PodGuard(machine, err::println);
+      guard.requireSpare();
+      guard.allow();
       new StaticPods(folder, err::println).awaitRestartedEtcd();
-    } else if (!unit.isEnabled()) {
+    } else if (!unit.isGuardEnabled()) {
       err.println(
           "next: keep a blank disk from founding an empty cluster, which restarts etcd here once: fireweed init --kubeadm --guard");
     }

@@ -211,7 +211,7 @@ final class NodeVerbs {
     WriteOut format = WriteOut.of(call);
     Patience patience = patience(call);
     Optional<String> copy = RecoverVerb.given(call, "from");
-    Furnishing.ifBare(call, copy);
+    Furnishing.ifNeeded(call, copy);
     Machine machine = controlledMachine(call);
     if (role != Orders.Role.JOIN) {
       PlanReading.requireNoneInOther(call, Configuration.read(call), machine.cluster().name());
@@ -308,7 +308,6 @@ final class NodeVerbs {
   private static void print(Aftermath after, PrintStream out) {
     out.println("clients   started");
     after.lost().forEach(text -> out.println("lost      " + PointsPrinter.shown(text)));
-    after.warnings().forEach(text -> out.println("warning   " + PointsPrinter.shown(text)));
     after.next().forEach(text -> out.println("next      " + text));
   }
 

@@ -198,6 +198,9 @@ public record RecoveryKit(
       A new one needs the old address and host name, a kubelet with its runtime, and Fireweed:
         fireweed node recover --identity %s
 
+      Then back up the new cluster, on each new machine:
+        systemctl enable --now fireweed-agent
+
       The backups hold the certificates, keys and manifests of each machine. Keep with this kit:
         - %s
         - the package or tarball of Fireweed

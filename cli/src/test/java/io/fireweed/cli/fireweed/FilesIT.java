@@ -15,6 +15,7 @@ import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.fireweed.BackedUp.Due;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -156,6 +157,19 @@ class FilesIT extends BackupScene {
     assertThat(keyAt("latest", "--machine=a")).isEqualTo("seven");
     assertThat(repo.run("files restore", "latest", "--root=" + root).requireExit(2).err())
         .contains("--machine expected one of");
+  }
+
+  @Test
+  @Slow
+  void aMachineThatMissedARestoreHasThoseFromBefore() throws IOException {
+    repo.save(etcd, "a");
+    repo.save(etcd, "b");
+    RecordedCluster next = restored("latest", "next");
+    Files.writeString(key, "second secret");
+    repo.save(next.write(1), "a");
+
+    assertThat(keyAt("latest", "--machine=a")).isEqualTo("second secret");
+    assertThat(keyAt("latest", "--machine=b")).isEqualTo("first secret");
   }
 
   @Test

@@ -125,6 +125,10 @@ class DaemonSetIT {
   /// {@return what runs the pod as the API server has it} The repository is the one volume added.
   private List<String> podOf(UnpackedImage image, Plane plane, Machine m1) throws IOException {
     Container container = image.container().mounting(plane.shared, "/mnt");
+    for (String variable :
+        m1.run(POD.formatted(".containers[0].env[] | .name + \" \" + .value")).lines().toList()) {
+      container = container.with(variable.split(" ")[0], variable.split(" ")[1]);
+    }
     String mounts =
         ".volumes as $all | .containers[0].volumeMounts[] | . as $m | $all[] | select(.name == $m.name)"
             + " | [$m.mountPath, $m.readOnly == true, .hostPath.path // .secret.secretName // \"empty\"] | join(\" \")";

@@ -246,7 +246,8 @@ class KubeadmIT {
         .orElse(0);
   }
 
-  /// After an upgrade each manifest would found a cluster by itself. The third machine comes late.
+  /// After an upgrade each manifest would found a cluster by itself. The second machine has lost
+  /// the files of its kubelet too, and the third comes late.
   private void allDisksBlank() throws IOException {
     for (Machine machine : plane.machines) {
       plane.upgrade(machine);
@@ -254,7 +255,9 @@ class KubeadmIT {
       new LocalDisk().deleteTree(machine.file("/var/lib/etcd"));
       new LocalDisk().deleteTree(machine.file("/var/lib/fireweed"));
     }
-    for (Machine machine : plane.machines) {
+    new LocalDisk().deleteTree(m2.file("/var/lib/kubelet"));
+    m2.boot();
+    for (Machine machine : List.of(m1, m3)) {
       machine.boot();
       machine.awaitEvent("kubelet", "", 1);
       assertThat(machine.kubeletLog()).contains("guard-4", "would found an empty cluster");
@@ -281,11 +284,9 @@ class KubeadmIT {
     assertThat(finish(calls))
         .contains("lost      whatever was written after revision", "systemctl restart kubelet");
     requireBarrier(began);
-    // The next start of the kubelet puts back the flag that the upgrade has removed.
+    // The flag that the upgrade has removed is back, and has cost no restart.
     for (Machine machine : plane.machines) {
       assertThat(machine.count("started", "etcd")).isOne();
-      machine.boot();
-      machine.awaitEvent("guard-0", "", 1);
       machine.run("grep -q initial-cluster-state=existing /etc/kubernetes/manifests/etcd.yaml");
     }
   }
@@ -355,11 +356,16 @@ class KubeadmIT {
     requireBarrier(began);
   }
 
-  private void oneLost() {
+  /// First a disk, then a whole machine.
+  private void oneLost() throws IOException {
     wipe(m2);
     assertThat(m2.attempt("fireweed node recover" + KIT).err())
         .contains("expected no quorum", "fireweed node join");
     m2.run("fireweed node join" + KIT);
+    m3.makeNew();
+    m3.boot();
+    assertThat(m3.run("fireweed node join" + KIT))
+        .contains("it gets those of m3", "clients   started");
   }
 
   private void allMachinesNew() throws IOException {
@@ -369,7 +375,7 @@ class KubeadmIT {
     for (Machine machine : plane.machines) {
       machine.boot();
     }
-    assertThat(recover()).contains("it gets the files of m2");
+    assertThat(recover()).contains("it gets those of m2", "systemctl enable --now fireweed-agent");
     assertThat(
             m2.run(
                 "cd /var/lib/kubelet/pki; test -L kubelet-client-current.pem; cat kubelet-client-current.pem; stat -c %a /etc/kubernetes/pki/ca.key /etc/kubernetes/pki/ca.crt"))
@@ -381,7 +387,7 @@ class KubeadmIT {
 
   /// Since that moment a namespace was deleted, and the key of its Secret has left the machines.
   private void backBeforeMistake() throws IOException {
-    m1.run("fireweed pin /mnt/backup/etcd@latest --name before-upgrade" + KIT);
+    m1.run("fireweed pin /mnt/backup/etcd@latest --name before-change" + KIT);
     m1.run("kubectl delete namespace shop; kubectl create namespace later");
     for (Machine machine : plane.machines) {
       plane.encryptWith(machine, "k2");

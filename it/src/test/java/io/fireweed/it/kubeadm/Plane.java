@@ -93,8 +93,10 @@ final class Plane implements AutoCloseable {
           [ ! -e /mnt/pki.tar ] || tar -C /etc/kubernetes -xf /mnt/pki.tar
           for phase in 'certs all' 'kubeconfig all' 'etcd local' 'control-plane all'; do kubeadm init phase $phase --config /etc/kubeadm.yaml; done
           cd /etc/kubernetes; tar -cf /mnt/pki.tar pki/ca.* pki/sa.* pki/front-proxy-ca.* pki/etcd/ca.*
+          echo KUBELET_KUBEADM_ARGS=--node-ip=%s >/var/lib/kubelet/kubeadm-flags.env
           cd /var/lib/kubelet/pki; hostname >kubelet-client-1.pem; ln -s $PWD/kubelet-client-1.pem kubelet-client-current.pem
-          """);
+          """
+              .formatted(machine.address));
       encryptWith(machine, "k1");
     }
     for (Machine machine : machines) {

@@ -3,7 +3,7 @@ package io.fireweed.it.kubeadm;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.kubernetes.kubeadm.StaticPod;
 import io.fireweed.net.tls.CertificateTrust;
-import io.fireweed.recovery.kubeadm.GuardUnit;
+import io.fireweed.recovery.kubeadm.Units;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -44,7 +44,7 @@ final class StandInKubelet {
     while (!Files.exists(Path.of("/var/lib/kubelet/config.yaml"))) {
       Thread.sleep(200);
     }
-    Path guard = Path.of("/etc/systemd/system/kubelet.service.wants", GuardUnit.NAME);
+    Path guard = Path.of("/etc/systemd/system/kubelet.service.wants", Units.GUARD);
     for (String line : Files.exists(guard) ? Files.readAllLines(guard) : List.<String>of()) {
       if (line.startsWith("ExecStart=")) {
         tell(

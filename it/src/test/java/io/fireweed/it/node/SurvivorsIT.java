@@ -238,4 +238,25 @@ class SurvivorsIT extends Scenarios {
     assertThat(site.recover()).doesNotContain("missing");
     site.requireRecovered();
   }
+
+  @Test
+  @Slow
+  void aMemberThatStartedBlankUnderItsOldIdIsReplacedByAJoin() throws IOException {
+    site.begin();
+    site.lose(m2);
+    site.write("meanwhile");
+    site.etcdFlags = "--initial-cluster-state existing";
+    m2.start();
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () ->
+            m2.findPid().isEmpty()
+                || m2.log().contains(Box.SNAPSHOT_WORDS)
+                || m2.log().contains("published local member"));
+
+    m2.node("join").ends(0);
+
+    site.requireOneCluster(site.all());
+  }
 }

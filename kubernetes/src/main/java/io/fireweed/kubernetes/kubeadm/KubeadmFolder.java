@@ -102,12 +102,32 @@ public record KubeadmFolder(Path path) {
         .toList();
   }
 
-  /// {@return the folders of its certificates}
-  public List<Path> certificatesOf(StaticPod pod) {
-    return Stream.of("k8s-certs", "etcd-certs")
-        .flatMap(name -> pod.findVolume(name).stream())
-        .map(this::resolve)
+  /// {@return its logs, and the folders that it writes to}
+  public List<Path> writtenBy(StaticPod pod) {
+    return pod.flags().keySet().stream()
+        .filter(WRITTEN.asMatchPredicate())
+        .flatMap(flag -> findPath(pod, flag).stream())
         .toList();
+  }
+
+  /// {@return its volumes with certificates and settings, of which one file may name another}
+  public List<Path> settingsOf(StaticPod pod) {
+    return Stream.of(
+            Stream.of("k8s-certs", "etcd-certs")
+                .flatMap(name -> pod.findVolume(name).stream())
+                .map(this::resolve),
+            pod.volumesOfType("File").stream().map(this::resolve),
+            pod.volumesRead().stream()
+                .map(this::resolve)
+                .filter(volume -> volume.startsWith(path) && !volume.equals(path)))
+        .flatMap(volumes -> volumes)
+        .filter(volume -> !writtenBy(pod).contains(volume))
+        .toList();
+  }
+
+  /// {@return the file without which no kubelet starts}
+  public Path kubeletConfiguration() {
+    return resolve(Path.of("/var/lib/kubelet/config.yaml"));
   }
 
   /// {@return what else a new machine needs, of which some may be absent}

@@ -167,6 +167,22 @@ public final class StaticPod {
         .findFirst();
   }
 
+  /// {@return the paths on the machine of the volumes whose `hostPath` has that type}
+  public List<Path> volumesOfType(String type) {
+    return pod.at("spec", "volumes").items().stream()
+        .filter(volume -> volume.at("hostPath", "type").text().equals(type))
+        .flatMap(volume -> findVolume(volume.at("name").text()).stream())
+        .toList();
+  }
+
+  /// {@return the paths on the machine of the volumes that it only reads}
+  List<Path> volumesRead() {
+    return container.at("volumeMounts").items().stream()
+        .filter(mount -> mount.at("readOnly").text().equalsIgnoreCase("true"))
+        .flatMap(mount -> findVolume(mount.at("name").text()).stream())
+        .toList();
+  }
+
   /// {@return scheme, host and port of its liveness probe}
   public Optional<URI> findProbed() {
     YamlPart get = container.at("livenessProbe", "httpGet");

@@ -3,18 +3,26 @@ package io.fireweed.recovery.files;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.files.FileSet;
 import io.fireweed.archive.files.StoredSet;
+import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,7 +37,31 @@ public record MachineFiles(Repository repository, String machine, List<StoredSet
   }
 
   /// {@return those of every machine that has any, the one that has saved last first}
+  ///
+  /// A machine that has saved nothing since a restore has those from before it.
   public static List<MachineFiles> all(Catalog catalog, Line line) throws IOException {
+    SequencedMap<String, MachineFiles> all = new LinkedHashMap<>();
+    Set<String> seen = new HashSet<>();
+    for (Optional<Line> at = Optional.of(line);
+        at.isPresent() && seen.add(at.get().id());
+        at = findEarlier(catalog, at.get())) {
+      in(catalog, at.get()).forEach(files -> all.putIfAbsent(files.machine, files));
+    }
+    return List.copyOf(all.values());
+  }
+
+  private static Optional<Line> findEarlier(Catalog catalog, Line line) throws IOException {
+    Optional<String> history = line.findContinuation().flatMap(HistoryRecord::continues);
+    try {
+      return history.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new Lines(catalog).choose(new Moment.Latest(), history));
+    } catch (NotFoundException | RefusedException removed) {
+      return Optional.empty();
+    }
+  }
+
+  private static List<MachineFiles> in(Catalog catalog, Line line) throws IOException {
     Map<String, SortedSet<StoredSet>> byMachine = new TreeMap<>();
     for (Folder folder : line.folders()) {
       for (StoredSet set : StoredSet.all(catalog.repository(), folder.path())) {

@@ -148,14 +148,14 @@ public final class KubeadmSettings {
       try {
         StaticPod pod = folder.require(component);
         needed.addAll(folder.neededBy(pod));
-        optional.addAll(folder.certificatesOf(pod));
+        optional.addAll(folder.settingsOf(pod));
       } catch (NotFoundException absent) {
         needed.add(folder.manifests().resolve(component.fileName()));
       } catch (Fault | IOException unread) {
         doubts.add(String.valueOf(unread.getMessage()));
       }
     }
-    optional.addAll(new GuardUnit(folder).files());
+    optional.addAll(new Units(folder).guardFiles());
     return new FileSelection(
         needed.stream().distinct().toList(),
         optional.stream().distinct().toList(),

@@ -106,6 +106,10 @@ public record Manifests(KubeadmFolder folder) {
     }
   }
 
+  public boolean isHeld() throws IOException {
+    return !held().isEmpty();
+  }
+
   /// {@return whether any was held}
   public boolean release() throws IOException {
     List<String> names = held();

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.kubeadm;
 
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Retry;
@@ -8,6 +9,7 @@ import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.kubernetes.kubeadm.StaticPod;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +35,12 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
 
   /// The check of our member's `/readyz` that fails until all members are in.
   private static final String RECOVERY_CHECK = "recovery";
+
+  private static final String STATE = "initial-cluster-state";
+  private static final String EXISTING = "existing";
+
+  /// The flag that [#neverFounding] adds.
+  public static final String NEVER_FOUNDING = "--" + STATE + "=" + EXISTING;
 
   /// Returns when no process of them is left.
   public void stop(List<Component> components) throws IOException {
@@ -83,9 +91,7 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
     Manifests manifests = new Manifests(folder);
     if (manifests.isOut(Component.ETCD)) {
       boolean _ =
-          manifests.edit(
-              StaticPod.read(folder.stopped().resolve(Component.ETCD.fileName())),
-              pod -> pod.startingWithout(RECOVERY_CHECK));
+          manifests.edit(stopped(Component.ETCD), pod -> pod.startingWithout(RECOVERY_CHECK));
     }
   }
 
@@ -107,8 +113,32 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
 
   /// Does not wait for it.
   public void startEtcd() throws IOException {
-    new Manifests(folder).forgetHold();
+    Manifests manifests = new Manifests(folder);
+    manifests.forgetHold();
+    Units units = new Units(folder);
+    if (manifests.isOut(Component.ETCD) && units.isGuardEnabled()) {
+      // Else the guard would add it at the next start of the kubelet, on all machines at once.
+      try {
+        boolean _ = manifests.edit(stopped(Component.ETCD), StaticPods::neverFounding);
+      } catch (RefusedException unedited) {
+        say.accept("warning: " + unedited.getMessage());
+      }
+    }
     start(Component.ETCD);
+    units.startKubelet();
+  }
+
+  /// {@return etcd's manifest with the flag by which it ends on a blank disk}
+  public static StaticPod neverFounding(StaticPod etcd) {
+    return etcd.withFlag(STATE, EXISTING);
+  }
+
+  public static boolean mayFound(StaticPod etcd) {
+    return !etcd.findFlag(STATE).equals(Optional.of(EXISTING));
+  }
+
+  private StaticPod stopped(Component component) throws IOException {
+    return StaticPod.read(folder.stopped().resolve(component.fileName()));
   }
 
   public boolean areClientsStopped() throws IOException {
@@ -141,9 +171,27 @@ public record StaticPods(KubeadmFolder folder, Consumer<String> say) {
     start(Component.SCHEDULER);
   }
 
+  /// The kubelet starts no pod whose volume of the type `File` or `Directory` is missing.
+  private void provideVolumes(StaticPod pod) throws IOException {
+    for (Path directory : pod.volumesOfType("Directory")) {
+      Files.createDirectories(folder.resolve(directory));
+    }
+    for (Path file :
+        pod.volumesOfType("File").stream().map(folder::resolve).filter(Files::notExists).toList()) {
+      if (!folder.writtenBy(pod).contains(file)) {
+        throw new RefusedException(
+            file + ": expected the file that " + pod.name() + " mounts, found none",
+            "put it there, and run the command again");
+      }
+      Files.createDirectories(file.resolveSibling(""));
+      LocalDisk.allowingShares().create(file).close();
+    }
+  }
+
   private void start(Component component) throws IOException {
     Manifests manifests = new Manifests(folder);
     if (manifests.isOut(component)) {
+      provideVolumes(stopped(component));
       say.accept("starting " + component.podName());
       manifests.putIn(component.fileName());
       for (Path copy : folder.copiesOf(component, folder.stopped())) {

@@ -1,7 +1,7 @@
 /// A control plane that kubeadm has set up.
 ///
 /// [KubeadmSettings] reads a configuration whose member is told by manifests. [StaticPods] stops
-/// and starts them, and [GuardUnit] is what runs before the kubelet. For a recovery, [Readdressing]
+/// and starts them, and [Units] has what runs before the kubelet. For a recovery, [Readdressing]
 /// and [Certificates] fit the files to a new address, and [SecretKeys] sees that Secrets will
 /// decrypt. `recovery.node` decides when each is done.
 @NullMarked

@@ -26,6 +26,7 @@ import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.kubernetes.meta.Encryption;
 import io.fireweed.recovery.files.MachineFiles;
 import io.fireweed.recovery.kubeadm.SecretKeys;
+import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.LogPosition;
@@ -91,6 +92,7 @@ record KubernetesReview(DiskWorkshop workshop, KubeadmFolder folder, Plan plan, 
         new ArrayList<>(List.of("on every node, workers too: systemctl restart kubelet"));
     next.add(
         "restart the pods that watch the API, such as operators and the network plugin, if they show old objects");
+    new Units(folder).findAgentAdvice().ifPresent(next::add);
     if (!plan.opening().moved().isEmpty()) {
       next.add(
           "put the new addresses into the load balancer; without one, into the kubeconfigs of the other nodes and the ConfigMaps cluster-info and kube-proxy");

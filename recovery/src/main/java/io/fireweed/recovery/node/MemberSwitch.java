@@ -43,6 +43,16 @@ public record MemberSwitch(Machine machine, Patience patience) {
       if (clients.isPresent()) {
         clients.get().start();
       }
+      Directories directories = new DiskDirectories(DISK, machine.place());
+      if (directories
+              .findNote()
+              .filter(note -> !note.isOfStop() && note.unstarted().isEmpty())
+              .isPresent()
+          && !isRecovering
+          && plans.isPresent()) {
+        // The clients were all that its recovery had left to do.
+        directories.finish();
+      }
       return agreement;
     }
   }

@@ -8,14 +8,17 @@ import io.fireweed.archive.files.FileSet;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.settings.SettingsFile;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.files.FileRestore;
 import io.fireweed.recovery.files.MachineFiles;
-import io.fireweed.recovery.kubeadm.GuardUnit;
+import io.fireweed.recovery.kubeadm.Manifests;
 import io.fireweed.recovery.kubeadm.Readdressing;
+import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
@@ -31,10 +34,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Gives a machine that has nothing the files of a kubeadm member, before its recovery begins.
+/// Gives a kubeadm machine the files that it has lost, before its recovery begins.
 ///
 /// It is the member whose address it has: by the last plan, or else as the files were saved. Its
 /// manifests go beside the kubelet's folder, and that of etcd comes last: as long as it is missing,
@@ -44,29 +47,43 @@ import java.util.stream.Stream;
 /// @param say takes a line for the operator
 public record NewMachine(
     Catalog catalog, Optional<String> history, Path configuration, Consumer<String> say) {
-  /// {@return whether a configuration tells of kubeadm, and the machine lacks its files}
-  public static boolean isBare(Settings settings) throws IOException {
+  /// The authorities and the key of the service accounts: those of two control planes do not mix.
+  private static final Pattern SHARED = Pattern.compile("(.*-)?ca\\.(crt|key)|sa\\.(key|pub)");
+
+  /// How much of kubeadm's files a machine has.
+  public enum State {
+    WHOLE,
+    /// etcd can be reached, but a pod or the kubelet lacks something.
+    INCOMPLETE,
+    BARE
+  }
+
+  public static State stateOf(Settings settings) throws IOException {
     if (settings.kubeadm().isEmpty()) {
-      return false;
+      return State.WHOLE;
     }
-    return settings.member().isEmpty()
-        ? new KubeadmFolder(settings.kubeadm().get()).find(Component.ETCD).isEmpty()
-        : settings
-            .clusters()
-            .getFirst()
-            .client()
-            .tls()
-            .authority()
-            .filter(Files::notExists)
-            .isPresent();
+    KubeadmFolder folder = new KubeadmFolder(settings.kubeadm().get());
+    if (settings.member().isEmpty()) {
+      return folder.find(Component.ETCD).isEmpty() ? State.BARE : State.WHOLE;
+    }
+    if (settings
+        .clusters()
+        .getFirst()
+        .client()
+        .tls()
+        .authority()
+        .filter(Files::notExists)
+        .isPresent()) {
+      return State.BARE;
+    }
+    return Files.exists(folder.kubeletConfiguration())
+            && FileSet.of(settings.files()).lacks().isEmpty()
+        ? State.WHOLE
+        : State.INCOMPLETE;
   }
 
   /// {@return false if no machine has saved the files of kubeadm}
   public boolean furnish() throws IOException {
-    return furnish(new SocketNetwork()::isLocal);
-  }
-
-  boolean furnish(Predicate<Address> isLocal) throws IOException {
     Plans plans = new Plans(catalog.repository(), catalog.clusters().getFirst());
     Optional<Opening> open = plans.findOpen(Instant.now()).map(Plan::opening);
     Line line =
@@ -82,7 +99,7 @@ public record NewMachine(
     if (byMember.isEmpty()) {
       return false;
     }
-    Peer own = identify(plans, open, byMember, isLocal);
+    Peer own = identify(plans, open, byMember);
     FileSet set = byMember.get(own.name());
     if (set == null) {
       throw new NotFoundException(
@@ -94,18 +111,11 @@ public record NewMachine(
               + own.name()
               + ", and add this machine with kubeadm join");
     }
-    say.accept("this machine has no control plane; it gets the files of " + own.name());
-    set.lacks()
-        .forEach(lack -> say.accept("warning: at their last backup one was not saved: " + lack));
-    write(set, readdressed(set, own));
+    write(own.name(), set, readdressed(set, own));
     return true;
   }
 
-  private Peer identify(
-      Plans plans,
-      Optional<Opening> open,
-      Map<String, FileSet> byMember,
-      Predicate<Address> isLocal)
+  private Peer identify(Plans plans, Optional<Opening> open, Map<String, FileSet> byMember)
       throws IOException {
     Optional<Opening> planned = open;
     if (open.isEmpty() && !plans.all().isEmpty() && plans.all().getLast().hasReplaced()) {
@@ -119,7 +129,9 @@ public record NewMachine(
     for (List<Peer> peers : open.isPresent() ? List.of(members, saved) : List.of(saved, members)) {
       List<Peer> here =
           peers.stream()
-              .filter(peer -> Address.all(peer.peerUrls()).stream().anyMatch(isLocal))
+              .filter(
+                  peer ->
+                      Address.all(peer.peerUrls()).stream().anyMatch(new SocketNetwork()::isLocal))
               .toList();
       if (here.size() == 1) {
         return here.getFirst();
@@ -143,15 +155,10 @@ public record NewMachine(
       return set.files();
     }
     Readdressing change = new Readdressing(old.getFirst().host(), fresh.getFirst().host());
-    say.accept(
-        "its manifests and kubeconfigs get the address "
-            + change.newHost()
-            + " in place of "
-            + change.oldHost());
     return set.files().stream().map(file -> change.apply(file, set.source())).toList();
   }
 
-  private void write(FileSet set, List<SavedFile> files) throws IOException {
+  private void write(String member, FileSet set, List<SavedFile> files) throws IOException {
     KubeadmFolder folder = new KubeadmFolder(set.source().kubeadm().orElseThrow());
     Path last = folder.manifests().resolve(Component.ETCD.fileName());
     Path settings = configuration.toAbsolutePath().normalize();
@@ -168,26 +175,76 @@ public record NewMachine(
                     Comparator.comparing((SavedFile file) -> file.path().equals(last))
                         .thenComparing(file -> file.path().equals(settings)))
                 .toList());
-    // Keys of two control planes do not mix. A manifest that is here may well be newer.
     FileRestore.requireNoneDifferent(
         items.stream()
             .filter(
                 item ->
                     item.target().startsWith(folder.path())
-                        && !item.file().path().startsWith(folder.manifests()))
+                        && SHARED.matcher(String.valueOf(item.target().getFileName())).matches())
             .toList(),
-        "move " + folder.path() + " away, and run the command again");
-    int count = 0;
-    for (FileRestore.Item item : items) {
-      if (item.state() == FileRestore.State.MISSING
-          || (item.target().equals(settings) && !SettingsFile.isFilledIn(settings))) {
-        Optional<Path> _ = restore.write(item);
-        count += item.file().type() == SavedFile.Type.DIRECTORY ? 0 : 1;
-      } else if (item.state() == FileRestore.State.DIFFERENT) {
-        say.accept("note: " + item.target() + " is another than the saved one, and stays");
-      }
+        "it is of another control plane than the backups; if kubeadm has just made that, move "
+            + folder.path()
+            + " away, and run the command again");
+    boolean lacksSettings = !SettingsFile.isFilledIn(settings);
+    List<FileRestore.Item> missing =
+        items.stream()
+            .filter(
+                item ->
+                    item.state() == FileRestore.State.MISSING
+                        || (lacksSettings && item.target().equals(settings)))
+            .toList();
+    if (missing.isEmpty()) {
+      return;
     }
-    new GuardUnit(folder).reload();
-    say.accept("wrote " + count + " files; the manifests wait in " + folder.stopped());
+    say.accept("this machine lacks files; it gets those of " + member);
+    set.lacks()
+        .forEach(lack -> say.accept("warning: at their last backup one was not saved: " + lack));
+    holdBlankMember(folder);
+    for (FileRestore.Item item : missing) {
+      Optional<Path> _ = restore.write(item);
+    }
+    items.stream()
+        .filter(item -> item.state() == FileRestore.State.DIFFERENT && !missing.contains(item))
+        .forEach(
+            item ->
+                say.accept("note: " + item.target() + " is another than the saved one, and stays"));
+    new Units(folder).reload();
+    say.accept(
+        "wrote "
+            + missing.stream()
+                .filter(item -> item.file().type() != SavedFile.Type.DIRECTORY)
+                .count()
+            + " files");
+    warnOfHostName(member, set);
+  }
+
+  /// With its certificates back, etcd could start, and found an empty cluster.
+  private static void holdBlankMember(KubeadmFolder folder) throws IOException {
+    if (folder
+        .find(Component.ETCD)
+        .flatMap(etcd -> folder.findPath(etcd, "data-dir"))
+        .filter(data -> Files.notExists(MemberDir.of(data).walDir()))
+        .isPresent()) {
+      List<Path> _ = new Manifests(folder).takeOut(Component.ETCD);
+    }
+  }
+
+  /// kubeadm names the member after the node, and the kubelet's certificate is for that name alone.
+  private void warnOfHostName(String member, FileSet set) throws IOException {
+    String host = String.join("", Files.readAllLines(Path.of("/proc/sys/kernel/hostname"))).strip();
+    if (!host.equalsIgnoreCase(member)
+        && set.files().stream()
+            .noneMatch(
+                file ->
+                    file.path().endsWith("kubeadm-flags.env")
+                        && file.content().toUtf8().contains("--hostname-override"))) {
+      say.accept(
+          "warning: this machine is called "
+              + host
+              + ", so its kubelet cannot register as the node "
+              + member
+              + "; run: hostnamectl set-hostname "
+              + ShellWord.of(member));
+    }
   }
 }

@@ -7,8 +7,12 @@ import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.kubernetes.kubeadm.StaticPod;
 import io.fireweed.recovery.kubeadm.Manifests;
+import io.fireweed.recovery.kubeadm.StaticPods;
+import io.fireweed.recovery.plan.Peer;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -20,9 +24,6 @@ import java.util.function.Consumer;
 ///
 /// @param say takes a line for the operator
 public record PodGuard(Machine machine, Consumer<String> say) {
-  static final String STATE = "initial-cluster-state";
-  static final String EXISTING = "existing";
-
   /// Asks the store, which is needed only for a blank directory.
   public interface Store {
     /// {@return true only if it has answered, and has none of the cluster}
@@ -56,53 +57,85 @@ public record PodGuard(Machine machine, Consumer<String> say) {
         .anyMatch(kept -> kept.isOf(machine.cluster().name(), machine.id()));
   }
 
-  /// Takes the pods from the kubelet.
+  /// Takes the pods from the kubelet, if it has etcd's. Without that, `kubeadm join` may be at
+  /// work.
   public void hold() throws IOException {
-    whileNoRecovery(
-        manifests -> {
-          if (RunningMember.all().stream()
-              .anyMatch(one -> one.isDeleted() && one.runsOn(machine.place()))) {
-            say.accept(
-                "etcd runs on its deleted directory, and is left running; save what it has: fireweed backup -c FILE");
-          } else {
-            manifests.hold();
-            say.accept("the manifests wait in " + manifests.folder().stopped());
-          }
-        });
+    Optional<KubeadmFolder> folder =
+        machine
+            .findKubeadm()
+            .filter(one -> Files.exists(one.manifests().resolve(Component.ETCD.fileName())));
+    if (folder.isEmpty()) {
+      return;
+    }
+    try (Closeable _ = lock()) {
+      if (RunningMember.all().stream()
+          .anyMatch(one -> one.isDeleted() && one.runsOn(machine.place()))) {
+        say.accept(
+            "etcd runs on its deleted directory, and is left running; save what it has: fireweed backup -c FILE");
+      } else {
+        new Manifests(folder.get()).hold();
+        say.accept("the manifests wait in " + folder.get().stopped());
+      }
+    }
   }
 
   /// Gives back the pods that it has taken, and sees that etcd's cannot found a cluster.
   public void allow() throws IOException {
-    whileNoRecovery(
-        manifests -> {
-          StaticPod etcd = manifests.folder().require(Component.ETCD);
-          if (directories().findWholeIdentity().isPresent()
-              && manifests.edit(etcd, pod -> pod.withFlag(STATE, EXISTING))) {
-            say.accept(
-                "added --"
-                    + STATE
-                    + "="
-                    + EXISTING
-                    + " to "
-                    + etcd.file()
-                    + "; the kubelet restarts that pod once");
-          }
-          if (manifests.release()) {
-            say.accept("the manifests are back in " + manifests.folder().manifests());
-          }
-        });
-  }
-
-  private interface Change {
-    void of(Manifests manifests) throws IOException;
-  }
-
-  private void whileNoRecovery(Change change) throws IOException {
-    Optional<KubeadmFolder> folder = machine.findKubeadm();
-    if (folder.isPresent()) {
-      try (Closeable _ = new WorkFiles.OnDisk(new LocalDisk(), machine).lock()) {
-        change.of(new Manifests(folder.get()));
+    Optional<Manifests> manifests = machine.findKubeadm().map(Manifests::new);
+    if (manifests.isEmpty() || !(manifests.get().isHeld() || lacksFlag())) {
+      return;
+    }
+    try (Closeable _ = lock()) {
+      try {
+        StaticPod etcd = manifests.get().folder().require(Component.ETCD);
+        if (lacksFlag() && manifests.get().edit(etcd, StaticPods::neverFounding)) {
+          say.accept(
+              "added "
+                  + StaticPods.NEVER_FOUNDING
+                  + " to "
+                  + etcd.file()
+                  + "; the kubelet restarts that pod once");
+        }
+      } finally {
+        if (manifests.get().release()) {
+          say.accept("the manifests are back in " + manifests.get().folder().manifests());
+        }
       }
     }
+  }
+
+  private boolean lacksFlag() throws IOException {
+    return StaticPods.mayFound(machine.findKubeadm().orElseThrow().require(Component.ETCD))
+        && directories().findWholeIdentity().isPresent();
+  }
+
+  /// Refuses if [#allow] would restart a member that its cluster cannot spare just now.
+  public void requireSpare() throws IOException {
+    if (!lacksFlag()) {
+      return;
+    }
+    try (RollCall call =
+        new RollCall(
+            new SocketNetwork(), machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
+      Optional<RollCall.Voice> serving = call.findServing(_ -> true);
+      List<Peer> voters = serving.map(RollCall.Voice::voters).orElse(List.of());
+      List<String> silent =
+          Peer.names(voters.stream().filter(voter -> call.find(voter.id()).isEmpty()).toList());
+      if (voters.isEmpty()
+          || (!silent.isEmpty() && voters.size() - silent.size() - 1 <= voters.size() / 2)) {
+        throw new RefusedException(
+            "--guard restarts etcd here; expected a quorum of the others, found "
+                + (voters.isEmpty() ? "none" : silent + " silent"),
+            "when they are back: fireweed init --kubeadm --guard");
+      }
+      if (voters.size() < 3) {
+        say.accept("warning: with fewer than three members, the API is away while etcd restarts");
+      }
+    }
+  }
+
+  /// A recovery that is at work moves the manifests itself.
+  private Closeable lock() throws IOException {
+    return new WorkFiles.OnDisk(new LocalDisk(), machine).lock();
   }
 }

@@ -13,12 +13,17 @@ import java.util.List;
 
 /// Stops and starts this machine's member as a static pod.
 final class PodProcess implements MemberProcess {
+  private static final String HINT =
+      "see systemctl status kubelet, and the pod's log under /var/log/pods. If its directory is damaged: fireweed node join --directory ignore";
+  private static final int STEADY_LOOKS = 3;
   private static final Duration UNLOCK_LIMIT = Duration.ofMinutes(3);
 
   private final StaticPods pods;
   private final Directories directories;
   private final Patience patience;
   private Duration lastSeen = Duration.ZERO;
+  private int looksRunning;
+  private boolean hasWarned;
 
   PodProcess(KubeadmFolder folder, Directories directories, Patience patience) {
     this.pods = new StaticPods(folder, patience::say);
@@ -53,14 +58,20 @@ final class PodProcess implements MemberProcess {
 
   @Override
   public void requireAlive() throws IOException {
-    if (pods.runs(Component.ETCD)) {
-      lastSeen = patience.elapsed();
-    } else if (patience.elapsed().minus(lastSeen).compareTo(StaticPods.START_LIMIT) > 0) {
+    // One that ends at each start is seen now and then.
+    looksRunning = pods.runs(Component.ETCD) ? looksRunning + 1 : 0;
+    lastSeen = looksRunning >= STEADY_LOOKS ? patience.elapsed() : lastSeen;
+    Duration absent = patience.elapsed().minus(lastSeen);
+    if (absent.compareTo(StaticPods.START_LIMIT) > 0) {
       throw new UnavailableException(
           "the kubelet expected to start etcd within "
               + StaticPods.START_LIMIT.toMinutes()
-              + " minutes, found none running",
-          "see systemctl status kubelet, and the pod's log under /var/log/pods; then run the command again");
+              + " minutes, found none that stays up",
+          HINT);
+    }
+    if (absent.toMinutes() > 0 && !hasWarned) {
+      hasWarned = true;
+      patience.say("warning: etcd has not stayed up for a minute; " + HINT);
     }
   }
 

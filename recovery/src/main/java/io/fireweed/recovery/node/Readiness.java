@@ -27,7 +27,8 @@ import io.fireweed.host.Progress;
 import io.fireweed.kubernetes.kubeadm.Component;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.files.MachineFiles;
-import io.fireweed.recovery.kubeadm.GuardUnit;
+import io.fireweed.recovery.kubeadm.StaticPods;
+import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
@@ -477,12 +478,8 @@ public final class Readiness {
   }
 
   private void examinePodGuard(KubeadmFolder folder) throws IOException {
-    boolean cannotFound =
-        folder
-            .require(Component.ETCD)
-            .findFlag(PodGuard.STATE)
-            .equals(Optional.of(PodGuard.EXISTING));
-    if (new GuardUnit(folder).isEnabled() && cannotFound) {
+    boolean cannotFound = !StaticPods.mayFound(folder.require(Component.ETCD));
+    if (new Units(folder).isGuardEnabled() && cannotFound) {
       ok(Part.GUARD, "it runs before the kubelet, and would let this member start");
       return;
     }
@@ -492,12 +489,10 @@ public final class Readiness {
         new Flaw(
             cannotFound
                 ? "expected "
-                    + GuardUnit.NAME
+                    + Units.GUARD
                     + " before the kubelet, found it not enabled: after a recovery, nothing keeps an old member from starting"
-                : "expected --"
-                    + PodGuard.STATE
-                    + "="
-                    + PodGuard.EXISTING
+                : "expected "
+                    + StaticPods.NEVER_FOUNDING
                     + " in etcd's manifest, found none: on a blank disk it would found an empty cluster",
             "on one machine after the other, since it may restart etcd: fireweed init --kubeadm --guard"));
   }

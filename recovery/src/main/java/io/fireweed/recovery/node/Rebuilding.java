@@ -13,6 +13,7 @@ import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;
@@ -136,6 +137,8 @@ final class Rebuilding {
           Optional.of(
               workshop.review(
                   plan, verdict, directories.findKept(plan.id()).filter(_ -> !missing.isEmpty())));
+      // They may tell why the clients do not start.
+      aftermath.get().warnings().forEach(text -> node.patience().say("warning: " + text));
       agreement = awaitAll(plan, cluster.id().value());
       directories.deleteMark();
       node.clients().get().start();
@@ -185,6 +188,11 @@ final class Rebuilding {
                 .filter(member -> !List.of("", machine.name()).contains(member.getName()))
                 .map(Member::getID)
                 .toList());
+    if (own.isPresent() && hasForgotten(own.get(), listed)) {
+      node.patience()
+          .say(machine.name() + " has started on a blank disk under its old id, and is replaced");
+      own = Optional.empty();
+    }
     requireNoStranger(cluster);
     Optional<Plan> missed = findMissed(cluster);
     boolean isAtWork = own.isEmpty() || directories.findNote().isPresent();
@@ -218,12 +226,26 @@ final class Rebuilding {
     Optional<Aftermath> aftermath = Optional.empty();
     if (node.clients().isPresent() && node.clients().get().areStopped()) {
       node.clients().get().start();
-      aftermath = Optional.of(Aftermath.NONE);
+      aftermath =
+          Optional.of(
+              new Aftermath(
+                  List.of(),
+                  List.of(),
+                  machine.findKubeadm().stream()
+                      .flatMap(folder -> new Units(folder).findAgentAdvice().stream())
+                      .toList()));
     }
     directories.finish();
     node.remember();
     return new Outcome(
         Optional.empty(), Optional.empty(), Optional.of(agreement), kept, missing, aftermath);
+  }
+
+  /// With `--initial-cluster-state existing`, etcd takes its old id from the others and begins an
+  /// empty log. The leader remembers a longer one, so it ends again at each start.
+  private boolean hasForgotten(long id, List<Member> listed) throws IOException {
+    return listed.stream().anyMatch(member -> member.getID() == id && !member.getName().isEmpty())
+        && directories.logEnd() == 0;
   }
 
   /// {@return the plan that made a cluster without this machine}

@@ -1,0 +1,166 @@
+package io.fireweed.recovery.kubeadm;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.fireweed.format.disk.AtomicFile;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Waiting;
+import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// What Fireweed has to do with systemd on a machine of the control plane.
+///
+/// The guard's unit runs `fireweed node guard --hold` before each start of the kubelet. It belongs
+/// to no package of Kubernetes, so an upgrade leaves it alone.
+public record Units(KubeadmFolder folder) {
+  public static final String GUARD = "fireweed-kubelet-guard.service";
+
+  private Path unit() {
+    return folder.resolve(Path.of("/etc/systemd/system", GUARD));
+  }
+
+  private Path link() {
+    return unit().resolveSibling("kubelet.service.wants").resolve(GUARD);
+  }
+
+  public List<Path> guardFiles() {
+    return List.of(unit(), link());
+  }
+
+  public boolean isGuardEnabled() {
+    return Files.isRegularFile(link());
+  }
+
+  /// Writes and enables the guard's unit.
+  ///
+  /// @param programs the folder of `fireweed`
+  /// @param needed what it reads
+  public void installGuard(Path programs, Path configuration, List<Path> needed)
+      throws IOException {
+    Files.createDirectories(link().resolveSibling(""));
+    try (AtomicFile file = AtomicFile.replacing(LocalDisk.allowingShares(), unit())) {
+      file.file()
+          .write(
+              Bytes.ofUtf8(
+                      text(
+                          mounts(needed),
+                          escaped(programs),
+                          escaped(configuration).replace("$", "$$")))
+                  .buffer(),
+              0);
+      Files.setAttribute(file.file().path(), "unix:mode", 0644);
+      file.publish();
+    }
+    if (!isGuardEnabled()) {
+      Files.deleteIfExists(link());
+      Files.createSymbolicLink(link(), unit());
+    }
+    reload();
+  }
+
+  private static String escaped(Path path) {
+    return path.toAbsolutePath()
+        .normalize()
+        .toString()
+        .replace("\\", "\\\\")
+        .replace("\"", "\\\"")
+        .replace("\n", "\\n")
+        .replace("%", "%%");
+  }
+
+  /// {@return the units that would mount some paths, or a folder above one}
+  private static String mounts(List<Path> paths) {
+    SortedSet<String> units = new TreeSet<>();
+    for (Path path : paths) {
+      for (int depth = 1; depth <= path.getNameCount(); depth++) {
+        StringBuilder name = new StringBuilder();
+        for (byte one : path.subpath(0, depth).toString().getBytes(UTF_8)) {
+          boolean isPlain =
+              Character.toString(one & 0xff).matches(name.isEmpty() ? "[\\w:]" : "[\\w:.]");
+          name.append(
+              one == '/'
+                  ? "-"
+                  : isPlain ? Character.toString(one) : "\\x" + HexFormat.of().toHexDigits(one));
+        }
+        units.add(name + ".mount");
+      }
+    }
+    return String.join(" ", units);
+  }
+
+  /// Tells systemd of the guard's unit. If that fails, the next boot does.
+  public void reload() throws IOException {
+    if (isGuardEnabled()) {
+      ifSystemdRuns("systemctl daemon-reload");
+    }
+  }
+
+  /// A package may leave the kubelet disabled, and `kubeadm reset` stops it.
+  void startKubelet() throws IOException {
+    ifSystemdRuns("systemctl is-active -q kubelet || systemctl enable --now --no-block kubelet");
+  }
+
+  private void ifSystemdRuns(String command) throws IOException {
+    if (Files.isDirectory(folder.resolve(Path.of("/run/systemd/system")))) {
+      Process systemctl =
+          new ProcessBuilder("/bin/sh", "-c", command)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      Waiting.on(systemctl.onExit().completeOnTimeout(systemctl, 1, TimeUnit.MINUTES)).destroy();
+    }
+  }
+
+  /// {@return what to do if neither the agent nor the timer is enabled}
+  public Optional<String> findAgentAdvice() {
+    return Optional.of(
+            "back this machine up again, unless a DaemonSet does: systemctl enable --now fireweed-agent")
+        .filter(
+            _ ->
+                Stream.of(
+                        "multi-user.target.wants/fireweed-agent.service",
+                        "timers.target.wants/fireweed-backup.timer")
+                    .noneMatch(link -> Files.exists(unit().resolveSibling(link))));
+  }
+
+  private static String text(String mounts, String programs, String configuration) {
+    return """
+    # Written by: fireweed init --kubeadm --guard
+    # The kubelet only wants this unit, so it starts whatever happens here.
+    [Unit]
+    Description=Keep etcd's static pod from starting on a blank or replaced disk (Fireweed)
+    Documentation=man:fireweed(1)
+    After=network-online.target local-fs.target remote-fs.target
+    # The disks that the data and the repository may be on. It runs also if one fails to mount.
+    After=%s
+    Wants=network-online.target
+    Before=kubelet.service
+    StartLimitIntervalSec=0
+
+    [Service]
+    Type=oneshot
+    User=root
+    Environment="PATH=%s:/usr/local/bin:/usr/bin:/bin:/opt/fireweed/bin:/snap/bin"
+    EnvironmentFile=-/etc/default/fireweed
+    ExecStart=/usr/bin/env fireweed node guard --hold -c "%s"
+    SyslogIdentifier=fireweed-guard
+    UMask=0077
+    TimeoutStartSec=60s
+    TimeoutStopSec=2s
+
+    [Install]
+    WantedBy=kubelet.service
+    """
+        .formatted(mounts, programs, configuration);
+  }
+}
