@@ -20,7 +20,7 @@ import java.util.function.DoubleSupplier;
 /// How far the agent is behind, and what it costs; `docs/benchmarks.md` has the method.
 final class AgentBench {
   /// `flat` takes half an hour, and runs only when it is named.
-  static final List<String> PARTS = List.of("lag", "cost", "idle", "flat");
+  static final List<String> PARTS = List.of("lag", "cost", "latency", "idle", "flat");
 
   private static final int KEYS = 100_000;
   private static final int VALUE_BYTES = 1_000;
@@ -30,6 +30,9 @@ final class AgentBench {
   private static final int WINDOW_SECONDS = (int) Settings.Schedule.USUAL.every().toSeconds();
 
   private static final Duration STORE_DELAY = Duration.ofMillis(50);
+
+  /// A HashKV halts its member's writes, and for long if the machine has dropped the db's pages.
+  private static final String MEMORY_LOCKED = "--experimental-memory-mlock";
 
   private final Installation installation;
   private final int rounds;
@@ -50,6 +53,7 @@ final class AgentBench {
       switch (part) {
         case "lag" -> lag();
         case "cost" -> cost();
+        case "latency" -> latency();
         case "idle" -> idle();
         case "flat" -> flat();
         default -> throw new IllegalArgumentException(part);
@@ -62,8 +66,7 @@ final class AgentBench {
     installation.remove("");
     Files.createDirectories(installation.folder());
     history = new GeneratedHistory(KEYS, VALUE_BYTES);
-    // A HashKV halts its member's writes, and for long if the machine has dropped the db's pages.
-    return installation.startCluster(memberCount, history, KEYS, "--experimental-memory-mlock");
+    return installation.startCluster(memberCount, history, KEYS, MEMORY_LOCKED);
   }
 
   private String configure(String location, BusyCluster cluster, String more) throws IOException {
@@ -203,6 +206,39 @@ final class AgentBench {
 
   private static double percent(Duration cpu, int windowCount) {
     return cpu.toMillis() / 10.0 / WINDOW_SECONDS / windowCount;
+  }
+
+  /// The p99 drifts with the machine and the age of a cluster, by far more than the agent adds. So
+  /// two equal clusters take turns, of which one has an agent.
+  private void latency() throws IOException {
+    Installation other =
+        new Installation(installation.root(), installation.folder().resolve("twin"));
+    GeneratedHistory twinHistory = new GeneratedHistory(KEYS, VALUE_BYTES);
+    double[] with = new double[rounds];
+    double[] without = new double[rounds];
+    try (BusyCluster cluster = begin(1)) {
+      Files.createDirectories(other.folder());
+      try (BusyCluster twin = other.startCluster(1, twinHistory, KEYS, MEMORY_LOCKED);
+          AgentProcess _ = new AgentProcess(installation, configure("file:store", cluster, ""))) {
+        // The first two rounds only warm up.
+        for (int round = -2; round < rounds; round++) {
+          with[Math.max(0, round)] = cluster.write(RATE * WINDOW_SECONDS, history::nextPut) / 1e3;
+          without[Math.max(0, round)] =
+              twin.write(RATE * WINDOW_SECONDS, twinHistory::nextPut) / 1e3;
+        }
+      }
+    }
+    Arrays.sort(with);
+    Arrays.sort(without);
+    IO.println(
+        "\nThe p99 of puts: %.1f ms (%.1f–%.1f) with the agent, %.1f ms (%.1f–%.1f) without."
+            .formatted(
+                with[rounds / 2],
+                with[0],
+                with[rounds - 1],
+                without[rounds / 2],
+                without[0],
+                without[rounds - 1]));
   }
 
   private void idle() throws IOException {

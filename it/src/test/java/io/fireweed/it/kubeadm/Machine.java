@@ -54,12 +54,12 @@ final class Machine implements AutoCloseable {
       new LocalDisk().deleteTree(home.resolve(top));
     }
     Files.createDirectories(home.resolve("var/lib"));
-    Files.createDirectories(home.resolve("etc"));
+    Files.createDirectories(home.resolve("etc/alternatives"));
     ProgramRun.of(
             List.of(
                 "sh",
                 "-c",
-                "for f in passwd group nsswitch.conf ld.so.cache alternatives java*; do cp -a /etc/$f \"$0\" 2>/dev/null; done; :",
+                "for f in passwd group nsswitch.conf ld.so.cache java*; do cp -a /etc/$f \"$0\" 2>/dev/null; done; :",
                 home.resolve("etc").toString()),
             Map.of(),
             Namespaces.PATIENCE)
@@ -74,7 +74,7 @@ final class Machine implements AutoCloseable {
     close();
     running =
         new Namespaces(
-            "mount --bind '%s/etc' /etc; mount --bind '%<s/var/lib' /var/lib; mount -t tmpfs run /run; mount --bind '%s' /mnt; hostname %s"
+            "mount --bind /etc/alternatives '%s/etc/alternatives' || :; mount --rbind '%<s/etc' /etc; mount --bind '%<s/var/lib' /var/lib; mount -t tmpfs run /run; mount --bind '%s' /mnt; hostname %s"
                 .formatted(home, plane.shared, name));
     link = "to" + LINKS.incrementAndGet();
     plane.hub.inNetwork(

@@ -227,11 +227,13 @@ public final class StaticPod {
         wordParts().reversed().stream()
             .filter(part -> part.text().startsWith("--" + name + "="))
             .findFirst();
+    Map<String, String> wanted = flags();
+    wanted.put(name, value);
     StaticPod edited = given.isPresent() ? replacing(given.get(), word) : adding(word);
     if (variables().containsKey("ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_'))
-        || !edited.findFlag(name).equals(Optional.of(value))) {
+        || !edited.flags().equals(wanted)) {
       throw new RefusedException(
-          file + ": expected to add " + word + ", found that setting in another form",
+          file + ": expected to add " + word + ", found the flags in another form",
           "set it to " + value + " by hand");
     }
     return edited;
@@ -243,11 +245,12 @@ public final class StaticPod {
     if (list.isInBrackets()) {
       return spliced(last.end(text), last.end(text), ", \"" + word + "\"");
     }
+    String lineEnd = text.contains("\r\n") ? "\r\n" : text.contains("\n") ? "\n" : "\r";
     int start = last.start(text);
-    String dash = text.substring(text.lastIndexOf('\n', start) + 1, start);
-    int end = text.indexOf('\n', last.end(text));
-    end = end < 0 ? text.length() : text.charAt(end - 1) == '\r' ? end - 1 : end;
-    return spliced(end, end, (text.contains("\r\n") ? "\r\n" : "\n") + dash + word);
+    String dash = text.substring(text.lastIndexOf(lineEnd, start) + lineEnd.length(), start);
+    int end = text.indexOf(lineEnd, last.end(text));
+    end = end < 0 ? text.length() : end;
+    return spliced(end, end, lineEnd + dash + word);
   }
 
   private StaticPod replacing(YamlPart part, String value) {

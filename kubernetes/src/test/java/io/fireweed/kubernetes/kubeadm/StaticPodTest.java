@@ -35,7 +35,7 @@ class StaticPodTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"\n", "\r\n"})
+  @ValueSource(strings = {"\n", "\r\n", "\r"})
   void anEditKeepsEveryOtherCharacter(String lineEnd) throws IOException {
     String text =
         ("# \ud83d\udd25 by hand\n"
