@@ -1,0 +1,337 @@
+// What the server answers. `io.fireweed.agent.page` writes it; it is no interface for other programs.
+//
+// Every call is a GET below /api/. Times are milliseconds since 1970. Every string may come from a
+// user of etcd, and is only ever shown as text.
+
+/** The body of an answer with status 400 or above. 401 means that the token is missing. */
+export interface Failure {
+  error: string;
+  /** What to do next; may be empty. */
+  hint: string;
+  command: string | null;
+  /** The repository is encrypted, and the server has no identity. */
+  needsKey: boolean;
+}
+
+/** The body of an answer with status 202: ask again at once, the server holds the call a while. */
+export interface Working {
+  step: string;
+  /** From 0 to 1, if it is known. */
+  share: number | null;
+}
+
+/** A line to copy into a shell. The page runs nothing. */
+export interface Command {
+  title: string;
+  line: string;
+  notes: string[];
+}
+
+export interface Mark {
+  revision: number;
+  time: number;
+}
+
+/** /api/overview */
+export interface Overview {
+  version: string;
+  /** The server's clock; ages are counted from it. */
+  now: number;
+  demo: boolean;
+  showsSecrets: boolean;
+  clusters: Cluster[];
+}
+
+/** One cluster in one repository. */
+export interface Cluster {
+  /** The parameter `cluster` of all other calls. */
+  id: string;
+  name: string;
+  repository: string;
+  verdict: 'covered' | 'alarm' | 'starting' | 'unknown';
+  /** The verdict as a sentence. */
+  told: string;
+  toldBy: 'agent' | 'repository';
+  /** False if it is encrypted and there is no identity: only overview, timeline and recovery work. */
+  readable: boolean;
+  newest: Mark | null;
+  proven: Mark | null;
+  baseTime: number | null;
+  drill: Drill | null;
+  machines: Machine[];
+  members: Member[];
+  hashes: { verdict: 'agree' | 'differ' | 'unknown'; told: string };
+  alarms: Alarm[];
+  /** A recovery plan is open. */
+  recovering: boolean;
+}
+
+export interface Drill {
+  time: number;
+  machine: string;
+  failure: string | null;
+  revision: number;
+  pointAgeMillis: number;
+  restoreMillis: number;
+  totalMillis: number;
+}
+
+/** A machine that backs up. */
+export interface Machine {
+  name: string;
+  history: string;
+  state: 'current' | 'replaced' | 'ended' | 'abandoned';
+  /** Up to when it has saved every write. */
+  reached: number;
+  revision: number;
+  how: 'agent' | 'timer';
+  failure: string | null;
+  bytes: number;
+}
+
+export interface Member {
+  name: string;
+  urls: string[];
+}
+
+export interface Alarm {
+  kind: string;
+  text: string;
+  hint: string;
+  command: string | null;
+}
+
+/**
+ * /api/timeline?cluster&history&from&to&buckets
+ *
+ * What the names of the objects tell; it is quick, and needs no key. Without `from` and `to` it is
+ * the last 24 hours of the backups. `history` is optional here and below, and is the id of a Lane.
+ */
+export interface Timeline {
+  from: number;
+  to: number;
+  /** All that the repository has. */
+  first: number;
+  last: number;
+  /** The lane that calls with this `history` read. */
+  history: string;
+  /** The revisions of that lane in each of `buckets` equal parts of the period. */
+  revisions: number[];
+  /** How much /api/activity would read for this period. */
+  readBytes: number;
+  lanes: Lane[];
+  marks: TimelineMark[];
+}
+
+/** One history of the cluster, whichever machines have saved it. */
+export interface Lane {
+  id: string;
+  /** `conflict`: it and another lane contradict each other, and no restore explains that. */
+  state: 'current' | 'replaced' | 'conflict';
+  machines: string[];
+  /** Where it branches from another lane, which may be gone. */
+  origin: { history: string; revision: number; revisionTime: number; time: number } | null;
+  /** In order, without overlaps, for all time. */
+  stretches: Stretch[];
+}
+
+export interface Stretch {
+  kind: 'proven' | 'complete' | 'missing' | 'expired';
+  firstRevision: number;
+  lastRevision: number;
+  from: number;
+  to: number;
+  /** Why it is missing; else empty. */
+  cause: string;
+}
+
+export interface TimelineMark {
+  kind: 'base' | 'pin' | 'drill' | 'restore';
+  time: number;
+  revision: number;
+  history: string;
+  told: string;
+  failed: boolean;
+}
+
+/**
+ * /api/activity?cluster&history&from&to&buckets&fresh
+ *
+ * What the rows tell. It reads the period, which may take long, and keeps the result; another value
+ * of `fresh` makes it read again.
+ */
+export interface Activity {
+  from: number;
+  to: number;
+  /** Later changes have not been read. */
+  readUntil: number;
+  writes: number[];
+  deletes: number[];
+  /** The largest of the period, newest first. */
+  deletions: Deletion[];
+  /** How many smaller ones are left out. */
+  moreDeletions: number;
+  warnings: string[];
+}
+
+export interface Deletion {
+  /** Such as "namespace/shop with what was in it". */
+  told: string;
+  time: number;
+  /** If it is not known to the second: it began between this and `time`. */
+  earliest: number | null;
+  keys: number;
+  terminating: number;
+  /** Large or far-reaching enough to stand out. */
+  burst: boolean;
+  /** The last revision before it that can be read, and the last of the deletion itself. */
+  before: number | null;
+  after: number;
+  /** Where its keys are in the tree. */
+  folder: string;
+  /** Puts it back. */
+  command: Command | null;
+  cautions: string[];
+}
+
+/**
+ * /api/moment?cluster&history&at
+ *
+ * `at` is `latest`, `proven`, `rev:N`, `pin:NAME`, or a time as the command line takes it. Further
+ * calls about the same moment should say `rev:N`.
+ */
+export interface Moment {
+  revision: number;
+  time: number | null;
+  history: string;
+  worth: 'proven' | 'complete' | 'incomplete';
+  remarks: string[];
+  keys: number;
+  bytes: number;
+  /** The ids of the trees' tops; `objects` is by namespace and kind, for Kubernetes. */
+  roots: { keys: string; objects: string | null };
+  commands: Command[];
+}
+
+/**
+ * /api/keys?cluster&history&at&folder&after&search
+ *
+ * One page of a folder; with `search`, of the keys anywhere below it that contain that text.
+ */
+export interface Folder {
+  /** From the top down to this folder. */
+  trail: { id: string; label: string }[];
+  keys: number;
+  bytes: number;
+  entries: Entry[];
+  /** The parameter `after` of the next page. */
+  next: string | null;
+  commands: Command[];
+}
+
+export interface Entry {
+  /** The parameter `folder` or `key` of other calls. */
+  id: string;
+  label: string;
+  isFolder: boolean;
+  keys: number;
+  bytes: number;
+  /** For a key, the revision of its last write; else 0. */
+  modified: number;
+}
+
+/** /api/value?cluster&history&at&key; 404 if the key did not exist then. */
+export interface Value {
+  key: string;
+  /** For Kubernetes such as "deployment/web in shop"; else the key. */
+  label: string;
+  /** The folder that holds it. */
+  folder: string;
+  bytes: number;
+  version: number;
+  created: number;
+  modified: number;
+  lease: string | null;
+  /** The best first. Empty if nothing of it may be shown. */
+  forms: { form: 'yaml' | 'json' | 'text' | 'hex'; text: string }[];
+  /** That it is hidden, encrypted, damaged or cut short. */
+  notes: string[];
+  commands: Command[];
+}
+
+export interface FieldChange {
+  /** Empty for a value that has no fields. */
+  path: string;
+  before: string | null;
+  after: string | null;
+}
+
+/** /api/versions?cluster&history&at&key&since; `since=all` reads the whole repository. */
+export interface Versions {
+  /** Newest first, also those after `at`. */
+  versions: Version[];
+  /** Whether `since=all` may find more. */
+  hasEarlier: boolean;
+  warnings: string[];
+}
+
+export interface Version {
+  revision: number;
+  time: number | null;
+  change: 'created' | 'changed' | 'deleted';
+  bytes: number;
+  /** Against the version before it. */
+  fields: FieldChange[];
+}
+
+/** /api/diff?cluster&history&at&to&folder&after: from the moment `at` to the moment `to`. */
+export interface Diff {
+  from: number;
+  to: number;
+  added: number;
+  removed: number;
+  changed: number;
+  entries: DiffEntry[];
+  next: string | null;
+  remarks: string[];
+  commands: Command[];
+}
+
+export interface DiffEntry {
+  key: string;
+  label: string;
+  change: 'added' | 'removed' | 'changed';
+  fields: FieldChange[];
+}
+
+/** /api/recovery?cluster */
+export interface Recovery {
+  /** Newest first. */
+  plans: Plan[];
+  /** How to begin one. */
+  commands: Command[];
+}
+
+export interface Plan {
+  id: string;
+  state: 'open' | 'finished' | 'expired' | 'cancelled';
+  opened: number;
+  /** What goes on, as a sentence. */
+  told: string;
+  /** Null until the machines have agreed. */
+  revision: number | null;
+  missing: string[];
+  machines: PlanMachine[];
+  commands: Command[];
+}
+
+export interface PlanMachine {
+  name: string;
+  /** The way is awaited, down, reported, built, in. */
+  step: 'awaited' | 'down' | 'reported' | 'built' | 'in' | 'lost' | 'left out';
+  /** The others cannot go on without it. */
+  awaited: boolean;
+  peerUrls: string[];
+  release: string;
+  disk: string;
+}
