@@ -44,6 +44,7 @@ public final class Agent {
   private final List<Post> posts = new CopyOnWriteArrayList<>();
   private final Notifier notifier;
   private final Metrics metrics;
+  private final PageProcess page;
   private final AtomicBoolean mustReload = new AtomicBoolean();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private volatile Setup setup;
@@ -94,6 +95,7 @@ public final class Agent {
     this.notifier =
         new Notifier(host.machine(), () -> setup.settings(), text -> host.log().accept("", text));
     this.metrics = new Metrics(this::coverages, notifier, host.clock());
+    this.page = new PageProcess(file, () -> setup, host);
   }
 
   /// Works until it is told to [#stop], and then stores what it has.
@@ -117,10 +119,13 @@ public final class Agent {
         if (setup.settings().agent().drill().isPresent() && !setup.canRead()) {
           host.log().accept("", "note: no drills, since there is no encryption.identity-file");
         }
+        page.start();
         supervisor.ready();
         supervise(supervisor);
       } finally {
         supervisor.stopping();
+        posts.forEach(Post::stop);
+        page.stop();
         port.ifPresent(ListeningPorts::close);
       }
     }
@@ -284,6 +289,7 @@ public final class Agent {
       unloaded = List.of();
       host.log().accept("", "the configuration, certificates and credentials are read again");
       posts.forEach(Post::renew);
+      page.renew();
     } catch (Fault | IOException mistake) {
       Trouble told =
           Trouble.of(

@@ -1,6 +1,5 @@
 package io.fireweed.agent.status;
 
-import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.CorruptException;
@@ -11,7 +10,9 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// The records of one cluster's drills, `<cluster>/drills/drill-<time>-<machine>.txt`.
 public record Drills(Repository repository, String cluster) {
@@ -26,16 +27,34 @@ public record Drills(Repository repository, String cluster) {
         paths().reversed().stream()
             .sorted(Comparator.comparing(name -> name.compareTo(present) > 0))
             .toList()) {
-      try {
-        Optional<Label> label = repository.findLabel(path, DrillRecord.KIND);
-        if (label.isPresent()) {
-          return label.map(DrillRecord::of);
-        }
-      } catch (CorruptException | UnsupportedException unread) {
-        // The one before it then shows as overdue.
+      Optional<DrillRecord> record = find(path);
+      if (record.isPresent()) {
+        return record;
       }
     }
     return Optional.empty();
+  }
+
+  /// {@return all that can be read, by their paths} A record never changes.
+  ///
+  /// @param known what an earlier call has returned; those are not read again
+  public Map<String, DrillRecord> all(Map<String, DrillRecord> known) throws IOException {
+    Map<String, DrillRecord> all = new TreeMap<>();
+    for (String path : paths()) {
+      Optional<DrillRecord> record =
+          known.containsKey(path) ? Optional.of(known.get(path)) : find(path);
+      record.ifPresent(found -> all.put(path, found));
+    }
+    return all;
+  }
+
+  private Optional<DrillRecord> find(String path) throws IOException {
+    try {
+      return repository.findLabel(path, DrillRecord.KIND).map(DrillRecord::of);
+    } catch (CorruptException | UnsupportedException unread) {
+      // The one before it then shows as overdue.
+      return Optional.empty();
+    }
   }
 
   /// Stores a record, and deletes the oldest.

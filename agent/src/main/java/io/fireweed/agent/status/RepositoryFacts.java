@@ -36,10 +36,10 @@ public final class RepositoryFacts {
   private final Overview overview;
   private final List<Overview.Entry> current;
 
-  private RepositoryFacts(Catalog catalog, Instant now) throws IOException {
+  private RepositoryFacts(Catalog catalog, Overview overview, Instant now) {
     this.catalog = catalog;
     this.now = now;
-    this.overview = Overview.ofAnyAge(catalog, now);
+    this.overview = overview;
     Set<String> paths =
         overview.lines().stream()
             .flatMap(line -> line.folders().stream())
@@ -84,7 +84,13 @@ public final class RepositoryFacts {
                         Trouble.Kind.BEHIND,
                         "expected backups, found none",
                         "start the agent: fireweed run -c FILE")))
-        : new RepositoryFacts(catalog, now).coverage(cluster);
+        : of(catalog, Overview.ofAnyAge(catalog, now), cluster, now);
+  }
+
+  /// @param overview of that catalog, of any age
+  public static Coverage of(Catalog catalog, Overview overview, String cluster, Instant now)
+      throws IOException {
+    return new RepositoryFacts(catalog, overview, now).coverage(cluster);
   }
 
   private Coverage coverage(String cluster) throws IOException {

@@ -69,6 +69,11 @@ public final class Lines {
         : group(standing);
   }
 
+  /// {@return the lines that restores have left behind}
+  public List<Line> replaced() throws IOException {
+    return group(folders.stream().filter(this::isReplaced).toList());
+  }
+
   /// {@return whether a restored cluster has taken the place of that folder's}
   public boolean isReplaced(Folder folder) {
     return successors(folder).anyMatch(next -> hasEndedBy(folder, next));

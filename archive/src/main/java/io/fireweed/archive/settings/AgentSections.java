@@ -1,18 +1,18 @@
 package io.fireweed.archive.settings;
 
 import io.fireweed.net.PortUrl;
-import java.net.InetAddress;
+import io.fireweed.net.tls.TlsFiles;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /// The parts of the file that make the [AgentSettings].
@@ -21,8 +21,6 @@ final class AgentSections {
   private static final int MAX_PREFIXES = 100;
   private static final Pattern SIZE =
       Pattern.compile("(?i)(\\d{1,12}(?:[.,]\\d{1,2})?) ?([kmgt])(i?)b?");
-  private static final Pattern ADDRESS =
-      Pattern.compile("(?i)(?:http://)?(?:(?:\\[([0-9a-f:.]+)]|([a-z0-9._-]*)):)?(\\d{1,5})/?");
 
   private AgentSections() {}
 
@@ -44,7 +42,8 @@ final class AgentSections {
             .orElse(
                 Optional.of(AgentSettings.Drill.USUAL)
                     .filter(_ -> capture == AgentSettings.Capture.OFF)),
-        top.find("pins").map(AgentSections::pins).orElse(usual.pins()));
+        top.find("pins").map(AgentSections::pins).orElse(usual.pins()),
+        top.find("ui").flatMap(AgentSections::page));
   }
 
   private static boolean isOff(Setting setting) {
@@ -85,31 +84,60 @@ final class AgentSections {
             * Math.pow(size.group(3).isEmpty() ? 1000 : 1024, power));
   }
 
-  /// A port alone is one of this machine only; `:9479` is that of every address, as in Go.
   private static PortUrl listen(Setting setting) {
-    Matcher address = ADDRESS.matcher(setting.text().strip());
-    int port = address.matches() ? Integer.parseInt(address.group(3)) : 0;
-    if (port == 0
-        || port > PortUrl.LARGEST_PORT
-        || (address.group(1) != null && !isAddress(address.group(1)))) {
-      throw setting.mistake("an address such as 127.0.0.1:9479");
-    }
-    return new PortUrl(
-        PortUrl.Scheme.HTTP,
-        Stream.of(address.group(1), address.group(2))
-            .filter(Objects::nonNull)
-            .findFirst()
-            .orElse("127.0.0.1"),
-        port);
+    return PageSettings.findAddress(setting.text())
+        .filter(address -> address.port() != 0 && !address.scheme().secure())
+        .orElseThrow(() -> setting.mistake("an address such as 127.0.0.1:9479"));
   }
 
-  private static boolean isAddress(String literal) {
-    try {
-      InetAddress _ = InetAddress.ofLiteral(literal);
-      return true;
-    } catch (IllegalArgumentException mistyped) {
-      return false;
+  private static Optional<PageSettings> page(Setting setting) {
+    if (isOff(setting)) {
+      return Optional.empty();
     }
+    Section page =
+        isOn(setting)
+            ? new Section(setting, Map.of())
+            : Section.of(
+                setting,
+                "listen",
+                "cert-file|cert",
+                "key-file|key",
+                "hosts|host",
+                "token-file",
+                "show-secrets");
+    Optional<Path> certificate = page.find("cert-file").map(Setting::path);
+    Optional<Path> key = page.find("key-file").map(Setting::path);
+    if (certificate.isPresent() != key.isPresent()) {
+      throw setting.mistake("cert-file and key-file together", "one");
+    }
+    Optional<Setting> listen = page.find("listen");
+    PortUrl address =
+        listen
+            .map(
+                text ->
+                    PageSettings.findAddress(text.text())
+                        .filter(found -> found.port() != 0)
+                        .orElseThrow(
+                            () ->
+                                text.mistake(
+                                    "an address such as 127.0.0.1:" + PageSettings.USUAL_PORT)))
+            .orElse(new PortUrl(PortUrl.Scheme.HTTP, "127.0.0.1", PageSettings.USUAL_PORT));
+    if (key.isEmpty() && (address.scheme().secure() || !PageSettings.isLoopback(address.host()))) {
+      throw listen
+          .orElseThrow()
+          .mistake("a plain loopback address, or cert-file and key-file beside it");
+    }
+    Optional<Setting> secrets = page.find("show-secrets");
+    if (secrets.filter(word -> !isOn(word) && !isOff(word)).isPresent()) {
+      throw secrets.orElseThrow().mistake("on or off");
+    }
+    return Optional.of(
+        new PageSettings(
+            address,
+            key.map(file -> new TlsFiles.Identity(certificate.orElseThrow(), file)),
+            page.find("hosts").map(Setting::words).orElse(List.of()),
+            page.find("token-file").map(Setting::path),
+            secrets.filter(AgentSections::isOn).isPresent()));
   }
 
   private static AgentSettings.Notify notifications(Setting setting) {

@@ -21,7 +21,8 @@ public record AgentSettings(
     Optional<PortUrl> listen,
     Notify notifications,
     Optional<Drill> drill,
-    AutoPins pins) {
+    AutoPins pins,
+    Optional<PageSettings> page) {
   public static final AgentSettings USUAL =
       new AgentSettings(
           Capture.ON,
@@ -30,7 +31,8 @@ public record AgentSettings(
           Optional.empty(),
           new Notify(Optional.empty(), Optional.empty(), Duration.ofMinutes(1)),
           Optional.empty(),
-          new AutoPins(Map.of("", 1000), Duration.ofDays(7), 10));
+          new AutoPins(Map.of("", 1000), Duration.ofDays(7), 10),
+          Optional.empty());
 
   /// Whether it backs up, or only watches the repository and drills.
   public enum Capture {

@@ -76,7 +76,8 @@ public final class SettingsFile {
         "listen",
         "notify",
         "drill",
-        "pins");
+        "pins",
+        "ui");
   }
 
   static Settings read(Section top, ControlPlane.Reader reader) throws IOException {

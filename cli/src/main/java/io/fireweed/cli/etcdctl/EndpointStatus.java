@@ -8,10 +8,10 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.etcdctl.EndpointCommands.Told;
 import io.fireweed.cli.etcdutl.OutputFlag;
 import io.fireweed.cli.print.Fields;
-import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Table;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.text.Humanize;
+import io.fireweed.format.text.Json;
 import java.io.PrintStream;
 import java.util.List;
 

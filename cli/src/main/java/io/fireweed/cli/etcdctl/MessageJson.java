@@ -5,7 +5,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.fireweed.api.rpc.ResponseHeader;
-import io.fireweed.cli.print.Json;
+import io.fireweed.format.text.Json;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;

@@ -3,18 +3,20 @@ package io.fireweed.cli.fireweed;
 import io.fireweed.archive.timeline.Gap;
 import io.fireweed.archive.timeline.Restoration;
 import io.fireweed.archive.timeline.Seen;
-import io.fireweed.cli.print.Json;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.recovery.changes.Change;
+import io.fireweed.recovery.changes.CommandWords;
 import io.fireweed.recovery.changes.Deletion;
+import io.fireweed.recovery.changes.DeletionWords;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
 /// Prints changes for programs, one object a line.
-record ChangeJson(PrintStream out, UndoCommand commands) implements Consumer<Change> {
+record ChangeJson(PrintStream out, CommandWords commands) implements Consumer<Change> {
   static final String DETAILS =
       """
       JSON, stable, one object a line, by its member event:
@@ -68,15 +70,15 @@ record ChangeJson(PrintStream out, UndoCommand commands) implements Consumer<Cha
     describe(json, deletion.seen(), deletion.key());
     json.name("deleted").value(deletion.keyCount());
     json.name("terminating").value(deletion.terminatingCount());
-    json.name("cautions").values(ChangeTable.cautions(deletion));
+    json.name("cautions").values(DeletionWords.cautions(deletion));
     json.name("undo");
     deletion
         .undo()
         .ifPresentOrElse(
             undo -> {
-              List<String> words = commands.words(deletion, undo);
+              List<String> words = commands.undo(deletion, undo);
               json.beginObject().name("revision").value(undo.revision());
-              json.name("command").value(UndoCommand.line(words));
+              json.name("command").value(CommandWords.line(words));
               json.name("arguments").values(words).end();
             },
             json::nothing);

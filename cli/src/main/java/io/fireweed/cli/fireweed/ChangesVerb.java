@@ -20,6 +20,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.changes.Change;
 import io.fireweed.recovery.changes.ChangeFilter;
 import io.fireweed.recovery.changes.Changes;
+import io.fireweed.recovery.changes.CommandWords;
 import io.fireweed.recovery.changes.OpenTimeline;
 import io.fireweed.recovery.point.PointRemark;
 import java.io.IOException;
@@ -92,7 +93,7 @@ record ChangesVerb(Disk disk) implements Action {
     ChangeFilter filter = filter(call);
     Period.Start since = PeriodFlags.since(call, new Period.Start.Recent(USUAL_SPAN));
     Moment until = PeriodFlags.until(call, since);
-    UndoCommand commands = new UndoCommand(call);
+    CommandWords commands = UndoCommand.of(call);
     PrintStream out = call.terminal().out();
     try (OpenTimeline open =
             OpenTimeline.open(PointFlags.opener(disk, call), location, since, until);

@@ -1,10 +1,10 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.cli.command.Terminal;
-import io.fireweed.cli.print.Json;
 import io.fireweed.format.schema.AlarmRow;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.text.Humanize;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.verify.Examination;

@@ -1,21 +1,18 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.cli.print.Json;
+import io.fireweed.format.text.Excerpt;
+import io.fireweed.format.text.Json;
 import io.fireweed.kubernetes.value.FieldChange;
 import io.fireweed.kubernetes.value.FieldChanges;
 import io.fireweed.kubernetes.value.JsonText;
 import io.fireweed.kubernetes.value.Node;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /// How the fields look in which two objects differ.
 final class FieldPrinter {
   /// Of a field's value in a line; JSON has all of it.
   private static final int SHOWN_CHARS = 120;
-
-  /// Two long values are shown from so far before their first difference.
-  private static final int CONTEXT_CHARS = 30;
 
   private FieldPrinter() {}
 
@@ -59,23 +56,11 @@ final class FieldPrinter {
   }
 
   private static String both(String before, String after) {
-    int from =
-        Math.max(before.length(), after.length()) <= SHOWN_CHARS
-            ? 0
-            : Math.max(
-                0, Arrays.mismatch(before.toCharArray(), after.toCharArray()) - CONTEXT_CHARS);
+    int from = Excerpt.nearDifference(before, after, SHOWN_CHARS);
     return cut(before, from) + " -> " + cut(after, from);
   }
 
   private static String cut(String text, int from) {
-    int end = whole(text, Math.min(text.length(), from + SHOWN_CHARS));
-    return (from > 0 ? "…" : "")
-        + text.substring(whole(text, from), end)
-        + (end < text.length() ? "…" : "");
-  }
-
-  /// {@return that place, or the one before if it is in the middle of a character}
-  private static int whole(String text, int at) {
-    return at < text.length() && Character.isLowSurrogate(text.charAt(at)) ? at - 1 : at;
+    return Excerpt.of(text, from, SHOWN_CHARS);
   }
 }

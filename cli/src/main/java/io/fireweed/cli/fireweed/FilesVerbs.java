@@ -10,7 +10,7 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.print.Json;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.recovery.backup.ThisMachine;
 import io.fireweed.recovery.files.FileRestore;

@@ -63,6 +63,7 @@ public final class Fireweed {
                     ChangesVerb.command(),
                     DiffVerb.command(),
                     ServeVerb.command(),
+                    UiVerb.command(),
                     PutBackVerb.command(),
                     DoctorVerb.command(),
                     InspectVerb.command(),

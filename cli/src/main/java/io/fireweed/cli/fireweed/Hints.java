@@ -51,6 +51,11 @@ record Hints(Action verb) implements Action {
   /// {@return a text whose hints are whole for one of the configured clusters and repositories}
   static String about(
       Settings settings, String cluster, String location, Invocation call, String text) {
+    return filled(about(settings, cluster, location, call), text);
+  }
+
+  /// {@return the call as if it had named one of the configured clusters and repositories}
+  static Invocation about(Settings settings, String cluster, String location, Invocation call) {
     Map<String, String> flags = new HashMap<>();
     if (settings.clusters().size() > 1) {
       flags.put(RepositoryFlags.CLUSTER, cluster);
@@ -58,7 +63,7 @@ record Hints(Action verb) implements Action {
     if (settings.second().equals(Optional.of(location))) {
       flags.put(Configuration.SECOND, "true");
     }
-    return filled(with(flags, call), text);
+    return with(flags, call);
   }
 
   /// {@return a text whose hints are whole, for a verb that prints its results as they are}
@@ -66,7 +71,8 @@ record Hints(Action verb) implements Action {
     return new Advice(new CallFacts(call), Advice.Lines.REMARKS).apply(text);
   }
 
-  private static Invocation with(Map<String, String> more, Invocation call) {
+  /// {@return the call as if it had been given more flags}
+  static Invocation with(Map<String, String> more, Invocation call) {
     Map<String, String> given = new HashMap<>(call.flags().given());
     given.putAll(more);
     Map<String, Flag> known = new HashMap<>(call.flags().known());

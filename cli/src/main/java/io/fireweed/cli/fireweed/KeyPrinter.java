@@ -1,7 +1,7 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.cli.print.Json;
 import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import java.util.Base64;

@@ -2,8 +2,8 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.timeline.Seen;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.print.Json;
 import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.text.Json;
 import io.fireweed.recovery.history.KeyEvent;
 import java.io.PrintStream;
 import java.util.Optional;

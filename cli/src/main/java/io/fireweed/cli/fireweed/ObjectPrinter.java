@@ -2,8 +2,8 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.print.Json;
 import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.value.FieldChanges;

@@ -2,7 +2,6 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
-import io.fireweed.cli.print.Json;
 import io.fireweed.format.bbolt.BranchPage;
 import io.fireweed.format.bbolt.Finding;
 import io.fireweed.format.bbolt.LeafPage;
@@ -13,6 +12,7 @@ import io.fireweed.format.bbolt.Pgid;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.bbolt.TreePage;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import java.io.PrintStream;

@@ -1,8 +1,8 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.catalog.Span;
-import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Table;
+import io.fireweed.format.text.Json;
 import io.fireweed.recovery.node.Drafting;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Opening;
@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Prints a recovery plan: in JSON, one line for each.
 record PlanPrinter(PrintStream out, WriteOut format) {
@@ -30,18 +29,12 @@ record PlanPrinter(PrintStream out, WriteOut format) {
     Opening opening = plan.opening();
     Map<String, Report> reports = plan.reports();
     List<Line> lines = new ArrayList<>();
-    for (String name : opening.names()) {
-      // A machine that a name moves away from is shown only if it takes part.
-      if (!name.equals(Opening.memberOf(name))
-          && !reports.containsKey(name)
-          && !plan.unreported().contains(name)) {
-        continue;
-      }
+    for (String name : plan.machines()) {
       Optional<Report> report = Optional.ofNullable(reports.get(name));
       lines.add(
           new Line(
               name,
-              state(plan, name),
+              plan.standing(name),
               urls(opening, name),
               report.map(one -> one.release().label()).orElse(""),
               report.map(Report::disk).orElse("")));
@@ -70,16 +63,6 @@ record PlanPrinter(PrintStream out, WriteOut format) {
 
   private static List<String> urls(Opening opening, String name) {
     return opening.findMember(name).map(Peer::peerUrls).orElse(List.of());
-  }
-
-  private static String state(Plan plan, String name) {
-    return Stream.of(Step.IN, Step.WITHOUT, Step.BUILT, Step.REPORT, Step.DOWN, Step.LOST)
-        .filter(step -> plan.has(step, name))
-        .findFirst()
-        .map(
-            step ->
-                step == Step.WITHOUT ? "left out" : step == Step.REPORT ? "reported" : step.word())
-        .orElse("awaited");
   }
 
   private void print(Opening opening, String state, List<Line> lines, Optional<Verdict> verdict) {

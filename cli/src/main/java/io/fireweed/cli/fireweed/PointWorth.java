@@ -2,7 +2,7 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.cli.command.ExitCode;
-import io.fireweed.cli.print.Json;
+import io.fireweed.format.text.Json;
 import java.util.Optional;
 
 /// What a point of a repository is worth, the same in every verb: in words, JSON and exit code.

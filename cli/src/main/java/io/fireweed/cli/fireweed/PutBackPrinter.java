@@ -3,7 +3,7 @@ package io.fireweed.cli.fireweed;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.command.Terminal;
-import io.fireweed.cli.print.Json;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;

@@ -5,7 +5,7 @@ import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
-import io.fireweed.cli.print.Json;
+import io.fireweed.format.text.Json;
 import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.node.Readiness;
 import io.fireweed.recovery.repository.OpenRepository;

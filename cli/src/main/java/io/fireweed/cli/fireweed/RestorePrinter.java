@@ -1,9 +1,9 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.point.BuiltPoint;
-import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Table;
 import io.fireweed.format.text.Humanize;
+import io.fireweed.format.text.Json;
 import io.fireweed.recovery.restore.Bump;
 import io.fireweed.recovery.restore.Placement;
 import io.fireweed.recovery.restore.Remark;

@@ -1,10 +1,10 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.cli.print.Json;
 import io.fireweed.cli.print.Table;
 import io.fireweed.format.bbolt.Checker;
 import io.fireweed.format.raftlog.EntryRange;
 import io.fireweed.format.text.Humanize;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalFinding;
 import io.fireweed.recovery.salvage.BaseCandidate.Source;

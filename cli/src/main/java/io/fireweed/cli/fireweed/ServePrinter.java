@@ -1,8 +1,8 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.cli.command.Terminal;
-import io.fireweed.cli.print.Json;
 import io.fireweed.format.text.Humanize;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.serve.Access;
 import io.fireweed.recovery.serve.Entrance;

@@ -2,7 +2,7 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.timeline.Seen;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.print.Json;
+import io.fireweed.format.text.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;

@@ -4,28 +4,20 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.format.text.ShellWord;
-import io.fireweed.format.wire.Bytes;
-import io.fireweed.kubernetes.key.ObjectKey;
-import io.fireweed.recovery.changes.Cover;
-import io.fireweed.recovery.changes.Deletion;
-import io.fireweed.recovery.changes.Undo;
+import io.fireweed.recovery.changes.CommandWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The call of `fireweed put-back` that takes a deletion back, with what this call was given.
+/// What a printed `fireweed put-back` takes over from the call that prints it.
 final class UndoCommand {
   private static final String CERT_KEY = ClusterFlags.BESIDE_KEYS.keyFlag();
   private static final String KEY = ClusterFlags.USUAL.keyFlag();
 
-  /// What stands before the `@`.
-  private final String repository;
+  private UndoCommand() {}
 
-  private final List<String> inherited = new ArrayList<>();
-
-  UndoCommand(Invocation call) {
+  static CommandWords of(Invocation call) {
     if (call.isGiven("cert") != (call.isGiven(KEY) || call.isGiven(CERT_KEY))) {
       throw new CommandFailure(
           ExitCode.USAGE,
@@ -42,21 +34,27 @@ final class UndoCommand {
     boolean isConfigured = call.arguments().isEmpty();
     Optional<String> told =
         facts.findRepository().filter(place -> isConfigured || call.arguments().contains(place));
-    this.repository = told.orElse(isConfigured ? "" : NextCommand.REPO);
+    List<String> opening = new ArrayList<>();
     inherit(
+        opening,
         "-c",
         facts
             .findConfiguration()
             .or(() -> Optional.of(call.text(Configuration.FLAG)).filter(_ -> isConfigured)));
     if (call.isOn(Configuration.SECOND)) {
-      inherited.add("--" + Configuration.SECOND);
+      opening.add("--" + Configuration.SECOND);
     }
-    inherit("--" + RepositoryFlags.IDENTITY, facts.findIdentity());
-    for (String flag : List.of(RepositoryFlags.CLUSTER, "history", "endpoints", "cacert", "cert")) {
-      inherit("--" + flag, facts.findGiven(flag));
+    inherit(opening, "--" + RepositoryFlags.IDENTITY, facts.findIdentity());
+    for (String flag : List.of(RepositoryFlags.CLUSTER, "history")) {
+      inherit(opening, "--" + flag, facts.findGiven(flag));
     }
-    inherit("--" + CERT_KEY, facts.findGiven(CERT_KEY).or(() -> facts.findGiven(KEY)));
-    inherit("--user", facts.findGiven("user"));
+    List<String> reaching = new ArrayList<>();
+    for (String flag : List.of("endpoints", "cacert", "cert")) {
+      inherit(reaching, "--" + flag, facts.findGiven(flag));
+    }
+    inherit(reaching, "--" + CERT_KEY, facts.findGiven(CERT_KEY).or(() -> facts.findGiven(KEY)));
+    inherit(reaching, "--user", facts.findGiven("user"));
+    return new CommandWords(told.orElse(isConfigured ? "" : NextCommand.REPO), opening, reaching);
   }
 
   /// {@return the flags that a call takes only to hand them on}
@@ -68,64 +66,7 @@ final class UndoCommand {
         .toList();
   }
 
-  private void inherit(String flag, Optional<String> value) {
-    value.ifPresent(given -> inherited.addAll(List.of(flag, given)));
-  }
-
-  /// {@return its words after the program's name, as a program takes them}
-  List<String> words(Deletion deletion, Undo undo) {
-    List<String> words =
-        new ArrayList<>(List.of("put-back", repository + "@rev:" + undo.revision()));
-    words.addAll(
-        switch (undo.target()) {
-          case Undo.Target.Namespace(String name) when isPlain(deletion.key()) ->
-              List.of("--namespace", name);
-          case Undo.Target.Named(ObjectKey object) when isPlain(deletion.key()) ->
-              object.namespace().isEmpty()
-                  ? List.of(object.told())
-                  : List.of(object.told(), "--namespace", object.namespace());
-          case Undo.Target.Namespace _, Undo.Target.Named _ -> selecting(deletion.cover());
-          case Undo.Target.Keys(Cover cover) -> selecting(cover);
-        });
-    if (undo.writes() == Undo.Writes.OVERWRITING) {
-      words.add("--overwrite");
-    }
-    words.addAll(inherited);
-    words.add("--confirm");
-    return words;
-  }
-
-  /// {@return it as a shell takes it}
-  static String line(List<String> words) {
-    StringBuilder line = new StringBuilder("fireweed");
-    for (String word : words) {
-      // A shell would take brackets for a pattern.
-      boolean isPattern = word.indexOf('[') >= 0 && word.indexOf('\'') < 0;
-      line.append(' ').append(isPattern ? "'" + word + "'" : ShellWord.of(word));
-    }
-    return line.toString();
-  }
-
-  private static List<String> selecting(Cover cover) {
-    boolean isText = cover.parts().stream().allMatch(part -> isPlain(part.bytes()));
-    List<String> words = new ArrayList<>();
-    for (Cover.Part part : cover.parts()) {
-      words.add(part.extent() == Cover.Extent.KEY ? "--key" : "--prefix");
-      words.add(isText ? part.bytes().toUtf8() : part.bytes().toHex());
-    }
-    if (!isText) {
-      words.add("--hex");
-    }
-    return words;
-  }
-
-  /// {@return whether a key gets through any terminal and locale as it is}
-  private static boolean isPlain(Bytes key) {
-    for (int i = 0; i < key.length(); i++) {
-      if (key.at(i) < ' ' || key.at(i) > '~' || key.at(i) == '\\') {
-        return false;
-      }
-    }
-    return true;
+  private static void inherit(List<String> words, String flag, Optional<String> value) {
+    value.ifPresent(given -> words.addAll(List.of(flag, given)));
   }
 }

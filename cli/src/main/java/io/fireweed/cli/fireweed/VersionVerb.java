@@ -7,7 +7,7 @@ import java.util.List;
 
 /// `fireweed version`.
 final class VersionVerb {
-  private static final String VERSION = "0.1.0";
+  static final String VERSION = "0.1.0";
 
   private VersionVerb() {}
 

@@ -1,12 +1,12 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.cli.print.Json;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.raftlog.Entry;
 import io.fireweed.format.raftlog.HardState;
 import io.fireweed.format.text.Humanize;
+import io.fireweed.format.text.Json;
 import io.fireweed.format.wal.LenientWal;
 import io.fireweed.format.wal.LogPiece;
 import io.fireweed.format.wal.SegmentReport;

@@ -1,10 +1,12 @@
 package io.fireweed.format.text;
 
 import io.fireweed.format.wire.Bytes;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /// Bytes from outside, fit for a terminal.
 ///
@@ -42,6 +44,27 @@ public final class Printable {
       }
     }
     return end < content.length ? text.append('…').toString() : text.toString();
+  }
+
+  /// {@return the bytes that an uncut [#text] names; nothing if it has another backslash}
+  public static Optional<Bytes> parse(String text) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    int at = 0;
+    for (int slash = text.indexOf('\\'); slash >= 0; slash = text.indexOf('\\', at)) {
+      bytes.writeBytes(text.substring(at, slash).getBytes(StandardCharsets.UTF_8));
+      String escape = text.substring(slash + 1, Math.min(text.length(), slash + 4));
+      if (escape.startsWith("\\")) {
+        bytes.write('\\');
+        at = slash + 2;
+      } else if (escape.matches("x[0-9a-f]{2}")) {
+        bytes.write(HexFormat.fromHexDigits(escape, 1, 3));
+        at = slash + 4;
+      } else {
+        return Optional.empty();
+      }
+    }
+    bytes.writeBytes(text.substring(at).getBytes(StandardCharsets.UTF_8));
+    return Optional.of(Bytes.of(bytes.toByteArray()));
   }
 
   private static int runeLength(byte[] content, int at, int end) {

@@ -17,12 +17,14 @@ public final class Changes implements AutoCloseable {
   private final ChangeSpool spool;
   private final List<Gap> gaps;
   private final long hiddenCount;
+  private final Activity activity;
   private final List<Span> restorable;
 
   private Changes(ChangeSpool spool, Scan scan, Timeline timeline) {
     this.spool = spool;
     this.gaps = scan.gaps();
     this.hiddenCount = scan.hiddenCount();
+    this.activity = scan.activity();
     this.restorable = timeline.restorable();
   }
 
@@ -72,6 +74,11 @@ public final class Changes implements AutoCloseable {
   /// {@return the revisions of the period of which nothing can be told}
   public List<Gap> gaps() {
     return gaps;
+  }
+
+  /// {@return the selected rows of the period over time, whichever events were asked for}
+  public Activity activity() {
+    return activity;
   }
 
   /// {@return how many puts and deletions the filter hides as noise}

@@ -38,6 +38,7 @@ final class Scan implements RowListener, AutoCloseable {
   private final KeyValueView view = new KeyValueView();
   private final Origin where = new Origin("a row", 0);
   private final List<Gap> gaps = new ArrayList<>();
+  private final Activity activity = new Activity();
   private long revision;
   private long putCount;
   private long hiddenCount;
@@ -79,7 +80,11 @@ final class Scan implements RowListener, AutoCloseable {
     boolean isSelected = filter.selects(key, object);
     boolean isWanted = isSelected && !isKept && revision > after;
     putCount += row.isTombstone() ? 0 : 1;
-    if (object.filter(filter::hides).isPresent()) {
+    boolean isHidden = object.filter(filter::hides).isPresent();
+    if (isWanted && !(isHidden && row.isTombstone())) {
+      activity.count(row.isTombstone() ? Activity.Kind.DELETE : Activity.Kind.WRITE, seen);
+    }
+    if (isHidden) {
       hiddenCount += isWanted && (row.isTombstone() || showsPuts()) ? 1 : 0;
       return;
     }
@@ -190,6 +195,10 @@ final class Scan implements RowListener, AutoCloseable {
   /// {@return those within the period}
   List<Gap> gaps() {
     return List.copyOf(gaps);
+  }
+
+  Activity activity() {
+    return activity;
   }
 
   long hiddenCount() {

@@ -33,6 +33,11 @@ public final class Moment implements AutoCloseable {
     return revision;
   }
 
+  /// {@return how many keys live, with the row that a bump leaves}
+  public long keyCount() {
+    return index.liveKeys();
+  }
+
   /// {@return a cursor before the first key}
   public MomentCursor cursor() {
     return cursorFrom(range.first());

@@ -28,6 +28,10 @@ import java.util.function.Predicate;
 record OldQuorum(Node node, RollCall call) {
   static final String UNTOUCHED = "; nothing was touched";
 
+  /// For so long a member that a kubelet starts on a blank disk may look for its cluster.
+  private static final Duration FALSE_START = Duration.ofSeconds(30);
+
+  private static final Duration PORT_PAUSE = Duration.ofMillis(500);
   private static final String HEAL =
       "heal the cluster instead: start the members that are down, or replace one on its machine: fireweed node join. If you want it gone (you go back in time), stop etcd on every machine first";
 
@@ -72,8 +76,8 @@ record OldQuorum(Node node, RollCall call) {
 
   /// Refuses a cluster that is seen to live.
   void requireNotAlive(List<Peer> voters) throws IOException {
-    Optional<Finding.Alive> alive =
-        findAlive(List.of(Electorate.of(voters)), node.network().probePeers(voters));
+    List<Electorate> electorates = List.of(Electorate.of(voters));
+    Optional<Finding.Alive> alive = findAlive(electorates, probe(electorates));
     if (alive.isPresent()) {
       throw new RefusedException(alive.get().evidence() + UNTOUCHED, alive.get().hint());
     }
@@ -83,9 +87,7 @@ record OldQuorum(Node node, RollCall call) {
   Finding look(
       List<Electorate> electorates, List<Address> strangers, Lost lost, Optional<Duration> fresh)
       throws IOException {
-    Map<Peer, Network.Port> ports =
-        node.network()
-            .probePeers(electorates.stream().flatMap(one -> one.voters().stream()).toList());
+    Map<Peer, Network.Port> ports = probe(electorates);
     Optional<? extends Finding> seen = findAlive(electorates, ports);
     if (seen.isEmpty()) {
       seen = findStirring(strangers);
@@ -129,6 +131,24 @@ record OldQuorum(Node node, RollCall call) {
               + HEAL);
     }
     return silent.isEmpty() ? new Finding.CalledLost() : new Finding.Unknown(List.copyOf(silent));
+  }
+
+  /// A kubelet starts a member that fails again and again, and its port is open for a while each
+  /// time. That of a member which is only slow stays open.
+  private Map<Peer, Network.Port> probe(List<Electorate> electorates) throws IOException {
+    List<Peer> voters = electorates.stream().flatMap(one -> one.voters().stream()).toList();
+    Map<Peer, Network.Port> ports = node.network().probePeers(voters);
+    if (node.machine().findKubeadm().isPresent()
+        && call.findServing(_ -> true).isEmpty()
+        && findSlow(electorates, Map.of()).isEmpty()) {
+      for (long left = FALSE_START.dividedBy(PORT_PAUSE);
+          left > 0 && findSlow(electorates, ports).isPresent();
+          left--) {
+        node.patience().rest(PORT_PAUSE);
+        ports = node.network().probePeers(voters);
+      }
+    }
+    return ports;
   }
 
   private boolean runs(Peer voter, Map<Peer, Network.Port> ports) {

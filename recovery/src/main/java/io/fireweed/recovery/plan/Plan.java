@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// One plan, as of the last [Plans#refresh]. Its state follows from which files there are.
 public final class Plan {
@@ -112,6 +113,36 @@ public final class Plan {
     return Duration.between(opening().time(), now).abs().compareTo(LIFE) < 0
         ? State.OPEN
         : State.EXPIRED;
+  }
+
+  /// {@return the machines to show} One that a name moves away from is shown only if it takes part.
+  public List<String> machines() throws IOException {
+    List<String> unreported = unreported();
+    return opening().names().stream()
+        .filter(
+            name ->
+                name.equals(Opening.memberOf(name))
+                    || has(Step.REPORT, name)
+                    || unreported.contains(name))
+        .toList();
+  }
+
+  /// {@return the machines without which an open plan does not go on, or does not end}
+  public List<String> awaited() throws IOException {
+    return has(Step.POINT, "")
+        ? expected().stream().filter(name -> !has(Step.IN, name)).toList()
+        : unreported();
+  }
+
+  /// {@return how far a machine has come, in a word or two}
+  public String standing(String name) {
+    return Stream.of(Step.IN, Step.WITHOUT, Step.BUILT, Step.REPORT, Step.DOWN, Step.LOST)
+        .filter(step -> has(step, name))
+        .findFirst()
+        .map(
+            step ->
+                step == Step.WITHOUT ? "left out" : step == Step.REPORT ? "reported" : step.word())
+        .orElse("awaited");
   }
 
   /// {@return the members that were not left out}

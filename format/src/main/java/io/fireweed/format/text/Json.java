@@ -1,6 +1,5 @@
-package io.fireweed.cli.print;
+package io.fireweed.format.text;
 
-import io.fireweed.format.text.JsonQuoting;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;

@@ -1,0 +1,207 @@
+package io.fireweed.agent.page;
+
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.point.Bearing;
+import io.fireweed.archive.timeline.Buckets;
+import io.fireweed.archive.timeline.Lane;
+import io.fireweed.archive.timeline.Outline;
+import io.fireweed.host.Progress;
+import io.fireweed.recovery.browse.Periods;
+import io.fireweed.recovery.browse.Reading;
+import io.fireweed.recovery.browse.Suggestions;
+import io.fireweed.recovery.browse.Values;
+import io.fireweed.recovery.browse.Versions;
+import io.fireweed.recovery.changes.Activity;
+import io.fireweed.recovery.changes.Deletion;
+import io.fireweed.recovery.changes.DeletionWords;
+import io.fireweed.recovery.changes.Undo;
+import io.fireweed.recovery.point.ScratchFolders;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/// What the rows of a period tell. It keeps its last readings, and belongs to one thread.
+final class ActivityViews {
+  private static final int MAX_KEPT = 4;
+  private static final int MAX_DELETIONS = 100;
+
+  /// A reading that newer revisions have passed still serves for so many times what it took.
+  private static final int COST_FACTOR = 5;
+
+  /// A reading that found something amiss serves for so long: it may have been mended.
+  private static final Duration DOUBT = Duration.ofMinutes(1);
+
+  /// So far before a moment the versions of a key are looked for at first.
+  private static final Duration VERSIONS = Duration.ofHours(24);
+
+  private final ScratchFolders folders;
+  private final Values values;
+  private final Deque<Kept> kept = new ArrayDeque<>();
+
+  record ActivityView(
+      long from,
+      long to,
+      Instant readUntil,
+      List<Long> writes,
+      List<Long> deletes,
+      List<DeletionView> deletions,
+      long moreDeletions,
+      List<String> warnings) {}
+
+  record DeletionView(
+      String told,
+      Instant time,
+      Optional<Instant> earliest,
+      long keys,
+      long terminating,
+      boolean burst,
+      Optional<Long> before,
+      long after,
+      String folder,
+      Optional<Suggestions.Command> command,
+      List<String> cautions) {}
+
+  /// @param lane the ids of cluster and history
+  /// @param revision the last that the lane had then
+  private record Kept(
+      List<String> lane,
+      Instant from,
+      long revision,
+      Optional<String> fresh,
+      Reading reading,
+      long endedNanos,
+      long tookNanos) {
+    boolean serves(Lane now, Instant start, Instant end, Optional<String> asked) {
+      long ageNanos = System.nanoTime() - endedNanos;
+      boolean isWhole =
+          end.isBefore(reading.until())
+              || (reading.isToEnd() && now.line().lastRevision() == revision);
+      return !from.isAfter(start)
+          && (reading.warnings().isEmpty()
+              || ageNanos < Math.max(DOUBT.toNanos(), COST_FACTOR * tookNanos))
+          && (isWhole
+              || (reading.isToEnd()
+                  && asked.equals(fresh)
+                  && start.isBefore(reading.until())
+                  && ageNanos < COST_FACTOR * tookNanos));
+    }
+  }
+
+  ActivityViews(ScratchFolders folders, Values values) {
+    this.folders = folders;
+    this.values = values;
+  }
+
+  ActivityView activity(Listing listing, Query query, Progress progress) throws IOException {
+    Outline outline = listing.requireReadable();
+    Lane lane = outline.require(query.find("history"));
+    Buckets buckets = TimelineView.buckets(outline, query);
+    Instant from = Instant.ofEpochMilli(buckets.fromMillis());
+    Instant to = Instant.ofEpochMilli(buckets.toMillis());
+    List<String> name = List.of(listing.id(), lane.id());
+    Kept found =
+        kept.reversed().stream()
+            .filter(
+                one -> one.lane().equals(name) && one.serves(lane, from, to, query.find("fresh")))
+            .findFirst()
+            .orElse(null);
+    if (found == null) {
+      long began = System.nanoTime();
+      Reading read =
+          new Periods(outline, listing.findNeeded(query), folders, progress).read(from, to);
+      found =
+          new Kept(
+              name,
+              from,
+              lane.line().lastRevision(),
+              query.find("fresh"),
+              read,
+              System.nanoTime(),
+              System.nanoTime() - began);
+      kept.addLast(found);
+      if (kept.size() > MAX_KEPT) {
+        kept.removeFirst();
+      }
+    }
+    Reading reading = found.reading();
+    Suggestions suggestions = listing.suggestions(query);
+    List<Deletion> within =
+        reading.deletions().stream()
+            .filter(
+                deletion ->
+                    !timeOf(deletion, lane).isBefore(from)
+                        && !deletion
+                            .seen()
+                            .findEarliest()
+                            .filter(_ -> !deletion.seen().isExact())
+                            .orElse(timeOf(deletion, lane))
+                            .isAfter(to))
+            .toList();
+    List<DeletionView> shown =
+        within.stream()
+            .sorted(Reading.WEIGHT.reversed())
+            .limit(MAX_DELETIONS)
+            .sorted(Comparator.comparingLong(Deletion::before).reversed())
+            .map(deletion -> view(deletion, lane, suggestions))
+            .toList();
+    List<String> warnings = new ArrayList<>(reading.warnings());
+    if (reading.droppedCount() > 0) {
+      warnings.add(
+          "the "
+              + reading.droppedCount()
+              + " smallest deletions of what was read are not listed; fireweed changes --deleted prints all");
+    }
+    return new ActivityView(
+        buckets.fromMillis(),
+        buckets.toMillis(),
+        lane.line().lastRevision() == found.revision() && reading.isToEnd()
+            ? lane.last()
+            : reading.until(),
+        reading.activity().counts(Activity.Kind.WRITE, buckets),
+        reading.activity().counts(Activity.Kind.DELETE, buckets),
+        shown,
+        within.size() - shown.size(),
+        warnings);
+  }
+
+  private static Instant timeOf(Deletion deletion, Lane lane) {
+    return deletion.seen().findTime().orElseGet(() -> lane.timeOf(deletion.lastRevision()));
+  }
+
+  private static DeletionView view(Deletion deletion, Lane lane, Suggestions suggestions) {
+    return new DeletionView(
+        DeletionWords.subject(deletion),
+        timeOf(deletion, lane),
+        deletion.seen().findEarliest().filter(_ -> !deletion.seen().isExact()),
+        deletion.keyCount(),
+        deletion.terminatingCount(),
+        Reading.isBurst(deletion),
+        deletion.undo().map(Undo::revision),
+        deletion.lastRevision(),
+        Reading.placeOf(deletion).id(),
+        suggestions.findUndo(deletion),
+        DeletionWords.cautions(deletion));
+  }
+
+  Versions versions(Listing listing, Query query, Progress progress) throws IOException {
+    Outline outline = listing.requireReadable();
+    Optional<String> history = listing.findNeeded(query);
+    Bearing at =
+        Bearing.of(outline.catalog(), new Lines(outline.catalog()), query.moment("at"), history);
+    Instant from =
+        query.find("since").equals(Optional.of("all"))
+            ? Instant.EPOCH
+            : outline
+                .findTime(at.line(), at.revision())
+                .map(time -> time.minus(VERSIONS))
+                .orElse(Instant.EPOCH);
+    return new Periods(outline, history, folders, progress)
+        .versions(query.key(), at.revision(), from, values);
+  }
+}

@@ -1,0 +1,137 @@
+package io.fireweed.agent.page;
+
+import io.fireweed.net.PortUrl;
+import io.fireweed.net.http.HttpAnswer;
+import io.fireweed.net.http.HttpHead;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Who may ask. Every user of a machine can reach its loopback address, and every site that a
+/// browser there has open can try to.
+final class Admission {
+  private static final String TOKEN = "token";
+  private static final String BEARER = "Bearer ";
+  private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
+  private static final Map<String, String> HEADERS =
+      Map.of(
+          "Content-Security-Policy",
+          "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
+          "X-Content-Type-Options",
+          "nosniff",
+          "Referrer-Policy",
+          "no-referrer",
+          "Cross-Origin-Resource-Policy",
+          "same-origin",
+          "Cross-Origin-Opener-Policy",
+          "same-origin",
+          "Cache-Control",
+          "no-store");
+
+  private final String token;
+  private final Set<String> hosts;
+  private final PortUrl address;
+
+  /// @param hosts beside those of loopback; `*.` stands for one label
+  Admission(String token, Collection<String> hosts, PortUrl address) {
+    this.token = token;
+    this.hosts =
+        Stream.concat(LOOPBACK.stream(), hosts.stream().map(Admission::plain))
+            .collect(Collectors.toSet());
+    this.address = address;
+  }
+
+  /// {@return a name in lower case, an IPv6 address in brackets and in one spelling}
+  private static String plain(String host) {
+    String name = host.toLowerCase(Locale.ROOT);
+    try {
+      return name.contains(":") && !name.equals("[::1]")
+          ? "[" + InetAddress.ofLiteral(name).getHostAddress() + "]"
+          : name;
+    } catch (IllegalArgumentException other) {
+      return name;
+    }
+  }
+
+  /// {@return the answer to a call that gets no other}
+  Optional<HttpAnswer> intercept(HttpHead head) {
+    String host = plain(head.header("host").orElse("").replaceFirst(":\\d*$", ""));
+    if (!hosts.contains(host) && !hosts.contains(host.replaceFirst("^[^.]+\\.", "*."))) {
+      return Optional.of(
+          HttpAnswer.error(
+              421,
+              "Host expected a name of this server, found another\nhint: allow it with --host"));
+    }
+    if (!head.method().equals("GET")) {
+      return Optional.of(HttpAnswer.methodNotAllowed("GET"));
+    }
+    if (head.path().startsWith(Api.PREFIX)) {
+      // A site on another port of the same host is sent the cookie too.
+      boolean isOurs =
+          head.header("sec-fetch-site").map(Set.of("same-origin", "none")::contains).orElse(true);
+      return isOurs && offered(head).anyMatch(this::isToken)
+          ? Optional.empty()
+          : Optional.of(
+              Failure.plain(
+                      401,
+                      "expected the token, found none or another",
+                      "open the address that fireweed ui printed at its start")
+                  .answer()
+                  .with("WWW-Authenticate", "Bearer"));
+    }
+    return head.parameters(TOKEN).stream().findFirst().map(this::exchange);
+  }
+
+  /// The token leaves the address, so that it is not pasted into a chat with it.
+  private HttpAnswer exchange(String given) {
+    HttpAnswer onward = HttpAnswer.empty(303).with("Location", "./");
+    return isToken(given.strip())
+        ? onward.with(
+            "Set-Cookie",
+            cookie()
+                + token
+                + "; HttpOnly; SameSite=Strict"
+                + (address.scheme().secure() ? "; Secure" : ""))
+        : onward;
+  }
+
+  /// Browsers keep the cookies of all ports of a host together.
+  private String cookie() {
+    return "fireweed-" + address.port() + "=";
+  }
+
+  private Stream<String> offered(HttpHead head) {
+    return Stream.concat(
+        head
+            .header("authorization")
+            .filter(value -> value.startsWith(BEARER))
+            .map(value -> value.substring(BEARER.length()))
+            .stream(),
+        head.headers().getOrDefault("cookie", List.of()).stream()
+            .flatMap(line -> Stream.of(line.split(";")))
+            .map(String::strip)
+            .filter(pair -> pair.startsWith(cookie()))
+            .map(pair -> pair.substring(cookie().length())));
+  }
+
+  private boolean isToken(String given) {
+    return MessageDigest.isEqual(
+        given.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8));
+  }
+
+  static HttpAnswer guarded(HttpAnswer answer) {
+    HttpAnswer all = answer;
+    for (Map.Entry<String, String> header : HEADERS.entrySet()) {
+      all = all.with(header.getKey(), header.getValue());
+    }
+    return all;
+  }
+}

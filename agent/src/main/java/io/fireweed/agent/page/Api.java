@@ -1,0 +1,192 @@
+package io.fireweed.agent.page;
+
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.host.Progress;
+import io.fireweed.kubernetes.value.StoredValue;
+import io.fireweed.net.http.HttpAnswer;
+import io.fireweed.net.http.HttpHead;
+import io.fireweed.recovery.browse.Values;
+import io.fireweed.recovery.browse.Visits;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/// Sends each question to the thread that can answer it.
+///
+/// One thread has the dbs, and one reads periods. So a visitor takes two cores at most, and neither
+/// holds up the overview.
+final class Api implements Closeable {
+  static final String PREFIX = "/api/";
+
+  private static final Duration END_LIMIT = Duration.ofSeconds(5);
+
+  /// So long after the last question the dbs are given up, and the disk has its room back.
+  private static final Duration IDLE = Duration.ofMinutes(15);
+
+  private final Page.Options options;
+  private final Jobs jobs = new Jobs();
+  private final ExecutorService lists = Executors.newSingleThreadExecutor(threads("page-lists"));
+  private final ExecutorService quick = Executors.newFixedThreadPool(4, threads("page-names"));
+  private final ScheduledExecutorService dbs =
+      Executors.newSingleThreadScheduledExecutor(threads("page-dbs"));
+  private final ExecutorService periods =
+      Executors.newSingleThreadExecutor(threads("page-periods"));
+  private final Listings listings;
+  private final MomentViews moments;
+  private final ActivityViews activities;
+  private volatile long askedNanos;
+
+  record OverviewView(
+      String version,
+      Instant now,
+      boolean demo,
+      boolean showsSecrets,
+      List<ClusterView> clusters) {}
+
+  private interface View {
+    Record of(Listing listing, Query query, Progress progress) throws IOException;
+  }
+
+  private record Route(Executor lane, View view) {}
+
+  Api(List<Shelf> shelves, Page.Options options) {
+    this.options = options;
+    this.listings = new Listings(shelves, lists);
+    Values values = new Values(options.secrets());
+    this.moments = new MomentViews(new Visits(options.folders()), values);
+    this.activities = new ActivityViews(options.folders(), values);
+    ScheduledFuture<?> _ = dbs.scheduleWithFixedDelay(this::dropIdleDbs, 1, 1, TimeUnit.MINUTES);
+  }
+
+  private static ThreadFactory threads(String name) {
+    return Thread.ofPlatform().daemon().name(name).factory();
+  }
+
+  /// Answers at once or later, from any thread.
+  void ask(HttpHead head, Consumer<HttpAnswer> reply) {
+    String name = head.path().substring(PREFIX.length());
+    Query query = new Query(head.query());
+    Optional<Route> route = findRoute(name);
+    if (route.isEmpty()) {
+      reply.accept(Failure.plain(404, "no such question", "load the page again").answer());
+      return;
+    }
+    if (route.get().lane() == dbs) {
+      askedNanos = System.nanoTime();
+    }
+    jobs.ask(
+        List.of(name, query),
+        route.get().lane(),
+        progress -> answer(name, route.get().view(), query, progress),
+        reply);
+  }
+
+  private Optional<Route> findRoute(String name) {
+    return Optional.ofNullable(
+        switch (name) {
+          case "overview" -> new Route(quick, (_, _, _) -> overview());
+          case "timeline" ->
+              new Route(quick, (listing, query, _) -> TimelineView.of(listing, query));
+          case "recovery" ->
+              new Route(quick, (listing, _, _) -> RecoveryView.of(listing, Instant.now()));
+          case "activity" -> new Route(periods, activities::activity);
+          case "versions" -> new Route(periods, activities::versions);
+          case "moment" -> new Route(dbs, moments::moment);
+          case "keys" -> new Route(dbs, moments::keys);
+          case "value" -> new Route(dbs, moments::value);
+          case "diff" -> new Route(dbs, moments::diff);
+          default -> null;
+        });
+  }
+
+  private HttpAnswer answer(String name, View view, Query query, Progress progress) {
+    UnaryOperator<String> advice = UnaryOperator.identity();
+    try {
+      progress.update("listing the repository", 0, 0, Progress.Unit.ITEMS);
+      Listing listing = query.cluster(listings.recent());
+      advice = listing.voice().advice();
+      if (needsNewest(name, query, listing)) {
+        listing = query.cluster(listings.newest());
+      }
+      progress.update("reading", 0, 0, Progress.Unit.ITEMS);
+      return RecordJson.answer(200, view.of(listing, query, progress));
+    } catch (IOException | RuntimeException | OutOfMemoryError | InternalError failure) {
+      return Failure.of(failure, advice).answer();
+    }
+  }
+
+  /// Ticks live for seconds, and who asks for the newest means now.
+  private static boolean needsNewest(String name, Query query, Listing listing) {
+    return switch (name) {
+      case "activity" -> query.find("fresh").isPresent();
+      case "moment" -> isBeyond(query.moment("at"), listing);
+      case "diff" -> isBeyond(query.moment("to"), listing);
+      default -> false;
+    };
+  }
+
+  private static boolean isBeyond(Moment moment, Listing listing) {
+    Optional<Coverage.Mark> newest = listing.coverage().complete();
+    return switch (moment) {
+      case Moment.AtRevision(long revision) ->
+          newest.filter(mark -> revision <= mark.revision()).isEmpty();
+      case Moment.AtTime(Instant time) ->
+          newest.filter(mark -> time.isBefore(mark.time())).isEmpty();
+      case Moment.Latest _, Moment.Proven _, Moment.Pinned _ -> true;
+    };
+  }
+
+  private OverviewView overview() {
+    List<ClusterView> clusters =
+        listings.recent().stream().map(listing -> ClusterView.of(listing, Instant.now())).toList();
+    return new OverviewView(
+        options.version(),
+        Instant.now(),
+        options.subject() == Page.Subject.DEMO,
+        options.secrets() == StoredValue.Secrets.SHOWN,
+        clusters);
+  }
+
+  private void dropIdleDbs() {
+    if (System.nanoTime() - askedNanos > IDLE.toNanos()) {
+      dropDbs();
+    }
+  }
+
+  private void dropDbs() {
+    try {
+      moments.visits().close();
+    } catch (IOException unclosed) {
+      // Its file has no name, and goes with this process.
+    }
+  }
+
+  @Override
+  public void close() {
+    jobs.giveUp();
+    dbs.execute(this::dropDbs);
+    List<ExecutorService> all = List.of(dbs, periods, quick, lists);
+    all.forEach(ExecutorService::shutdown);
+    long deadline = System.nanoTime() + END_LIMIT.toNanos();
+    try {
+      for (ExecutorService lane : all) {
+        boolean _ = lane.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

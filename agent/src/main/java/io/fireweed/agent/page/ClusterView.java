@@ -1,0 +1,183 @@
+package io.fireweed.agent.page;
+
+import io.fireweed.agent.status.Concord;
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.DrillRecord;
+import io.fireweed.agent.status.Trouble;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.Fault;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Whether one cluster is covered.
+record ClusterView(
+    String id,
+    String name,
+    String repository,
+    Verdict verdict,
+    String told,
+    Teller toldBy,
+    boolean readable,
+    Optional<Coverage.Mark> newest,
+    Optional<Coverage.Mark> proven,
+    Optional<Instant> baseTime,
+    Optional<Drill> drill,
+    List<Machine> machines,
+    List<Member> members,
+    Hashes hashes,
+    List<AlarmLine> alarms,
+    boolean recovering) {
+  enum Verdict {
+    COVERED,
+    ALARM,
+    STARTING,
+    UNKNOWN
+  }
+
+  enum Teller {
+    AGENT,
+    REPOSITORY
+  }
+
+  record Drill(
+      Instant time,
+      String machine,
+      Optional<String> failure,
+      long revision,
+      long pointAgeMillis,
+      long restoreMillis,
+      long totalMillis) {
+    static Drill of(DrillRecord drill) {
+      return new Drill(
+          drill.time(),
+          drill.machine(),
+          drill.failure(),
+          drill.revision(),
+          drill.pointAge().toMillis(),
+          drill.restoring().toMillis(),
+          drill.took().toMillis());
+    }
+  }
+
+  record Machine(
+      String name,
+      String history,
+      Overview.State state,
+      Instant reached,
+      long revision,
+      String how,
+      Optional<String> failure,
+      long bytes) {
+    static Machine of(Overview.Entry entry) {
+      Folder folder = entry.folder();
+      return new Machine(
+          folder.machine(),
+          folder.id(),
+          entry.state(),
+          folder.reached(),
+          folder.savedRevision(),
+          folder.head().flatMap(Head::findTick).isPresent() ? "agent" : "timer",
+          folder.head().flatMap(Head::findFailure),
+          folder.sizeBytes());
+    }
+  }
+
+  record Member(String name, List<String> urls) {}
+
+  record Hashes(Concord.Verdict verdict, String told) {}
+
+  record AlarmLine(String kind, String text, String hint, Optional<String> command) {}
+
+  static ClusterView of(Listing listing, Instant now) {
+    List<AlarmLine> alarms = new ArrayList<>();
+    listing
+        .failure()
+        .ifPresent(
+            failure ->
+                alarms.add(
+                    new AlarmLine(
+                        Trouble.Kind.REPOSITORY.word(),
+                        failure.error(),
+                        failure.hint(),
+                        failure.command())));
+    List<Trouble> unheard = new ArrayList<>();
+    Optional<Coverage> told = Optional.empty();
+    try {
+      told = listing.voice().agent().findCoverage();
+    } catch (IOException | Fault silent) {
+      unheard.add(
+          Trouble.of(
+              Trouble.Kind.FAILING, silent, "ask it as its own user: fireweed status -c FILE"));
+    }
+    Coverage coverage = told.orElse(listing.coverage()).with(unheard);
+    // The agent lists the repository less often than the page does.
+    Set<Trouble.Kind> kinds =
+        coverage.troubles().stream().map(Trouble::kind).collect(Collectors.toSet());
+    coverage =
+        coverage.with(
+            listing.coverage().troubles().stream()
+                .filter(trouble -> !kinds.contains(trouble.kind()))
+                .toList());
+    for (Trouble trouble : coverage.troubles()) {
+      Failure.Advice next = Failure.Advice.of(trouble.hint(), listing.voice().advice());
+      alarms.add(new AlarmLine(trouble.kind().word(), trouble.text(), next.hint(), next.command()));
+    }
+    Verdict verdict =
+        listing.failure().filter(failure -> failure.status() != 404).isPresent()
+            ? Verdict.UNKNOWN
+            : !alarms.isEmpty()
+                ? Verdict.ALARM
+                : coverage.stored().isEmpty() ? Verdict.STARTING : Verdict.COVERED;
+    Optional<Overview> overview = listing.found().map(Listing.Found::overview);
+    Concord concord = Concord.of(overview.map(Overview::lines).orElse(List.of()), coverage, now);
+    return new ClusterView(
+        listing.id(),
+        listing.name().isEmpty() ? "(this folder)" : listing.name(),
+        coverage.repository(),
+        verdict,
+        told(verdict, coverage, alarms.size()),
+        told.isPresent() ? Teller.AGENT : Teller.REPOSITORY,
+        listing.isReadable(),
+        coverage.complete(),
+        coverage.proven(),
+        coverage.base(),
+        coverage.drill().map(Drill::of),
+        overview.stream()
+            .flatMap(known -> known.entries().stream())
+            .map(Machine::of)
+            .sorted(Comparator.comparing(Machine::state).thenComparing(Machine::name))
+            .toList(),
+        concord.members().entrySet().stream()
+            .map(member -> new Member(member.getKey(), member.getValue()))
+            .toList(),
+        new Hashes(concord.verdict(), concord.told()),
+        alarms,
+        listing.found().filter(Listing.Found::isRecovering).isPresent());
+  }
+
+  private static String told(Verdict verdict, Coverage coverage, int alarmCount) {
+    return switch (verdict) {
+      case UNKNOWN -> "The repository cannot be read, so nothing is known of these backups.";
+      case STARTING -> "The first backup is under way.";
+      case ALARM ->
+          (alarmCount == 1 ? "One alarm needs you. " : alarmCount + " alarms need you. ")
+              + coverage
+                  .complete()
+                  .map(mark -> "The backups reach revision " + mark.revision() + ".")
+                  .orElse("There is nothing to restore.");
+      case COVERED ->
+          "The backups are up to date"
+              + (coverage.proven().isEmpty()
+                  ? ", but no second member has proven them."
+                  : ", and proven up to revision " + coverage.proven().get().revision() + ".");
+    };
+  }
+}

@@ -1,0 +1,88 @@
+package io.fireweed.agent.page;
+
+import io.fireweed.agent.status.Trouble;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.net.http.HttpAnswer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Why a question has no answer.
+///
+/// @param status of HTTP
+/// @param command the one that the hint ends with
+record Failure(int status, String error, String hint, Optional<String> command, boolean needsKey) {
+  static final Failure NO_KEY =
+      new Failure(
+          403,
+          "These backups are encrypted, and this server has no key for them",
+          "start fireweed ui with --identity and the recovery kit",
+          Optional.empty(),
+          /* needsKey= */ true);
+
+  private static final Pattern COMMAND =
+      Pattern.compile("(?m)(.*): ((?:fireweed|etcdctl|journalctl|systemctl) .*)$");
+
+  /// Carries one to where it is answered.
+  static final class Told extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    private final transient Failure failure;
+
+    Told(Failure failure) {
+      super(failure.error());
+      this.failure = failure;
+    }
+  }
+
+  /// A hint, and the first command in it.
+  record Advice(String hint, Optional<String> command) {
+    static Advice of(String hint, UnaryOperator<String> advice) {
+      String whole = advice.apply("hint: " + hint).substring("hint: ".length());
+      Matcher parts = COMMAND.matcher(whole);
+      return parts.find()
+          ? new Advice(
+              parts.replaceFirst("$1").replaceAll("\\s*\n\\s*", ". ").strip(),
+              Optional.of(parts.reset().results().findFirst().orElseThrow().group(2)))
+          : new Advice(whole, Optional.empty());
+    }
+  }
+
+  static Failure plain(int status, String error, String hint) {
+    return new Failure(status, error, hint, Optional.empty(), /* needsKey= */ false);
+  }
+
+  static Failure of(Throwable cause, UnaryOperator<String> advice) {
+    return switch (cause) {
+      case Told told -> told.failure;
+      case UncheckedIOException wrapped -> of(Objects.requireNonNull(wrapped.getCause()), advice);
+      case Fault fault -> {
+        Advice next = Advice.of(fault.hint().orElse(""), advice);
+        int status =
+            fault instanceof NotFoundException
+                ? 404
+                : fault instanceof UnavailableException ? 503 : 409;
+        yield new Failure(
+            status,
+            String.valueOf(fault.getMessage()),
+            next.hint(),
+            next.command(),
+            /* needsKey= */ false);
+      }
+      case IOException failure ->
+          plain(503, Trouble.told(failure), "check the store, and the room in TMPDIR");
+      case OutOfMemoryError _ ->
+          plain(503, "not enough memory", "start fireweed ui with more: FIREWEED_JAVA_OPTS=-Xmx4g");
+      default -> plain(500, "defect in this program: " + cause, "");
+    };
+  }
+
+  HttpAnswer answer() {
+    return RecordJson.answer(status, this);
+  }
+}

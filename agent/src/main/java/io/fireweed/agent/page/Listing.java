@@ -1,0 +1,135 @@
+package io.fireweed.agent.page;
+
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.DrillRecord;
+import io.fireweed.agent.status.Drills;
+import io.fireweed.agent.status.RepositoryFacts;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.catalog.Pin;
+import io.fireweed.archive.catalog.Pins;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.timeline.Lane;
+import io.fireweed.archive.timeline.Outline;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.recovery.browse.Suggestions;
+import io.fireweed.recovery.plan.Plans;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// What one list of a repository has told of one cluster.
+///
+/// @param id what the page calls it
+/// @param found nothing if it has no backups, or they could not be read
+/// @param failure why they could not
+record Listing(
+    String id,
+    String name,
+    Shelf shelf,
+    Shelf.Voice voice,
+    Coverage coverage,
+    Optional<Found> found,
+    Optional<Failure> failure) {
+  /// @param drills by their paths
+  record Found(
+      Overview overview,
+      Outline outline,
+      List<Pin> pins,
+      Map<String, DrillRecord> drills,
+      List<RestoreRecord> restores,
+      boolean isRecovering) {}
+
+  /// @param catalog of that cluster
+  /// @param before the last listing of it
+  static Listing read(
+      String id, String name, Shelf shelf, Catalog catalog, Optional<Listing> before, Instant now)
+      throws IOException {
+    Repository repository = catalog.repository();
+    Overview overview = Overview.ofAnyAge(catalog, now);
+    Found found =
+        new Found(
+            overview,
+            new Outline(catalog, overview),
+            new Pins(repository).of(name),
+            name.isEmpty()
+                ? Map.of()
+                : new Drills(repository, name)
+                    .all(before.flatMap(Listing::found).map(Found::drills).orElse(Map.of())),
+            List.copyOf(catalog.restores().values()),
+            isRecovering(repository, name, now));
+    return new Listing(
+        id,
+        name,
+        shelf,
+        voiceOf(name, shelf, before),
+        RepositoryFacts.of(catalog, overview, name, now),
+        Optional.of(found),
+        Optional.empty());
+  }
+
+  private static boolean isRecovering(Repository repository, String name, Instant now)
+      throws IOException {
+    try {
+      return new Plans(repository, name).findOpen(now).isPresent();
+    } catch (CorruptException | UnsupportedException unread) {
+      // The view of recoveries tells why.
+      return false;
+    }
+  }
+
+  /// {@return that of a cluster of which nothing can be told}
+  static Listing failed(
+      String id, String name, Shelf shelf, Optional<Listing> before, Throwable cause) {
+    Shelf.Voice voice = voiceOf(name, shelf, before);
+    return new Listing(
+        id,
+        name,
+        shelf,
+        voice,
+        RepositoryFacts.nothing(name, shelf.repository().repository().store().location()),
+        Optional.empty(),
+        Optional.of(Failure.of(cause, voice.advice())));
+  }
+
+  private static Shelf.Voice voiceOf(String name, Shelf shelf, Optional<Listing> before) {
+    return before.map(Listing::voice).orElseGet(() -> shelf.voices().apply(name));
+  }
+
+  Found require() {
+    return found.orElseThrow(() -> new Failure.Told(failure.orElseThrow()));
+  }
+
+  /// {@return whether there is a key for what is encrypted in it}
+  boolean isReadable() {
+    return shelf.repository().repository().keys().hasIdentity()
+        || found.stream()
+            .flatMap(known -> known.outline().catalog().folders().stream())
+            .flatMap(folder -> folder.findNewest().stream())
+            .noneMatch(ObjectName::isEncrypted);
+  }
+
+  /// {@return its outline, for a question about rows}
+  Outline requireReadable() {
+    if (!isReadable()) {
+      throw new Failure.Told(Failure.NO_KEY);
+    }
+    return require().outline();
+  }
+
+  /// {@return the history that a question names, unless that is meant anyway}
+  Optional<String> findNeeded(Query query) {
+    return Optional.of(require().outline().require(query.find("history")))
+        .filter(lane -> lane.state() != Lane.State.CURRENT)
+        .map(Lane::id);
+  }
+
+  Suggestions suggestions(Query query) {
+    return new Suggestions(findNeeded(query).map(voice.words()::inHistory).orElse(voice.words()));
+  }
+}

@@ -1,0 +1,128 @@
+package io.fireweed.agent.page;
+
+import io.fireweed.archive.catalog.Catalog;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/// The last list of every repository. It is read again only while somebody looks.
+final class Listings {
+  /// A list is good for so long, or for [#COST_FACTOR] times what it took.
+  private static final Duration FRESH = Duration.ofSeconds(3);
+  private static final int COST_FACTOR = 4;
+
+  /// For so much longer it is still shown while the next is read.
+  private static final Duration STALE = Duration.ofSeconds(20);
+
+  private final List<Shelf> shelves;
+  private final Executor reader;
+  private volatile Optional<Taken> last = Optional.empty();
+  private CompletableFuture<Taken> next;
+
+  private record Taken(List<Listing> listings, long beganNanos, Duration took) {
+    Duration age() {
+      return Duration.ofNanos(System.nanoTime() - beganNanos);
+    }
+
+    Duration life() {
+      return Collections.max(List.of(FRESH, took.multipliedBy(COST_FACTOR)));
+    }
+  }
+
+  /// Begins the first list.
+  Listings(List<Shelf> shelves, Executor reader) {
+    this.shelves = List.copyOf(shelves);
+    this.reader = reader;
+    this.next = CompletableFuture.supplyAsync(this::take, reader);
+  }
+
+  /// {@return a list that is recent enough for a verdict}
+  List<Listing> recent() {
+    Optional<Taken> known = last;
+    if (known.isPresent() && known.get().age().compareTo(known.get().life()) < 0) {
+      return known.get().listings();
+    }
+    CompletableFuture<Taken> reading = read();
+    return known
+        .filter(taken -> taken.age().compareTo(taken.life().plus(STALE)) < 0)
+        .orElseGet(reading::join)
+        .listings();
+  }
+
+  /// {@return a list that has what was stored until a moment ago}
+  List<Listing> newest() {
+    long asked = System.nanoTime() - Duration.ofSeconds(1).toNanos();
+    Optional<Taken> known = last;
+    // The first may have been under way for long.
+    while (known.filter(taken -> taken.beganNanos() - asked >= 0).isEmpty()) {
+      known = Optional.of(read().join());
+    }
+    return known.orElseThrow().listings();
+  }
+
+  private synchronized CompletableFuture<Taken> read() {
+    if (next.isDone()) {
+      next = CompletableFuture.supplyAsync(this::take, reader);
+    }
+    return next;
+  }
+
+  private Taken take() {
+    long began = System.nanoTime();
+    List<Listing> listings = new ArrayList<>();
+    for (int i = 0; i < shelves.size(); i++) {
+      listings.addAll(take(shelves.get(i), i == 0 ? "" : "@" + (i + 1)));
+    }
+    Taken taken =
+        new Taken(List.copyOf(listings), began, Duration.ofNanos(System.nanoTime() - began));
+    last = Optional.of(taken);
+    return taken;
+  }
+
+  private List<Listing> take(Shelf shelf, String suffix) {
+    Catalog all;
+    try {
+      all = shelf.repository().catalog();
+    } catch (IOException | RuntimeException failure) {
+      List<String> known = before().filter(one -> one.shelf() == shelf).map(Listing::name).toList();
+      return (known.isEmpty() ? shelf.clusters().isEmpty() ? List.of("") : shelf.clusters() : known)
+          .stream()
+              .map(
+                  name ->
+                      Listing.failed(
+                          id(name, suffix), name, shelf, findBefore(id(name, suffix)), failure))
+              .toList();
+    }
+    List<Listing> listings = new ArrayList<>();
+    for (String name : shelf.clusters().isEmpty() ? all.clusters() : shelf.clusters()) {
+      String id = id(name, suffix);
+      try {
+        listings.add(
+            Listing.read(
+                id, name, shelf, all.ofCluster(Optional.of(name)), findBefore(id), Instant.now()));
+      } catch (IOException | RuntimeException failure) {
+        listings.add(Listing.failed(id, name, shelf, findBefore(id), failure));
+      }
+    }
+    return listings;
+  }
+
+  private static String id(String name, String suffix) {
+    return (name.isEmpty() ? "-" : name) + suffix;
+  }
+
+  private Stream<Listing> before() {
+    return last.stream().flatMap(taken -> taken.listings().stream());
+  }
+
+  private Optional<Listing> findBefore(String id) {
+    return before().filter(one -> one.id().equals(id)).findFirst();
+  }
+}

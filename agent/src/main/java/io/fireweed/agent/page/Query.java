@@ -1,0 +1,107 @@
+package io.fireweed.agent.page;
+
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.timeline.Buckets;
+import io.fireweed.format.text.Printable;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.browse.Place;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The parameters of one question, checked as they are taken. An empty one is absent.
+record Query(Map<String, List<String>> parameters) {
+  private static final int MAX_BUCKETS = 4000;
+  private static final int USUAL_BUCKETS = 240;
+
+  /// The year 3000.
+  private static final long MAX_MILLIS = 32_503_680_000_000L;
+
+  Optional<String> find(String name) {
+    return parameters.getOrDefault(name, List.of()).stream()
+        .findFirst()
+        .filter(text -> !text.isEmpty());
+  }
+
+  /// {@return the cluster that it is about; without a name the first}
+  Listing cluster(List<Listing> all) {
+    return all.stream()
+        .filter(one -> find("cluster").map(one.id()::equals).orElse(true))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new Failure.Told(
+                    Failure.plain(
+                        404,
+                        "cluster expected one of "
+                            + all.stream().map(Listing::id).toList()
+                            + ", found "
+                            + shown("cluster"),
+                        "choose one in the overview")));
+  }
+
+  Moment moment(String name) {
+    return Moment.parse(find(name).orElse("latest"))
+        .orElseThrow(
+            () ->
+                mistake(
+                    name, "latest, proven, rev:N, pin:NAME, or a time such as 2026-12-24 03:00"));
+  }
+
+  Place folder() {
+    return find("folder")
+        .map(id -> Place.parse(id).orElseThrow(() -> mistake("folder", "one of the tree")))
+        .orElse(Place.KEYS);
+  }
+
+  Optional<Bytes> findBytes(String name) {
+    return find(name)
+        .map(
+            text ->
+                Printable.parse(text)
+                    .orElseThrow(
+                        () ->
+                            mistake(
+                                name, "a key, with \\\\ for a backslash and \\xNN for any byte")));
+  }
+
+  Bytes key() {
+    return findBytes("key").orElseThrow(() -> mistake("key", "a key"));
+  }
+
+  /// {@return the period that it names, by default one between two times}
+  Buckets buckets(Instant usualFrom, Instant usualTo) {
+    long to = number("to", usualTo.toEpochMilli(), MAX_MILLIS);
+    long from =
+        number(
+            "from", Math.max(0, to - Duration.between(usualFrom, usualTo).toMillis()), MAX_MILLIS);
+    if (from >= to) {
+      throw mistake("from", "a time before " + to);
+    }
+    return new Buckets(from, to, (int) Math.max(1, number("buckets", USUAL_BUCKETS, MAX_BUCKETS)));
+  }
+
+  private long number(String name, long usual, long most) {
+    return find(name)
+        .map(
+            text ->
+                Optional.of(text)
+                    .filter(digits -> digits.matches("\\d{1,15}"))
+                    .map(Long::parseLong)
+                    .filter(number -> number <= most)
+                    .orElseThrow(() -> mistake(name, "a whole number up to " + most)))
+        .orElse(usual);
+  }
+
+  private Failure.Told mistake(String name, String expected) {
+    return new Failure.Told(
+        Failure.plain(
+            400, name + " expected " + expected + ", found " + shown(name), "check the address"));
+  }
+
+  private String shown(String name) {
+    return find(name).map(text -> Printable.text(Bytes.ofUtf8(text), 100)).orElse("nothing");
+  }
+}

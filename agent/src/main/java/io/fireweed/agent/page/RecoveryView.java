@@ -1,0 +1,116 @@
+package io.fireweed.agent.page;
+
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.browse.Suggestions;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.plan.Verdict;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The recovery plans of one cluster, as the store has them now.
+record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
+  private static final int MAX_PLANS = 10;
+
+  record PlanView(
+      String id,
+      Plan.State state,
+      Instant opened,
+      String told,
+      Optional<Long> revision,
+      List<String> missing,
+      List<MachineView> machines,
+      List<Suggestions.Command> commands) {}
+
+  record MachineView(
+      String name,
+      String step,
+      boolean awaited,
+      List<String> peerUrls,
+      String release,
+      String disk) {}
+
+  static RecoveryView of(Listing listing, Instant now) throws IOException {
+    List<PlanView> plans = new ArrayList<>();
+    List<Plan> all = new Plans(listing.shelf().repository().repository(), listing.name()).all();
+    for (Plan plan :
+        all.stream()
+            .sorted(Comparator.comparing((Plan one) -> one.opening().time()).reversed())
+            .limit(MAX_PLANS)
+            .toList()) {
+      plans.add(view(plan, listing, now));
+    }
+    return new RecoveryView(
+        plans,
+        List.of(
+            new Suggestions.Command(
+                "If the quorum is lost, on each machine",
+                "fireweed node recover",
+                List.of(
+                    "It refuses while the cluster lives. For encrypted backups add --identity and the recovery kit.")),
+            command(listing, "See what a recovery would do", "fireweed recover REPO --plan")));
+  }
+
+  private static PlanView view(Plan plan, Listing listing, Instant now) throws IOException {
+    Plan.State state = plan.state(now);
+    Optional<Verdict> verdict = plan.findVerdict();
+    List<String> awaited = state == Plan.State.OPEN ? plan.awaited() : List.of();
+    Map<String, Report> reports = plan.reports();
+    List<MachineView> machines = new ArrayList<>();
+    for (String name : plan.machines()) {
+      Optional<Report> report = Optional.ofNullable(reports.get(name));
+      machines.add(
+          new MachineView(
+              name,
+              plan.standing(name),
+              awaited.contains(name),
+              plan.opening().findMember(name).map(Peer::peerUrls).orElse(List.of()),
+              report.map(one -> one.release().label()).orElse(""),
+              report.map(Report::disk).orElse("")));
+    }
+    String names = String.join(", ", awaited);
+    return new PlanView(
+        plan.id(),
+        state,
+        plan.opening().time(),
+        switch (state) {
+          case OPEN ->
+              verdict.isPresent()
+                  ? "The point is fixed. Waiting for the members of " + names + "."
+                  : awaited.isEmpty()
+                      ? "All machines have reported, and are choosing the point."
+                      : "Waiting for the reports of " + names + ".";
+          case FINISHED -> "All members are in.";
+          case EXPIRED -> "It was not finished within a day, and no machine acts on it.";
+          case CANCELLED -> "It was cancelled.";
+        },
+        verdict.map(fixed -> fixed.offer().revision()),
+        verdict.map(fixed -> fixed.offer().losses()).orElse(List.of()),
+        machines,
+        state == Plan.State.OPEN
+            ? List.of(
+                new Suggestions.Command(
+                    "On each machine that is awaited",
+                    "fireweed node recover",
+                    List.of("If one will not come, add --without and its name on the others.")),
+                command(
+                    listing,
+                    "End this plan",
+                    "fireweed recover cancel REPO --id " + ShellWord.of(plan.id())))
+            : List.of());
+  }
+
+  private static Suggestions.Command command(Listing listing, String title, String line) {
+    return new Suggestions.Command(
+        title,
+        Failure.Advice.of("run: " + line, listing.voice().advice()).command().orElse(line),
+        List.of());
+  }
+}

@@ -1,0 +1,34 @@
+package io.fireweed.agent.page;
+
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.recovery.changes.CommandWords;
+import io.fireweed.recovery.repository.OpenRepository;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/// One repository that the page shows.
+///
+/// @param repository stays open for as long as the page is served, and closes with it
+/// @param clusters those that should be in it; none for all that are
+/// @param voices by the name of a cluster
+public record Shelf(
+    OpenRepository repository, List<String> clusters, Function<String, Voice> voices) {
+  public Shelf {
+    clusters = List.copyOf(clusters);
+  }
+
+  /// What the caller knows of one cluster.
+  ///
+  /// @param advice makes the commands in a hint whole
+  public record Voice(CommandWords words, UnaryOperator<String> advice, Informant agent) {}
+
+  /// Asks this machine's agent.
+  @FunctionalInterface
+  public interface Informant {
+    /// {@return nothing if none runs}
+    Optional<Coverage> findCoverage() throws IOException;
+  }
+}

@@ -1,0 +1,126 @@
+package io.fireweed.cli.fireweed;
+
+import io.fireweed.agent.page.Shelf;
+import io.fireweed.agent.request.AgentCalls;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.Persistence;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.cli.command.Invocation;
+import io.fireweed.format.text.RawWords;
+import io.fireweed.recovery.backup.MachineBackup;
+import io.fireweed.recovery.changes.CommandWords;
+import io.fireweed.recovery.repository.OpenRepository;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/// The repositories that `fireweed ui` shows: that of the call, or all of the configuration.
+final class Shelves implements Closeable {
+  private static final Set<String> FILE_FLAGS =
+      Set.of("-c", "--identity", "--cacert", "--cert", "--" + ClusterFlags.BESIDE_KEYS.keyFlag());
+
+  private final List<Shelf> all = new ArrayList<>();
+
+  Shelves(Invocation call) throws IOException {
+    // Flags that cannot be handed on are refused now.
+    CommandWords _ = UndoCommand.of(call);
+    try {
+      if (call.arguments().isEmpty()) {
+        openConfigured(call);
+      } else {
+        all.add(
+            new Shelf(
+                RepositoryFlags.open(call),
+                List.of(),
+                cluster ->
+                    voice(
+                        cluster.isEmpty()
+                            ? call
+                            : Hints.with(Map.of(RepositoryFlags.CLUSTER, cluster), call),
+                        Optional::empty)));
+      }
+    } catch (IOException | RuntimeException failure) {
+      close();
+      throw failure;
+    }
+  }
+
+  private void openConfigured(Invocation call) throws IOException {
+    Settings settings = Configuration.read(call);
+    String machine = MachineFlag.id(call, settings);
+    List<Settings.Cluster> clusters = BackupVerb.clusters(call, settings);
+    for (String location :
+        call.isOn(Configuration.SECOND)
+            ? List.of(settings.repository())
+            : settings.repositories()) {
+      OpenRepository open =
+          RepositoryFlags.open(
+              call, Optional.of(location), Optional.of(settings), Persistence.NONE);
+      Map<String, Shelf.Voice> voices = new LinkedHashMap<>();
+      all.add(
+          new Shelf(
+              open,
+              clusters.stream().map(Settings.Cluster::name).toList(),
+              name -> Objects.requireNonNull(voices.get(name))));
+      for (Settings.Cluster cluster : clusters) {
+        AgentCalls agent =
+            new AgentCalls(
+                new MachineBackup(settings, cluster, machine, Map.of(), _ -> {}), location);
+        // The agent of the demo is in this process, where its lock cannot be tried.
+        voices.put(
+            cluster.name(),
+            voice(
+                Hints.about(settings, cluster.name(), location, call),
+                call.isOn("demo") ? Optional::empty : () -> agent.findCoverage(open.repository())));
+      }
+    }
+  }
+
+  /// Commands are pasted into any directory.
+  private static Shelf.Voice voice(Invocation call, Shelf.Informant agent) {
+    CommandWords words = UndoCommand.of(call);
+    String place = words.repository();
+    String path = place.replaceFirst("^file:(?!/)", "");
+    boolean isRelative =
+        !path.isEmpty() && !place.equals(NextCommand.REPO) && !Stores.isLocation(path);
+    return new Shelf.Voice(
+        new CommandWords(
+            isRelative ? absolute(path) : place,
+            absolute(words.repositoryFlags()),
+            absolute(words.clusterFlags())),
+        hint -> Hints.filled(call, hint),
+        agent);
+  }
+
+  private static List<String> absolute(List<String> flags) {
+    return IntStream.range(0, flags.size())
+        .mapToObj(
+            i ->
+                i > 0 && FILE_FLAGS.contains(flags.get(i - 1))
+                    ? absolute(flags.get(i))
+                    : flags.get(i))
+        .toList();
+  }
+
+  private static String absolute(String path) {
+    return RawWords.path(path).toAbsolutePath().toString();
+  }
+
+  List<Shelf> all() {
+    return List.copyOf(all);
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (Shelf shelf : all) {
+      shelf.repository().close();
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package io.fireweed.recovery.browse;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// One moment of a repository. Its tree serves until [Visits] has opened two others.
+///
+/// @param time when its revision was written, or first saved
+/// @param remarks what is missing or in doubt
+public record Visit(
+    long revision, Optional<Instant> time, Worth worth, List<String> remarks, KeyTree tree) {
+  /// What a restore of it would be called.
+  public enum Worth {
+    PROVEN,
+    COMPLETE,
+    /// It is known to lack something that was asked for.
+    INCOMPLETE
+  }
+
+  public Visit {
+    remarks = List.copyOf(remarks);
+  }
+}

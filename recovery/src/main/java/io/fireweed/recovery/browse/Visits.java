@@ -1,0 +1,219 @@
+package io.fireweed.recovery.browse;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+/// Opens moments, and keeps the last few dbs and trees. It belongs to one thread.
+///
+/// A db is built up to the end of its chain where that costs little, since every earlier revision
+/// of the chain can be read from it. Its file loses its name as soon as it is open, so none can be
+/// left behind.
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.point.Bearing;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.PointBuilder;
+import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.Way;
+import io.fireweed.archive.timeline.Outline;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.Progress;
+import io.fireweed.recovery.history.History;
+import io.fireweed.recovery.point.ScratchFolders;
+import io.fireweed.storage.mvcc.KeyRange;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.stream.Stream;
+
+public final class Visits implements Closeable {
+  /// Two for a comparison, and one more.
+  static final int MAX_KEPT = 3;
+
+  /// So many bytes of later segments are always taken along, and else as many as the base has.
+  private static final long CHEAP_BYTES = 16 << 20;
+
+  private final ScratchFolders folders;
+
+  /// Both with the last used at their ends.
+  private final Deque<Db> dbs = new ArrayDeque<>();
+  private final Deque<Tree> trees = new ArrayDeque<>();
+
+  private record Db(String location, BuiltPoint point, History history) {
+    /// Only a db without remarks speaks for other revisions than its own.
+    boolean holds(String place, Line line, long revision) {
+      return location.equals(place)
+          && line.folders().stream()
+              .anyMatch(
+                  folder ->
+                      folder.path().equals(point.route().folder().path())
+                          && folder.id().equals(point.route().folder().id()))
+          && (revision == point.revision()
+              || (point.isComplete()
+                  && revision < point.revision()
+                  && revision >= history.compactRevision().orElse(1)));
+    }
+  }
+
+  private record Tree(Db db, long revision, KeyTree keys) {}
+
+  public Visits(ScratchFolders folders) {
+    this.folders = folders;
+  }
+
+  /// @param history the id of a folder, where histories contradict each other
+  /// @throws io.fireweed.format.fault.Fault as a restore of that moment would
+  public Visit open(Outline outline, Moment moment, Optional<String> history, Progress progress)
+      throws IOException {
+    Catalog catalog = outline.catalog();
+    Bearing bearing = Bearing.of(catalog, new Lines(catalog), moment, history);
+    Way way = PointBuilder.locate(catalog, request(moment, history));
+    Db db = require(catalog, bearing.line(), way, request(moment, history), progress);
+    BuiltPoint point = db.point();
+    long revision = Math.min(way.revision(), point.revision());
+    SequencedSet<String> losses = new LinkedHashSet<>(bearing.losses());
+    losses.addAll(point.losses());
+    if (revision < bearing.revision() && point.isComplete()) {
+      losses.add(
+          "the cluster reached revision "
+              + bearing.revision()
+              + ", and the backups can give only "
+              + revision);
+    }
+    boolean isProven =
+        revision == point.revision()
+            ? point.isProven()
+            : revision <= point.provenRevision()
+                && point.warnings().isEmpty()
+                && way.route().provenByNames() == revision;
+    return new Visit(
+        revision,
+        outline.findTime(bearing.line(), revision),
+        !losses.isEmpty()
+            ? Visit.Worth.INCOMPLETE
+            : isProven ? Visit.Worth.PROVEN : Visit.Worth.COMPLETE,
+        Stream.of(losses, bearing.warnings(), point.warnings())
+            .flatMap(Collection::stream)
+            .distinct()
+            .toList(),
+        tree(db, revision, progress));
+  }
+
+  private Db require(Catalog catalog, Line line, Way way, PointRequest request, Progress progress)
+      throws IOException {
+    String location = catalog.repository().store().location();
+    long revision = way.revision();
+    Optional<Db> found =
+        dbs.reversed().stream().filter(db -> db.holds(location, line, revision)).findFirst();
+    if (found.isPresent()) {
+      dbs.remove(found.get());
+      dbs.addLast(found.get());
+      return found.get();
+    }
+    while (dbs.size() >= MAX_KEPT) {
+      drop(dbs.getFirst());
+    }
+    long end = cheapEnd(way);
+    if (end > revision) {
+      try {
+        Db whole = build(catalog, request(new Moment.AtRevision(end), request.history()), progress);
+        if (whole.holds(location, line, revision)) {
+          return whole;
+        }
+        drop(whole);
+      } catch (CorruptException | NotFoundException | RefusedException later) {
+        // What is wrong may lie beyond the moment that was asked for.
+      }
+    }
+    return build(catalog, request, progress);
+  }
+
+  private static PointRequest request(Moment moment, Optional<String> history) {
+    return new PointRequest(
+        moment, history, PointRequest.Shape.WITH_HISTORY, PointRequest.Dissent.REFUSED);
+  }
+
+  private static long cheapEnd(Way way) {
+    Folder folder = way.route().folder();
+    long leftBytes = Math.max(CHEAP_BYTES, folder.sizeBytes(List.of(way.route().base())));
+    long end = way.revision();
+    for (Map.Entry<ObjectName, Long> next :
+        folder.objects().tailMap(way.route().base(), false).entrySet()) {
+      ObjectName name = next.getKey();
+      if (name.kind() == ObjectKind.BASE) {
+        // Its own revision would be built from it.
+        return Math.min(end, name.to() - 1);
+      }
+      if (name.kind() == ObjectKind.SEGMENT && name.to() > end) {
+        leftBytes -= next.getValue();
+        if (leftBytes < 0 || name.from() > end) {
+          break;
+        }
+        end = name.to();
+      }
+    }
+    return end;
+  }
+
+  private Db build(Catalog catalog, PointRequest request, Progress progress) throws IOException {
+    try (Scratch scratch = folders.newScratch()) {
+      BuiltPoint point = new PointBuilder(catalog, request, scratch, progress).build();
+      dbs.addLast(
+          new Db(
+              catalog.repository().store().location(),
+              point,
+              History.open(scratch.disk(), point.examination(), History.Trust.PROVEN)));
+      return dbs.getLast();
+    }
+  }
+
+  private KeyTree tree(Db db, long revision, Progress progress) {
+    Optional<Tree> found =
+        trees.stream().filter(tree -> tree.db() == db && tree.revision() == revision).findFirst();
+    progress.update("reading keys", 0, 0, Progress.Unit.ITEMS);
+    if (found.isPresent()) {
+      trees.remove(found.get());
+    } else if (trees.size() >= MAX_KEPT) {
+      trees.removeFirst().keys().close();
+    }
+    trees.addLast(
+        found.orElseGet(
+            () ->
+                new Tree(
+                    db,
+                    revision,
+                    new KeyTree(db.history().at(revision, KeyRange.all()), progress))));
+    return trees.getLast().keys();
+  }
+
+  private void drop(Db db) throws IOException {
+    for (Tree tree : List.copyOf(trees)) {
+      if (tree.db() == db) {
+        trees.remove(tree);
+        tree.keys().close();
+      }
+    }
+    dbs.remove(db);
+    db.history().close();
+  }
+
+  /// Gives up all that it keeps. It may be used again.
+  @Override
+  public void close() throws IOException {
+    while (!dbs.isEmpty()) {
+      drop(dbs.getFirst());
+    }
+  }
+}
