@@ -1,0 +1,58 @@
+<!-- @component The keys of one moment: a folder, and beside it a key or the folder's commands. -->
+<script lang="ts">
+  import type { Moment } from '../api';
+  import { query } from '../lib/query.svelte';
+  import { linkTo, route } from '../lib/route.svelte';
+  import type { Scope } from '../lib/scope';
+  import Answer from '../parts/Answer.svelte';
+  import CommandsCard from '../parts/CommandsCard.svelte';
+  import Entries from './Entries.svelte';
+  import FolderTools from './FolderTools.svelte';
+  import KeyPane from './KeyPane.svelte';
+  import Trail from './Trail.svelte';
+
+  let { scope, moment, at }: { scope: Scope; moment: Moment; at: string } = $props();
+  const { key, search, after } = $derived(route.place);
+  const value = query('value', () => (key === undefined ? null : { ...scope, at, key }));
+  const folder = $derived(route.place.folder ?? moment.roots.objects ?? moment.roots.keys);
+  const listing = query('keys', () => ({ ...scope, at, folder, search, after }));
+</script>
+
+<div class={['columns', { 'with-key': key !== undefined }]}>
+  <section class="card folder" aria-label="Folder">
+    <FolderTools {at} roots={moment.roots} top={listing.answer?.trail[0]?.id} />
+    <Answer of={listing}>
+      {#snippet children(answer)}
+        <Trail {at} folder={answer} />
+        <Entries {at} folder={answer} />
+      {/snippet}
+    </Answer>
+  </section>
+  <div class="stack">
+    {#if key !== undefined}
+      <KeyPane {scope} {at} {key} {value} revision={moment.revision} />
+    {:else}
+      <CommandsCard title="This folder" commands={listing.current?.commands ?? []} />
+      <CommandsCard title="The whole moment" commands={moment.commands} />
+      <p>
+        <a class="button" href={linkTo('diff', { at, folder })}>
+          Compare this folder with the newest
+        </a>
+      </p>
+    {/if}
+  </div>
+</div>
+
+<style>
+  @media (min-width: 861px) {
+    .columns {
+      grid-template-columns: minmax(0, 5fr) minmax(0, 6fr);
+    }
+  }
+
+  @media (max-width: 860px) {
+    .with-key .folder {
+      display: none;
+    }
+  }
+</style>

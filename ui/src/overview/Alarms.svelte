@@ -1,0 +1,24 @@
+<script lang="ts">
+  import type { Alarm } from '../api';
+  import { count, sentence } from '../lib/words';
+  import Badge from '../parts/Badge.svelte';
+  import Card from '../parts/Card.svelte';
+  import CommandLine from '../parts/CommandLine.svelte';
+
+  let { alarms }: { alarms: Alarm[] } = $props();
+</script>
+
+<Card title={count(alarms.length, 'alarm')}>
+  <ul class="divided">
+    {#each alarms as { kind, text, hint, command }, index (index)}
+      <li class="stack tight">
+        <div class="row">
+          <Badge text={kind} tone="bad" icon="bad" />
+          <h3>{sentence(text)}</h3>
+        </div>
+        {#if hint}<p class="muted">{sentence(hint)}</p>{/if}
+        {#if command}<CommandLine line={command} />{/if}
+      </li>
+    {/each}
+  </ul>
+</Card>

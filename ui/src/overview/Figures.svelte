@@ -1,0 +1,87 @@
+<script lang="ts">
+  import type { Cluster, Mark } from '../api';
+  import { dateTime, duration } from '../lib/time';
+  import Badge from '../parts/Badge.svelte';
+  import Time from '../parts/Time.svelte';
+
+  let { cluster }: { cluster: Cluster } = $props();
+  const drill = $derived(cluster.drill);
+</script>
+
+{#snippet age(time: number | null | undefined)}
+  {#if time}<Time {time} asAge />{:else}None yet{/if}
+{/snippet}
+
+{#snippet point(title: string, mark: Mark | null, meaning: string)}
+  <div>
+    <dt>{title}</dt>
+    <dd class="figure">{@render age(mark?.time)}</dd>
+    {#if mark}<dd>Revision {mark.revision}, {meaning}</dd>{/if}
+  </div>
+{/snippet}
+
+<dl>
+  {@render point('Newest point', cluster.newest, 'stored')}
+  {@render point('Newest proven point', cluster.proven, "matches the cluster's hash")}
+  <div>
+    <dt>Newest base</dt>
+    <dd class="figure">{@render age(cluster.baseTime)}</dd>
+    {#if cluster.baseTime}<dd>A full copy, {dateTime(cluster.baseTime)}</dd>{/if}
+  </div>
+  <div>
+    <dt>Last drill</dt>
+    <dd class="figure row">
+      {@render age(drill?.time)}
+      {#if drill?.failure}
+        <Badge text="failed" tone="bad" icon="cross" />
+      {:else if drill}
+        <Badge text="passed" tone="good" icon="check" />
+      {/if}
+    </dd>
+    <dd>
+      {#if !drill}
+        No restore has been rehearsed
+      {:else if drill.failure}
+        On {drill.machine}: {drill.failure}
+      {:else}
+        {drill.machine} restored a point {duration(drill.pointAgeMillis)} old in
+        {duration(drill.restoreMillis)}; {duration(drill.totalMillis)} in all
+      {/if}
+    </dd>
+  </div>
+</dl>
+
+<style>
+  dl {
+    display: grid;
+    grid-template-columns: repeat(4, minmax(0, 1fr));
+    color: var(--muted);
+    font-size: 0.78rem;
+  }
+
+  div {
+    padding: 12px var(--gap);
+    border-top: 1px solid var(--line);
+  }
+
+  div + div {
+    border-left: 1px solid var(--line);
+  }
+
+  .figure {
+    gap: 0 8px;
+    color: var(--text);
+    font-size: 1.125rem;
+    font-weight: 600;
+  }
+
+  @media (max-width: 860px) {
+    dl {
+      grid-template-columns: repeat(2, minmax(0, 1fr));
+    }
+
+    div:nth-child(3) {
+      border-left: 0;
+    }
+  }
+</style>

@@ -1,0 +1,21 @@
+<script lang="ts">
+  import Notice from './Notice.svelte';
+</script>
+
+<Notice tone="plain" icon="lock">
+  <p>
+    <strong>These backups are encrypted, and the server has no key.</strong>
+    The names of their files still tell what is covered, and how much was written when.
+  </p>
+  <p class="muted">
+    With the key you also see what was deleted, the keys and values of any moment, and the commands
+    that bring them back. Start the server again with <code>--identity KIT</code>, where KIT is the
+    file of your recovery kit.
+  </p>
+</Notice>
+
+<style>
+  code {
+    white-space: nowrap;
+  }
+</style>

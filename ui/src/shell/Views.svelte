@@ -1,0 +1,48 @@
+<script lang="ts">
+  import type { Cluster, Overview } from '../api';
+  import DiffView from '../diff/DiffView.svelte';
+  import { linkHere, route, VIEWS } from '../lib/route.svelte';
+  import MomentView from '../moment/MomentView.svelte';
+  import OverviewView from '../overview/OverviewView.svelte';
+  import NeedsKey from '../parts/NeedsKey.svelte';
+  import Notice from '../parts/Notice.svelte';
+  import RecoveryView from '../recovery/RecoveryView.svelte';
+  import TimelineView from '../timeline/TimelineView.svelte';
+  import NoCluster from './NoCluster.svelte';
+
+  interface Props {
+    overview: Overview;
+    cluster: Cluster | undefined;
+    outdated: boolean;
+  }
+
+  let { overview, cluster, outdated }: Props = $props();
+</script>
+
+{#if !cluster}
+  <NoCluster others={overview.clusters.length > 0} />
+{:else}
+  {const scope = $derived({ cluster: cluster.id, history: route.place.history })}
+  {#key cluster.id}
+    {#if route.view === 'overview'}
+      <OverviewView clusters={overview.clusters} {cluster} {outdated} />
+    {:else if route.view === 'recovery'}
+      <RecoveryView cluster={cluster.id} />
+    {:else if route.view === 'timeline'}
+      <TimelineView {scope} readable={cluster.readable} />
+    {:else if !cluster.readable}
+      <h1>{VIEWS[route.view]}</h1>
+      <NeedsKey />
+    {:else}
+      {#if scope.history}
+        <Notice tone="plain" icon="branch">
+          <p>
+            This is the history <code>{scope.history}</code>.
+            <a href={linkHere({ history: null, at: null, to: null })}>Go to the current one</a>
+          </p>
+        </Notice>
+      {/if}
+      {#if route.view === 'keys'}<MomentView {scope} />{:else}<DiffView {scope} />{/if}
+    {/if}
+  {/key}
+{/if}

@@ -1,0 +1,66 @@
+<script lang="ts">
+  import type { Activity, Deletion, Timeline } from '../api';
+  import { atTime } from '../lib/at';
+  import { go, linkHere } from '../lib/route.svelte';
+  import { duration } from '../lib/time';
+  import Time from '../parts/Time.svelte';
+  import Bars from './Bars.svelte';
+  import Bursts from './Bursts.svelte';
+  import LaneRow from './LaneRow.svelte';
+  import Legend from './Legend.svelte';
+  import { length, type Period } from './period';
+  import { GUTTER } from './plot';
+  import Scrubber from './Scrubber.svelte';
+  import { seriesOf } from './series';
+
+  interface Props {
+    timeline: Timeline;
+    activity: Activity | null;
+    period: Period;
+    selectedTime: number | null;
+    deletion: Deletion | undefined;
+    show: (period: Period) => void;
+  }
+
+  let { timeline, activity, period, selectedTime, deletion, show }: Props = $props();
+  const allSeries = $derived(seriesOf(timeline, activity));
+</script>
+
+<section class="card" aria-label="Chart" style:--gutter="{GUTTER}px">
+  <div class="padded">
+    <p class="muted small">
+      <Time time={period.from} /> to <Time time={period.to} />
+      <span class="wide-only">· {duration(length(period))}</span>
+    </p>
+    <Bursts deletions={activity?.deletions ?? []} {period} selected={deletion} />
+    <div class="plots">
+      {#each allSeries as series, index (series.name)}
+        <Bars {series} {period} withTimes={index === allSeries.length - 1} />
+      {/each}
+      <Scrubber
+        {period}
+        {allSeries}
+        {selectedTime}
+        {show}
+        select={(time) => go(linkHere({ at: atTime(time) }))}
+      />
+    </div>
+    <ul class="lanes stack tight">
+      {#each timeline.lanes as lane (lane.id)}
+        <LaneRow {lane} {timeline} {period} />
+      {/each}
+    </ul>
+  </div>
+  <Legend />
+</section>
+
+<style>
+  .plots {
+    position: relative;
+    display: flow-root;
+  }
+
+  .lanes {
+    margin-left: var(--gutter);
+  }
+</style>

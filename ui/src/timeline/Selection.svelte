@@ -1,0 +1,53 @@
+<script lang="ts">
+  import type { Deletion, Moment } from '../api';
+  import { atRevision } from '../lib/at';
+  import type { Query } from '../lib/query.svelte';
+  import { linkHere, linkTo } from '../lib/route.svelte';
+  import MomentFacts from '../moment/MomentFacts.svelte';
+  import Answer from '../parts/Answer.svelte';
+  import Card from '../parts/Card.svelte';
+  import Commands from '../parts/Commands.svelte';
+  import Empty from '../parts/Empty.svelte';
+
+  interface Props {
+    at: string | undefined;
+    moment: Query<Moment>;
+    deletion: Deletion | undefined;
+  }
+
+  let { at, moment, deletion }: Props = $props();
+</script>
+
+<Card title={deletion ? 'The moment before the deletion' : 'The selected moment'}>
+  {#snippet aside()}
+    {#if at}<a class="small" href={linkHere({ at: null })}>Clear</a>{/if}
+  {/snippet}
+  {#if !at}
+    <Empty>Click the chart or a deletion to see the cluster as it was then.</Empty>
+  {:else}
+    <Answer of={moment}>
+      {#snippet children(answer)}
+        {const place = $derived({ at: atRevision(answer.revision), folder: deletion?.folder })}
+        <div class="padded stack tight">
+          <MomentFacts moment={answer} />
+          <p class="row">
+            <a class="button primary" href={linkTo('keys', place)}>Browse its keys</a>
+            <a class="button" href={linkTo('diff', place)}>Compare with the newest</a>
+          </p>
+          {#if answer.commands.length > 0}
+            <details>
+              <summary class="muted small">Commands for the whole moment</summary>
+              <div class="stack"><Commands commands={answer.commands} /></div>
+            </details>
+          {/if}
+        </div>
+      {/snippet}
+    </Answer>
+  {/if}
+</Card>
+
+<style>
+  summary {
+    padding: 4px 0;
+  }
+</style>

@@ -1,0 +1,93 @@
+<script lang="ts">
+  import { atRevision, atTime, timeOf } from '../lib/at';
+  import { query } from '../lib/query.svelte';
+  import { go, linkHere, replace, route } from '../lib/route.svelte';
+  import type { Scope } from '../lib/scope';
+  import { count } from '../lib/words';
+  import Answer from '../parts/Answer.svelte';
+  import Card from '../parts/Card.svelte';
+  import Empty from '../parts/Empty.svelte';
+  import Chart from './Chart.svelte';
+  import DeletionList from './DeletionList.svelte';
+  import Events from './Events.svelte';
+  import { endingBy, parsePeriod, type Period } from './period';
+  import PeriodButtons from './PeriodButtons.svelte';
+  import { BUCKETS, POLL_MILLIS, Reading } from './reading.svelte';
+  import ReadingState from './ReadingState.svelte';
+  import Selection from './Selection.svelte';
+
+  const SETTLE_MILLIS = 250;
+  const ONE_STEP_MILLIS = 1500;
+
+  let { scope, readable }: { scope: Scope; readable: boolean } = $props();
+
+  const parameters = $derived({ ...scope, ...parsePeriod(route.place.from, route.place.until) });
+  const timeline = query('timeline', () => ({ ...parameters, buckets: BUCKETS }), POLL_MILLIS);
+  const reading = new Reading(timeline, () => (readable ? parameters : null));
+  const at = $derived(route.place.at);
+  const moment = query('moment', () => (readable && at ? { ...scope, at } : null));
+
+  const activity = $derived(reading.activity.answer);
+  const deletion = $derived(
+    activity?.deletions.find(({ before }) => before !== null && atRevision(before) === at),
+  );
+  const selectedTime = $derived(
+    at ? (timeOf(at) ?? deletion?.time ?? moment.current?.time ?? null) : null,
+  );
+
+  /** The chart follows wheel and keys at once; the address and the server when they rest. */
+  let moving = $state<Period | null>(null);
+  const period = $derived(
+    moving ?? parsePeriod(route.place.from, route.place.until) ?? timeline.answer,
+  );
+  let timer: number | undefined;
+  let lastStep = 0;
+
+  function show(wanted: Period) {
+    const next = endingBy(wanted, timeline.answer?.last ?? wanted.to);
+    moving = next;
+    clearTimeout(timer);
+    timer = setTimeout(() => {
+      const link = linkHere({ from: atTime(next.from), until: atTime(next.to + 999) });
+      (Date.now() - lastStep < ONE_STEP_MILLIS ? replace : go)(link);
+      lastStep = Date.now();
+      moving = null;
+    }, SETTLE_MILLIS);
+  }
+
+  $effect(() => () => clearTimeout(timer));
+</script>
+
+<div class="row apart">
+  <h1>Timeline</h1>
+  {#if timeline.answer && period}<PeriodButtons {period} timeline={timeline.answer} {show} />{/if}
+</div>
+{#if timeline.answer && period}
+  <Chart timeline={timeline.answer} {activity} {period} {selectedTime} {deletion} {show} />
+{/if}
+<Answer of={timeline}>
+  {#snippet children(answer)}
+    <div class="columns">
+      <Card title="Deletions">
+        <ReadingState {reading} {readable}>
+          {#snippet children({ deletions, moreDeletions })}
+            {#if deletions.length === 0}
+              <Empty>No deletion was found in this period.</Empty>
+            {:else}
+              <DeletionList {deletions} selected={deletion} select={(at) => linkHere({ at })} />
+            {/if}
+            {#if moreDeletions > 0}
+              <p class="padded muted small">
+                Zoom in to see {count(moreDeletions, 'smaller one')}.
+              </p>
+            {/if}
+          {/snippet}
+        </ReadingState>
+      </Card>
+      <div class="stack">
+        {#if readable}<Selection {at} {moment} {deletion} />{/if}
+        <Events timeline={answer} {readable} />
+      </div>
+    </div>
+  {/snippet}
+</Answer>

@@ -1,0 +1,17 @@
+import type { Stretch } from '../api';
+import type { Period } from './period';
+
+export const MEANINGS: Record<Stretch['kind'], string> = {
+  proven: "restores to the cluster's own hash",
+  complete: 'every revision is stored',
+  missing: 'revisions were not stored',
+  expired: 'removed because of its age',
+};
+
+export function within(stretches: Stretch[], period: Period): Stretch[] {
+  return stretches.filter(({ from, to }) => to >= period.from && from <= period.to);
+}
+
+export function describe({ kind, firstRevision, lastRevision, cause }: Stretch): string {
+  return `Revisions ${firstRevision} to ${lastRevision} are ${kind}${cause && `: ${cause}`}`;
+}

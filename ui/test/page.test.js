@@ -1,0 +1,185 @@
+// One visit to a fresh `fireweed ui --demo`. PageIT starts that, and gives this PAGE_URL, CHROMIUM,
+// ENDPOINTS and a PATH with fireweed and etcdctl. Each step goes on where the last one ended.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { after, test } from 'node:test';
+import { promisify } from 'node:util';
+import { Visitor } from './visitor.js';
+
+const MARKUP_KEY = '<img src=x onerror=alert(1)>&amp;#?"%41';
+const MARKUP_VALUE = '</pre><script>alert(2)</script><a href="https://example.invalid">x</a>';
+
+const run = promisify(execFile);
+const address = new URL(process.env.PAGE_URL);
+const visitor = await Visitor.arrive(process.env.CHROMIUM, address.origin);
+const { page } = visitor;
+const shop = /^Deleted: namespace\/shop /;
+let failed = false;
+let command;
+
+after(() => visitor.browser.close());
+
+function step(name, body) {
+  test(name, async (context) => {
+    if (failed) return context.skip('an earlier step failed');
+    try {
+      await body();
+      assert.deepEqual(visitor.complaints, []);
+    } catch (error) {
+      failed = true;
+      context.diagnostic(`${page.url()} shows: ${await page.locator('body').innerText()}`);
+      throw error;
+    }
+  });
+}
+
+function place() {
+  return new URLSearchParams(new URL(page.url()).hash.split('?')[1]);
+}
+
+/** Waits until what `act` does has changed a part of the address. */
+async function changing(name, act) {
+  const before = place().get(name);
+  await act();
+  await page.waitForURL(() => place().get(name) !== before);
+  await visitor.settle();
+}
+
+function shownMillis() {
+  return Date.parse(place().get('until')) - Date.parse(place().get('from'));
+}
+
+function put(key, value) {
+  return run('etcdctl', [
+    '--endpoints',
+    process.env.ENDPOINTS,
+    '--command-timeout=2m',
+    'put',
+    key,
+    value,
+  ]);
+}
+
+step('the page asks for its token, and keeps the address', async () => {
+  visitor.expected = /status of 401/;
+  await page.goto(`${address.origin}/#/recovery`);
+  await visitor.enter(page.getByLabel('Token'), 'wrong');
+  await page.getByText('did not accept that token').waitFor();
+  await visitor.audit();
+  await visitor.enter(page.getByLabel('Token'), address.searchParams.get('token'));
+  await visitor.card('No recovery is under way').waitFor();
+  assert.equal(page.url(), `${address.origin}/#/recovery`);
+  visitor.expected = null;
+  await visitor.audit();
+});
+
+step('the first screen tells when the namespace was deleted, and the way back', async () => {
+  await visitor.use(visitor.link('Overview'));
+  const deletion = page.locator('details', { has: page.getByText(shop) });
+  assert.match(await deletion.innerText(), /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d CES?T/);
+  await visitor.use(deletion.getByRole('button', { name: 'Copy' }));
+  await deletion.getByText('Copied').waitFor();
+  command = await page.evaluate(() => navigator.clipboard.readText());
+  assert.match(command, /^fireweed put-back /);
+  await visitor.audit();
+});
+
+step('copying works without navigator.clipboard', async () => {
+  await page.evaluate(async () => {
+    await navigator.clipboard.writeText('');
+    Object.defineProperty(navigator, 'clipboard', { value: undefined, configurable: true });
+  });
+  await visitor.use(page.locator('details[open]').getByRole('button', { name: /^Cop/ }));
+  const copied = await page.evaluate(
+    () => delete navigator.clipboard && navigator.clipboard.readText(),
+  );
+  assert.equal(copied, command);
+});
+
+step('the timeline zooms by keys, wheel and dragging, and Back undoes it', async () => {
+  await visitor.use(page.getByRole('navigation').getByRole('link', { name: 'Timeline' }));
+  const whole = page.url();
+  await changing('from', () => visitor.use(visitor.button('6 h')));
+  const chart = page.getByRole('slider');
+  const { x, y, width } = await chart.boundingBox();
+  const ways = [
+    async () => {
+      await visitor.tabTo(chart);
+      await page.keyboard.press('+');
+    },
+    async () => {
+      await chart.hover();
+      await page.mouse.wheel(0, -120);
+    },
+    async () => {
+      await page.mouse.move(x + width / 4, y + 40);
+      await page.mouse.down();
+      await page.mouse.move(x + width / 2, y + 40);
+      await page.mouse.up();
+    },
+  ];
+  for (const zoom of ways) {
+    const before = shownMillis();
+    await changing('from', zoom);
+    assert.ok(shownMillis() < before);
+  }
+  while (page.url() !== whole) await page.goBack();
+});
+
+step('a burst selects the moment before it, which has the namespace', async () => {
+  await visitor.use(page.getByRole('link', { name: /^Select the moment before namespace\/shop / }));
+  await visitor.card('The moment before the deletion').waitFor();
+  await visitor.audit();
+  await visitor.use(visitor.link('Compare before and after'));
+  await page.getByText(/^\d+ removed$/).waitFor();
+  await visitor.audit();
+  await visitor.use(visitor.link('deployment/web in shop'));
+  assert.match(await page.locator('pre').innerText(), /kind: Deployment/);
+  await visitor.audit();
+  await visitor.use(visitor.link('Versions'));
+  await page
+    .getByRole('list', { name: 'Versions' })
+    .getByText('deleted', { exact: true })
+    .waitFor();
+  await visitor.audit();
+});
+
+step('the copied command brings the namespace back', async () => {
+  await visitor.use(visitor.link('Kubernetes').first());
+  await visitor.awaitInNewest(visitor.link('billing'));
+  assert.equal(await visitor.link('shop').count(), 0);
+  // There is no terminal at which it could ask.
+  await run('sh', ['-c', `${command} --yes`]);
+  await visitor.awaitInNewest(visitor.link('shop'));
+  await visitor.audit();
+});
+
+step('keys and values that look like markup stay text', async () => {
+  const { stdout } = await put(`/${MARKUP_KEY}`, '<b>before</b>');
+  assert.match(stdout, /OK/);
+  await put(`/${MARKUP_KEY}`, MARKUP_VALUE);
+  await visitor.use(visitor.link('All keys'));
+  await changing('search', () => visitor.enter(page.getByRole('searchbox'), '<img'));
+  const key = page.getByRole('link', { name: MARKUP_KEY });
+  await visitor.awaitInNewest(key);
+  await visitor.use(key);
+  await visitor.awaitInNewest(page.locator('pre', { hasText: MARKUP_VALUE }));
+  await visitor.use(visitor.link('Versions'));
+  await page.locator('ins', { hasText: '<script>alert(2)' }).waitFor();
+  assert.equal(await page.locator('main :is(img, script, b, [href^="http"])').count(), 0);
+});
+
+step('the theme can be switched', async () => {
+  await visitor.use(visitor.button('Switch to the dark theme'));
+  await page.reload();
+  await page.locator('html[data-theme="dark"]').waitFor();
+  await visitor.use(visitor.button('Switch to the light theme'));
+});
+
+step('without its server the page claims no verdict', async () => {
+  await visitor.use(page.getByRole('link', { name: /^Overview/ }));
+  visitor.expected = /ERR_INTERNET_DISCONNECTED/;
+  await page.context().setOffline(true);
+  await page.getByRole('heading', { name: 'Not known' }).waitFor();
+  await page.getByText('The server does not answer').first().waitFor();
+});
