@@ -26,6 +26,7 @@
     <module>archive</module>
     <module>kubernetes</module>
     <module>recovery</module>
+    <module>ui</module>
     <module>agent</module>
     <module>cli</module>
     <module>testkit</module>
@@ -133,6 +134,11 @@
       <dependency>
         <groupId>io.fireweed</groupId>
         <artifactId>fireweed-recovery</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-ui</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -465,6 +471,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>

@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.fireweed</groupId>
+      <artifactId>fireweed-ui</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fireweed</groupId>
       <artifactId>fireweed-fixtures</artifactId>
       <scope>test</scope>
     </dependency>

@@ -160,7 +160,7 @@ find_jar() {
 
 is_stale() {
   [ -e "$dist/current" ] || return 0
-  set -- "$root/pom.xml"
+  set -- "$root/pom.xml" "$root/ui/pom.xml" "$root/ui/package-lock.json" "$root/ui/src"
   for module in $built_modules; do
     set -- "$@" "$root/$module/pom.xml" "$root/$module/src/main"
   done

@@ -88,6 +88,11 @@
       </dependency>
       <dependency>
         <groupId>io.fireweed</groupId>
+        <artifactId>fireweed-ui</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fireweed</groupId>
         <artifactId>fireweed-agent</artifactId>
         <version>${project.version}</version>
       </dependency>
