@@ -26,20 +26,6 @@ import java.util.function.Consumer;
 /// A cluster with a history, and an agent that goes on backing it up. All of it goes with this.
 public final class Demo implements Closeable {
   private static final Duration END_LIMIT = Duration.ofSeconds(10);
-  private static final String CONFIGURATION =
-      """
-      repository: file:backups
-      machine-id: node-1
-      cluster:
-        name: demo
-        endpoints: [%s]
-      backup:
-        full: 70m
-        work-dir: work
-      drill:
-        every: 10m
-        etcd: '%s'
-      """;
 
   private final PlayCluster cluster;
   private final Path file;
@@ -52,8 +38,20 @@ public final class Demo implements Closeable {
     this.file = cluster.directory().resolve("fireweed.yaml");
     Files.writeString(
         file,
-        CONFIGURATION.formatted(
-            String.join(", ", cluster.endpoints()), etcd.toString().replace("'", "''")));
+        """
+      repository: file:backups
+      machine-id: node-1
+      cluster:
+        name: demo
+        endpoints: [%s]
+      backup:
+        full: 70m
+        work-dir: work
+      drill:
+        every: 10m
+        etcd: '%s'
+      """
+            .formatted(String.join(", ", cluster.endpoints()), etcd.toString().replace("'", "''")));
     // No variable of the user's may send it to a store or a cluster of theirs.
     Settings settings = KubeadmSettings.read(file, Map.of());
     String machine = settings.machineId().orElseThrow();

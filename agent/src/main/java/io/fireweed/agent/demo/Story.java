@@ -64,6 +64,8 @@ final class Story {
           BackupReport _ = backups.step();
         }
       }
+      now = Instant.now();
+      BackupReport _ = backups.step();
     }
   }
 

@@ -84,7 +84,7 @@ final class Api implements Closeable {
       reply.accept(Failure.plain(404, "no such question", "load the page again").answer());
       return;
     }
-    if (route.get().lane() == dbs) {
+    if (route.get().lane().equals(dbs)) {
       askedNanos = System.nanoTime();
     }
     jobs.ask(

@@ -18,7 +18,10 @@ final class Listings {
   private static final Duration FRESH = Duration.ofSeconds(3);
   private static final int COST_FACTOR = 4;
 
-  /// For so much longer it is still shown while the next is read.
+  /// A list that takes longer than this is not waited for, unless the last is [#STALE].
+  private static final Duration QUICK = Duration.ofMillis(300);
+
+  /// For so long beyond its life it is still shown while the next is read.
   private static final Duration STALE = Duration.ofSeconds(20);
 
   private final List<Shelf> shelves;
@@ -51,7 +54,10 @@ final class Listings {
     }
     CompletableFuture<Taken> reading = read();
     return known
-        .filter(taken -> taken.age().compareTo(taken.life().plus(STALE)) < 0)
+        .filter(
+            taken ->
+                taken.took().compareTo(QUICK) > 0
+                    && taken.age().compareTo(taken.life().plus(STALE)) < 0)
         .orElseGet(reading::join)
         .listings();
   }
@@ -91,7 +97,8 @@ final class Listings {
     try {
       all = shelf.repository().catalog();
     } catch (IOException | RuntimeException failure) {
-      List<String> known = before().filter(one -> one.shelf() == shelf).map(Listing::name).toList();
+      List<String> known =
+          before().filter(one -> one.shelf().equals(shelf)).map(Listing::name).toList();
       return (known.isEmpty() ? shelf.clusters().isEmpty() ? List.of("") : shelf.clusters() : known)
           .stream()
               .map(

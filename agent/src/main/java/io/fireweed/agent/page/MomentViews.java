@@ -6,7 +6,7 @@ import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.browse.Comparison;
-import io.fireweed.recovery.browse.KeyTree;
+import io.fireweed.recovery.browse.MomentTree;
 import io.fireweed.recovery.browse.Place;
 import io.fireweed.recovery.browse.Size;
 import io.fireweed.recovery.browse.Suggestions;
@@ -41,7 +41,7 @@ record MomentViews(Visits visits, Values values) {
       List<Crumb> trail,
       long keys,
       long bytes,
-      List<KeyTree.Entry> entries,
+      List<MomentTree.Entry> entries,
       Optional<String> next,
       List<Suggestions.Command> commands) {}
 
@@ -77,7 +77,7 @@ record MomentViews(Visits visits, Values values) {
 
   MomentView moment(Listing listing, Query query, Progress progress) throws IOException {
     Visit visit = open(listing, query, "at", progress);
-    Size size = visit.tree().size(Place.KEYS);
+    Size size = visit.tree().size(Place.keys());
     return new MomentView(
         visit.revision(),
         visit.time(),
@@ -87,8 +87,8 @@ record MomentViews(Visits visits, Values values) {
         size.keys(),
         size.bytes(),
         new Roots(
-            Place.KEYS.id(),
-            Optional.of(Place.OBJECTS.id()).filter(_ -> visit.tree().hasObjects())),
+            Place.keys().id(),
+            Optional.of(new Place.Objects().id()).filter(_ -> visit.tree().hasObjects())),
         listing.suggestions(query).ofMoment(visit.revision()));
   }
 
@@ -96,8 +96,8 @@ record MomentViews(Visits visits, Values values) {
     Place place = query.folder();
     Optional<Bytes> after = query.findBytes("after");
     Visit visit = open(listing, query, "at", progress);
-    KeyTree tree = visit.tree();
-    KeyTree.Page page =
+    MomentTree tree = visit.tree();
+    MomentTree.Page page =
         query
             .find("search")
             .map(text -> tree.search(place, text, after, progress))

@@ -53,7 +53,7 @@ record Query(Map<String, List<String>> parameters) {
   Place folder() {
     return find("folder")
         .map(id -> Place.parse(id).orElseThrow(() -> mistake("folder", "one of the tree")))
-        .orElse(Place.KEYS);
+        .orElse(Place.keys());
   }
 
   Optional<Bytes> findBytes(String name) {

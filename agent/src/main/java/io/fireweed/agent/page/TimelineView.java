@@ -80,7 +80,7 @@ record TimelineView(
                         one.id(),
                         one.state(),
                         one.line().folders().stream()
-                            .map(Folder::told)
+                            .map(Folder::machine)
                             .distinct()
                             .sorted()
                             .toList(),

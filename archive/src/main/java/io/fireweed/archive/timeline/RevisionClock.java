@@ -103,8 +103,8 @@ final class RevisionClock {
       }
       for (int part = buckets.indexOf(start); part <= buckets.indexOf(end); part++) {
         double shared =
-            Math.min(end, buckets.startMillis(part + 1))
-                - Math.max(start, buckets.startMillis(part));
+            Math.min((double) end, buckets.startMillis(part + 1))
+                - Math.max((double) start, buckets.startMillis(part));
         sums[part] += amount * Math.max(0, shared) / (end - start);
       }
     }

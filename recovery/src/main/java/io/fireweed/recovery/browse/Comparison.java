@@ -34,8 +34,8 @@ public record Comparison(
 
   /// @param after the `next` of the page before
   public static Comparison of(
-      KeyTree from,
-      KeyTree to,
+      MomentTree from,
+      MomentTree to,
       Place place,
       Optional<Bytes> after,
       Values values,
@@ -88,7 +88,7 @@ public record Comparison(
       if (last.filter(shown -> key.compareTo(shown) <= 0).isPresent()) {
         return;
       }
-      hasMore = entries.size() == PAGE_ENTRIES || chars > KeyTree.PAGE_CHARS;
+      hasMore = entries.size() == PAGE_ENTRIES || chars > MomentTree.PAGE_CHARS;
       if (!hasMore) {
         entries.add(new Entry(Printable.text(key), DeletionWords.name(key), kind, fields.get()));
         chars += entries.getLast().key().length();

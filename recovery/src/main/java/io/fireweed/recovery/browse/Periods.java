@@ -7,9 +7,6 @@ import io.fireweed.archive.timeline.Gap;
 import io.fireweed.archive.timeline.Lane;
 import io.fireweed.archive.timeline.Outline;
 import io.fireweed.archive.timeline.Period;
-/// Reads periods of one lane as `fireweed changes` and `fireweed log` do, without a db.
-///
-/// @param history the id of a folder, if the lane is not the only current one
 import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
@@ -30,6 +27,9 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 
+/// Reads periods of one lane as `fireweed changes` and `fireweed log` do, without a db.
+///
+/// @param history the id of a folder, if the lane is not the only current one
 public record Periods(
     Outline outline, Optional<String> history, ScratchFolders folders, Progress progress) {
   private static final int MAX_DELETIONS = 2000;

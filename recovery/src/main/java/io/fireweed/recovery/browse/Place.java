@@ -9,8 +9,6 @@ import java.util.regex.Pattern;
 
 /// A folder in one of the two trees of keys: by slashes, or for Kubernetes by namespace and kind.
 public sealed interface Place {
-  Place KEYS = new Prefix(Bytes.EMPTY);
-  Place OBJECTS = new Objects();
 
   /// The keys that begin with some bytes, which end with a slash.
   record Prefix(Bytes bytes) implements Place {}
@@ -32,6 +30,11 @@ public sealed interface Place {
     }
   }
 
+  /// {@return the top of the tree by slashes}
+  static Place keys() {
+    return new Prefix(Bytes.EMPTY);
+  }
+
   /// {@return the place that an [#id] names}
   static Optional<Place> parse(String id) {
     Matcher parts = Pattern.compile("(?s)keys:(.*)|objects(?:/([^/]*)(/.+)?)?").matcher(id);
@@ -42,7 +45,7 @@ public sealed interface Place {
       return Printable.parse(parts.group(1)).map(Prefix::new);
     }
     if (parts.group(2) == null) {
-      return Optional.of(OBJECTS);
+      return Optional.of(new Objects());
     }
     Optional<String> namespace = Printable.parse(parts.group(2)).flatMap(Bytes::findUtf8);
     return parts.group(3) == null
@@ -97,14 +100,14 @@ public sealed interface Place {
     return switch (this) {
       case Prefix(Bytes bytes) when bytes.isEmpty() -> "All keys";
       case Prefix(Bytes bytes) ->
-          KeyTree.label(
+          MomentTree.label(
               bytes.slice(
                   folderOf(bytes.slice(0, bytes.length() - 1)).bytes().length(), bytes.length()));
       case Objects _ -> "Kubernetes";
       case Namespace(String name) ->
-          name.isEmpty() ? "(cluster-wide)" : KeyTree.label(Bytes.ofUtf8(name));
+          name.isEmpty() ? "(cluster-wide)" : MomentTree.label(Bytes.ofUtf8(name));
       case Kind kind ->
-          KeyTree.label(
+          MomentTree.label(
               Bytes.ofUtf8(
                   kind.sample().resource()
                       + (kind.sample().group().isEmpty() ? "" : "." + kind.sample().group())));
@@ -118,7 +121,7 @@ public sealed interface Place {
               ? Optional.empty()
               : Optional.of(folderOf(bytes.slice(0, bytes.length() - 1)));
       case Objects _ -> Optional.empty();
-      case Namespace _ -> Optional.of(OBJECTS);
+      case Namespace _ -> Optional.of(new Objects());
       case Kind(String namespace, _) -> Optional.of(new Namespace(namespace));
     };
   }

@@ -49,7 +49,7 @@ public record Reading(
     return switch (deletion.kind()) {
       case NAMESPACE, OBJECT, OBJECTS ->
           new Place.Namespace(kind.map(Place.Kind::namespace).orElse(""));
-      case DEFINITION -> Place.OBJECTS;
+      case DEFINITION -> new Place.Objects();
       case TRANSACTION, BURST, LEASE -> Place.folderOf(deletion.cover().commonPrefix());
     };
   }

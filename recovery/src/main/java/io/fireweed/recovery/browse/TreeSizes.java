@@ -4,9 +4,6 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.recovery.history.Moment;
-/// The sizes of the large folders of a moment, and of each kind in each namespace, from one pass.
-///
-/// Small folders are counted when they are shown, so memory does not grow with each key.
 import io.fireweed.recovery.history.MomentCursor;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,6 +15,9 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 
+/// The sizes of the large folders of a moment, and of each kind in each namespace, from one pass.
+///
+/// Small folders are counted when they are shown, so memory does not grow with each key.
 final class TreeSizes {
   private static final int LARGE_KEYS = 256;
 

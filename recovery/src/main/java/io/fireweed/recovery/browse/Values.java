@@ -57,9 +57,9 @@ public record Values(StoredValue.Secrets secrets) {
         case StoredValue.Encrypted(String provider, String keyName) ->
             notes.add(
                 "Kubernetes has encrypted it with "
-                    + KeyTree.label(Bytes.ofUtf8(provider))
+                    + MomentTree.label(Bytes.ofUtf8(provider))
                     + ", key "
-                    + KeyTree.label(Bytes.ofUtf8(keyName))
+                    + MomentTree.label(Bytes.ofUtf8(keyName))
                     + ". It can be put back as it is.");
         case StoredValue.Undecodable(String reason, _) ->
             notes.add("It cannot be decoded: " + reason);

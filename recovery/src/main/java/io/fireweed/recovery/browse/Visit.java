@@ -9,7 +9,7 @@ import java.util.Optional;
 /// @param time when its revision was written, or first saved
 /// @param remarks what is missing or in doubt
 public record Visit(
-    long revision, Optional<Instant> time, Worth worth, List<String> remarks, KeyTree tree) {
+    long revision, Optional<Instant> time, Worth worth, List<String> remarks, MomentTree tree) {
   /// What a restore of it would be called.
   public enum Worth {
     PROVEN,

@@ -3,11 +3,6 @@ package io.fireweed.recovery.browse;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
-/// Opens moments, and keeps the last few dbs and trees. It belongs to one thread.
-///
-/// A db is built up to the end of its chain where that costs little, since every earlier revision
-/// of the chain can be read from it. Its file loses its name as soon as it is open, so none can be
-/// left behind.
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.ObjectKind;
@@ -38,6 +33,11 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
 
+/// Opens moments, and keeps the last few dbs and trees. It belongs to one thread.
+///
+/// A db is built up to the end of its chain where that costs little, since every earlier revision
+/// of the chain can be read from it. Its file loses its name as soon as it is open, so none can be
+/// left behind.
 public final class Visits implements Closeable {
   /// Two for a comparison, and one more.
   static final int MAX_KEPT = 3;
@@ -67,7 +67,7 @@ public final class Visits implements Closeable {
     }
   }
 
-  private record Tree(Db db, long revision, KeyTree keys) {}
+  private record Tree(Db db, long revision, MomentTree keys) {}
 
   public Visits(ScratchFolders folders) {
     this.folders = folders;
@@ -179,9 +179,11 @@ public final class Visits implements Closeable {
     }
   }
 
-  private KeyTree tree(Db db, long revision, Progress progress) {
+  private MomentTree tree(Db db, long revision, Progress progress) {
     Optional<Tree> found =
-        trees.stream().filter(tree -> tree.db() == db && tree.revision() == revision).findFirst();
+        trees.stream()
+            .filter(tree -> tree.db().history().equals(db.history()) && tree.revision() == revision)
+            .findFirst();
     progress.update("reading keys", 0, 0, Progress.Unit.ITEMS);
     if (found.isPresent()) {
       trees.remove(found.get());
@@ -194,13 +196,13 @@ public final class Visits implements Closeable {
                 new Tree(
                     db,
                     revision,
-                    new KeyTree(db.history().at(revision, KeyRange.all()), progress))));
+                    new MomentTree(db.history().at(revision, KeyRange.all()), progress))));
     return trees.getLast().keys();
   }
 
   private void drop(Db db) throws IOException {
     for (Tree tree : List.copyOf(trees)) {
-      if (tree.db() == db) {
+      if (tree.db().history().equals(db.history())) {
         trees.remove(tree);
         tree.keys().close();
       }

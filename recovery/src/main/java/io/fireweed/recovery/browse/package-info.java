@@ -3,7 +3,7 @@
 /// | class | answers |
 /// |---|---|
 /// | [Visits] | which keys there were at a moment, from a few dbs that it keeps |
-/// | [KeyTree] | what a [Place] holds at that moment, page by page |
+/// | [MomentTree] | what a [Place] holds at that moment, page by page |
 /// | [Values] | how a value looks, and in which fields two differ |
 /// | [Comparison] | how two moments differ |
 /// | [Periods] | what was written and deleted in a period; the [Versions] of a key |

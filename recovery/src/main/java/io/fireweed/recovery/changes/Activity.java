@@ -20,15 +20,21 @@ public final class Activity {
 
   /// What a row does.
   public enum Kind {
-    WRITE,
-    DELETE
+    WRITE(0),
+    DELETE(1);
+
+    private final int index;
+
+    Kind(int index) {
+      this.index = index;
+    }
   }
 
   Activity() {}
 
   void count(Kind kind, Seen seen) {
     if (seen.byMillis() != 0) {
-      slot(seen.byMillis())[kind.ordinal()]++;
+      slot(seen.byMillis())[kind.index]++;
     }
     while (slots.size() > MAX_SLOTS) {
       NavigableMap<Long, long[]> narrow = slots;
@@ -51,7 +57,7 @@ public final class Activity {
     long[] sums = new long[buckets.count()];
     slots
         .subMap(buckets.fromMillis() - slotMillis, false, buckets.toMillis(), true)
-        .forEach((millis, counts) -> sums[buckets.indexOf(millis)] += counts[kind.ordinal()]);
+        .forEach((millis, counts) -> sums[buckets.indexOf(millis)] += counts[kind.index]);
     return Arrays.stream(sums).boxed().toList();
   }
 }

@@ -7,7 +7,6 @@ import io.fireweed.host.Progress;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.recovery.changes.DeletionWords;
 import io.fireweed.recovery.history.Moment;
-/// The keys of one moment as folders with counts and sizes. It belongs to one thread.
 import io.fireweed.recovery.history.MomentCursor;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-public final class KeyTree implements AutoCloseable {
+/// The keys of one moment as folders with counts and sizes. It belongs to one thread.
+public final class MomentTree implements AutoCloseable {
   static final int PAGE_ENTRIES = 200;
 
   /// A page of very long keys ends early.
@@ -40,7 +40,7 @@ public final class KeyTree implements AutoCloseable {
   public record Page(List<Entry> entries, Optional<Bytes> next) {}
 
   /// @param moment of all keys; it closes with this
-  KeyTree(Moment moment, Progress progress) {
+  MomentTree(Moment moment, Progress progress) {
     this.moment = moment;
     try {
       this.sizes = new TreeSizes(moment, progress);
