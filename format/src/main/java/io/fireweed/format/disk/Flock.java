@@ -18,6 +18,7 @@ final class Flock implements AutoCloseable {
   private static final int LOCK_SH = 1;
   private static final int LOCK_EX = 2;
   private static final int LOCK_NB = 4;
+  private static final int LOCK_UN = 8;
   private static final MethodHandle FLOCK =
       LockDescriptor.call(
           "flock",
@@ -39,7 +40,8 @@ final class Flock implements AutoCloseable {
             path,
             LockDescriptor.O_RDONLY,
             "flock",
-            (_, state, number) -> (int) FLOCK.invokeExact(state, number, operation)));
+            (_, state, number) -> (int) FLOCK.invokeExact(state, number, operation),
+            (_, state, number) -> (int) FLOCK.invokeExact(state, number, LOCK_UN)));
   }
 
   @Override

@@ -48,10 +48,12 @@ final class LockDescriptor implements AutoCloseable {
           FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
   private final int number;
+  private final Request release;
   private boolean closed;
 
-  private LockDescriptor(int number) {
+  private LockDescriptor(int number, Request release) {
     this.number = number;
+    this.release = release;
   }
 
   /// The call that asks for the lock, answered with 0 where it is granted.
@@ -71,8 +73,9 @@ final class LockDescriptor implements AutoCloseable {
   ///
   /// @param access [#O_RDONLY] or [#O_RDWR]
   /// @param name of the call, for errors
+  /// @param release the call that gives the lock up
   /// @throws RefusedException if another descriptor holds a lock that excludes this one
-  static LockDescriptor locked(Path path, int access, String name, Request request)
+  static LockDescriptor locked(Path path, int access, String name, Request request, Request release)
       throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(STATE);
@@ -86,7 +89,7 @@ final class LockDescriptor implements AutoCloseable {
       int errno = 0;
       for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
         if (request.send(arena, state, number) == 0) {
-          return new LockDescriptor(number);
+          return new LockDescriptor(number, release);
         }
         errno = errno(state);
         if (errno != EINTR) {
@@ -107,10 +110,20 @@ final class LockDescriptor implements AutoCloseable {
     }
   }
 
+  /// A process that is just being started has a copy of the descriptor, which would keep the lock.
   @Override
   public void close() {
-    if (!closed) {
-      closed = true;
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try (Arena arena = Arena.ofConfined()) {
+      int _ = release.send(arena, arena.allocate(STATE), number);
+    } catch (RuntimeException | Error expected) {
+      throw expected;
+    } catch (Throwable impossible) {
+      throw new IllegalStateException(impossible);
+    } finally {
       close(number);
     }
   }

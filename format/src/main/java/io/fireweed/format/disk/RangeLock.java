@@ -30,6 +30,7 @@ import java.nio.file.Path;
 final class RangeLock implements AutoCloseable {
   private static final int F_OFD_SETLK = 37;
   private static final short F_WRLCK = 1;
+  private static final short F_UNLCK = 2;
   private static final int STRUCT_BYTES = 32;
   private static final MethodHandle FCNTL =
       LockDescriptor.call(
@@ -53,14 +54,15 @@ final class RangeLock implements AutoCloseable {
   static RangeLock acquire(Path path) throws IOException {
     return new RangeLock(
         LockDescriptor.locked(
-            path,
-            LockDescriptor.O_RDWR,
-            "fcntl",
-            (arena, state, number) -> {
-              MemorySegment lock = arena.allocate(STRUCT_BYTES, Long.BYTES);
-              lock.set(ValueLayout.JAVA_SHORT, 0, F_WRLCK);
-              return (int) FCNTL.invokeExact(state, number, F_OFD_SETLK, lock);
-            }));
+            path, LockDescriptor.O_RDWR, "fcntl", request(F_WRLCK), request(F_UNLCK)));
+  }
+
+  private static LockDescriptor.Request request(short type) {
+    return (arena, state, number) -> {
+      MemorySegment lock = arena.allocate(STRUCT_BYTES, Long.BYTES);
+      lock.set(ValueLayout.JAVA_SHORT, 0, type);
+      return (int) FCNTL.invokeExact(state, number, F_OFD_SETLK, lock);
+    };
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -161,5 +162,25 @@ class LocalDiskTest {
   void onAShareADirectoryThatKnowsNoForceIsNoFailure() {
     assertThatCode(() -> LocalDisk.allowingShares().forceDirectory(Path.of("/proc/self")))
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void aLockEndsWhenItIsClosedThoughProcessesAreBeingStarted(@TempDir Path place) throws Exception {
+    Path file = Files.createFile(place.resolve("db"));
+    FutureTask<Void> starting =
+        new FutureTask<>(
+            () -> {
+              for (int i = 0; i < 50; i++) {
+                new ProcessBuilder("true").start().waitFor();
+              }
+              return null;
+            });
+    Thread.ofPlatform().start(starting);
+    while (!starting.isDone()) {
+      assertThatCode(() -> Flock.acquire(file, LockMode.EXCLUSIVE).close())
+          .doesNotThrowAnyException();
+      assertThatCode(() -> RangeLock.acquire(file).close()).doesNotThrowAnyException();
+    }
+    starting.get();
   }
 }

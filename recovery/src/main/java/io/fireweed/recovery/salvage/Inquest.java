@@ -371,6 +371,9 @@ public record Inquest(
         .filter(WalFinding.MetadataConflict.class::isInstance)
         .map(WalFinding.MetadataConflict.class::cast)
         .filter(conflict -> conflict.expected().clusterId() != conflict.found().clusterId())
+        // No cluster has the id 0: that is a record which was overwritten with zeros.
+        .filter(
+            conflict -> conflict.expected().clusterId() != 0 && conflict.found().clusterId() != 0)
         .findFirst()
         .ifPresent(
             conflict -> {
