@@ -51,19 +51,31 @@ public final class Visits implements Closeable {
   private final Deque<Db> dbs = new ArrayDeque<>();
   private final Deque<Tree> trees = new ArrayDeque<>();
 
-  private record Db(String location, BuiltPoint point, History history) {
-    /// Only a db without remarks speaks for other revisions than its own.
-    boolean holds(String place, Line line, long revision) {
+  private record Db(String location, Moment asked, BuiltPoint point, History history) {
+    /// What a point lacks depends on how it was asked for. So only a db that lacks nothing speaks
+    /// for other moments, and never for the newest.
+    boolean holds(String place, Line line, Moment moment, long revision) {
       return location.equals(place)
           && line.folders().stream()
               .anyMatch(
                   folder ->
                       folder.path().equals(point.route().folder().path())
                           && folder.id().equals(point.route().folder().id()))
-          && (revision == point.revision()
-              || (point.isComplete()
-                  && revision < point.revision()
-                  && revision >= history.compactRevision().orElse(1)));
+          && ((moment instanceof Moment.AtRevision && point.isComplete())
+              ? history.compactRevision().orElse(1) <= revision && revision <= point.revision()
+              : moment.equals(asked)
+                  && revision == point.revision()
+                  && stateOf(line).equals(stateOf(point.line())));
+    }
+
+    /// {@return what changes when a cluster does, with or without a new revision}
+    private static List<Object> stateOf(Line line) {
+      return Stream.<Object>concat(
+              Stream.of(line.lastRevision(), line.data().count()),
+              line.folders().stream()
+                  .flatMap(folder -> folder.head().stream())
+                  .map(head -> List.of(head.accountsSeen(), head.alarms())))
+          .toList();
     }
   }
 
@@ -80,7 +92,18 @@ public final class Visits implements Closeable {
     Catalog catalog = outline.catalog();
     Bearing bearing = Bearing.of(catalog, new Lines(catalog), moment, history);
     Way way = PointBuilder.locate(catalog, request(moment, history));
-    Db db = require(catalog, bearing.line(), way, request(moment, history), progress);
+    // The bearing has told what a time among the backups may lack.
+    boolean isInside =
+        moment instanceof Moment.AtTime
+            && way.revision() < bearing.line().lastRevision()
+            && bearing.losses().isEmpty();
+    Db db =
+        require(
+            catalog,
+            bearing.line(),
+            way,
+            request(isInside ? new Moment.AtRevision(way.revision()) : moment, history),
+            progress);
     BuiltPoint point = db.point();
     long revision = Math.min(way.revision(), point.revision());
     SequencedSet<String> losses = new LinkedHashSet<>(bearing.losses());
@@ -116,7 +139,9 @@ public final class Visits implements Closeable {
     String location = catalog.repository().store().location();
     long revision = way.revision();
     Optional<Db> found =
-        dbs.reversed().stream().filter(db -> db.holds(location, line, revision)).findFirst();
+        dbs.reversed().stream()
+            .filter(db -> db.holds(location, line, request.moment(), revision))
+            .findFirst();
     if (found.isPresent()) {
       dbs.remove(found.get());
       dbs.addLast(found.get());
@@ -126,10 +151,10 @@ public final class Visits implements Closeable {
       drop(dbs.getFirst());
     }
     long end = cheapEnd(way);
-    if (end > revision) {
+    if (end > revision && request.moment() instanceof Moment.AtRevision) {
       try {
         Db whole = build(catalog, request(new Moment.AtRevision(end), request.history()), progress);
-        if (whole.holds(location, line, revision)) {
+        if (whole.holds(location, line, request.moment(), revision)) {
           return whole;
         }
         drop(whole);
@@ -173,6 +198,7 @@ public final class Visits implements Closeable {
       dbs.addLast(
           new Db(
               catalog.repository().store().location(),
+              request.moment(),
               point,
               History.open(scratch.disk(), point.examination(), History.Trust.PROVEN)));
       return dbs.getLast();

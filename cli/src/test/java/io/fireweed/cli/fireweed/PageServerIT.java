@@ -1,0 +1,328 @@
+package io.fireweed.cli.fireweed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.cli.fireweed.BackedUp.Due;
+import io.fireweed.cli.fireweed.Visitor.Told;
+import io.fireweed.fixtures.ClusterPlan;
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.format.text.Printable;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.kubernetes.value.StoredValue;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// What the page is told is what the cluster had, and what the command line says of it.
+class PageServerIT extends BackupScene {
+  private static final String SECRET =
+      """
+      {"kind":"Secret","apiVersion":"v1","metadata":{"name":"db","namespace":"shop"},"data":{"word":"%s"}}""";
+
+  @Test
+  void everyMomentHasTheKeysAndTheWorthThatARestoreWouldGive() throws IOException {
+    repo.encrypted(Keys.newPair());
+    RecordedCluster etcd = start("3.4", ClusterPlan.of(3), "three").write(2);
+    repo.save(etcd, "a", Due.WITNESS);
+    repo.save(etcd.write(4), "a", Due.WITNESS);
+    repo.save(etcd.write(3), "a");
+    repo.save(etcd.write(2).compact(etcd.revision() - 1), "a", Due.BASE);
+    repo.save(etcd.write(3), "a", Due.WITNESS);
+    repo.save(etcd.write(2), "a");
+    List<Long> revisions =
+        new ArrayList<>(LongStream.rangeClosed(1, etcd.revision()).boxed().toList());
+    Collections.shuffle(revisions, new Random(1));
+    Set<String> worths = new HashSet<>();
+    try (Visitor visitor = new Visitor(repo)) {
+      for (long revision : revisions) {
+        String at = "rev:" + revision;
+        assertThat(
+                visitor.walk(at, "keys:").stream()
+                    .map(key -> row(visitor.ask("value", "at", at, "key", key))))
+            .containsExactlyElementsOf(etcd.at(revision));
+        String worth = visitor.ask("moment", "at", at).text("worth");
+        worths.add(worth);
+        if (worth.equals("proven")) {
+          assertThat(repo.run("verify", at, "-w", "json").requireExit(0).out())
+              .as(at)
+              .contains("\"proven\":true");
+        }
+      }
+      assertThat(worths).containsExactlyInAnyOrder("proven", "complete");
+      assertThat(folder.resolve("scratch")).isEmptyDirectory();
+      Told cluster = visitor.ask("overview").all("clusters").getFirst();
+      assertThat(cluster.all("members")).hasSize(3);
+      assertThat(cluster.each("alarms", "kind")).containsExactly("behind");
+      assertThat(cluster.number("newest", "revision")).isEqualTo(etcd.revision());
+      assertThat(visitor.ask("versions", "key", "k2").each("versions", "change"))
+          .containsExactly("created", "deleted", "changed", "created");
+    }
+  }
+
+  private static String row(Told value) {
+    return Stream.of(
+            value.text("key"),
+            value.text("created"),
+            value.text("modified"),
+            value.text("version"),
+            value.each("forms", "text").getFirst())
+        .collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void foldersOfAnyKeysArePagedAndCounted() throws IOException {
+    RecordedCluster etcd = only("etcd");
+    SortedSet<Bytes> keys = new TreeSet<>();
+    Random chance = new Random(2);
+    byte[] letters = {'/', '/', '.', '0', 'a', '\\', (byte) 0xff, '<', '+'};
+    while (keys.size() < 60) {
+      byte[] key = new byte[1 + chance.nextInt(4)];
+      IntStream.range(0, key.length).forEach(i -> key[i] = letters[chance.nextInt(letters.length)]);
+      keys.add(Bytes.of(key));
+    }
+    IntStream.range(0, 450)
+        .forEach(i -> keys.add(Bytes.ofUtf8("/registry/pods/n" + i % 2 + "/p" + i)));
+    Stream.of(
+            "/registry/namespaces/n1",
+            "/registry/minions/node",
+            "/registry/example.org/things/n1/t")
+        .map(Bytes::ofUtf8)
+        .forEach(keys::add);
+    keys.forEach(key -> etcd.client.put(key, key));
+    repo.save(etcd, "a");
+    try (Visitor visitor = new Visitor(repo)) {
+      assertThat(visitor.walk("latest", "keys:"))
+          .containsExactlyElementsOf(keys.stream().map(Printable::text).toList());
+      assertThat(visitor.walk("latest", "objects")).hasSize(453).doesNotHaveDuplicates();
+      assertThat(visitor.ask("keys", "folder", "objects/n1").each("entries", "label"))
+          .containsExactly("things.example.org", "namespaces", "pods");
+      assertThat(visitor.ask("keys", "folder", "objects", "search", "POD/p44").all("entries"))
+          .hasSize(11);
+      assertThat(visitor.ask("moment").number("bytes"))
+          .isEqualTo(keys.stream().mapToLong(Bytes::length).sum());
+      for (Bytes key : List.of(keys.first(), keys.last())) {
+        assertThat(visitor.ask("value", "key", Printable.text(key)).number("bytes"))
+            .isEqualTo(key.length());
+      }
+      Told diff = visitor.ask("diff", "at", "rev:1", "to", "latest");
+      assertThat(diff.number("added")).isEqualTo(keys.size());
+      assertThat(
+              visitor
+                  .ask("diff", "at", "rev:1", "to", "latest", "after", diff.text("next"))
+                  .each("entries", "key")
+                  .getFirst())
+          .isEqualTo(Printable.text(List.copyOf(keys).get(diff.all("entries").size())));
+      visitor.ask(400, "keys", "folder", "objects/n1/nonsense");
+      visitor.ask(400, "value", "key", "a\\");
+      visitor.ask(400, "timeline", "from", 9, "to", 3);
+      visitor.ask(400, "moment", "at", "teatime");
+      visitor.ask(404, "moment", "cluster", "other");
+    }
+  }
+
+  @Test
+  void noAnswerHasTheDataOfASecretUnlessThatWasAllowed() throws IOException {
+    RecordedCluster etcd = only("etcd");
+    List<String> keys =
+        List.of(
+            "/registry/secrets/shop/db",
+            "/registry/configmaps/shop/odd",
+            "/registry/secrets/shop/raw",
+            "/registry/secrets/shop/cut");
+    for (String word : List.of("c2VzYW1l", "c2VzYW1lIQ==")) {
+      String whole = SECRET.formatted(word);
+      List<String> values =
+          List.of(
+              whole, whole, "{\"word\":\"" + word + "\"}", whole.substring(0, whole.length() - 1));
+      IntStream.range(0, keys.size())
+          .forEach(i -> etcd.client.put(Bytes.ofUtf8(keys.get(i)), Bytes.ofUtf8(values.get(i))));
+    }
+    repo.save(etcd, "a");
+    for (StoredValue.Secrets secrets : StoredValue.Secrets.values()) {
+      try (Visitor visitor = new Visitor(repo, Optional.empty(), secrets)) {
+        for (String key : keys) {
+          for (Told answer :
+              List.of(
+                  visitor.ask("value", "key", key),
+                  visitor.ask("versions", "key", key),
+                  visitor.ask("diff", "at", "rev:5", "to", "latest"))) {
+            assertThat(Pattern.compile("c2VzY|63 32 56").matcher(answer.toString()).find())
+                .as("%s", answer)
+                .isEqualTo(secrets == StoredValue.Secrets.SHOWN);
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void holesRestoresAndConflictsAreOnTheTimelineAlsoWithoutAKey() throws IOException {
+    repo.encrypted(Keys.newPair());
+    RecordedCluster first = only("first").write(3);
+    String old = repo.save(first, "a");
+    repo.save(first.write(3), "a");
+    repo.save(first.write(10).compact(first.revision()), "a");
+    repo.save(first.write(2), "a");
+    repo.run("pin", "rev:6", "--name=good").requireExit(0);
+    RecordedCluster next = restored("rev:6", "next", "--bump=auto");
+    repo.save(next.write(1), "a");
+    String current = repo.save(next.write(4), "a");
+    try (Visitor visitor = new Visitor(repo, Optional.empty(), StoredValue.Secrets.HIDDEN)) {
+      Told timeline = visitor.ask("timeline", "from", 1, "to", System.currentTimeMillis());
+      assertThat(timeline.each("lanes", "id")).containsExactly(current, old);
+      assertThat(timeline.each("lanes", "state")).containsExactly("current", "replaced");
+      assertThat(timeline.all("lanes").getFirst().text("origin", "history")).isEqualTo(old);
+      assertThat(timeline.all("lanes").getLast().each("stretches", "kind"))
+          .containsExactly("complete", "missing", "complete");
+      assertThat(timeline.each("marks", "kind")).contains("base", "pin", "restore");
+      assertThat(timeline.all("revisions").stream().mapToLong(Told::number).sum()).isEqualTo(2 + 4);
+      assertThat(visitor.ask("overview").each("clusters", "readable")).containsExactly("false");
+      assertThat(visitor.ask(403, "moment").text("needsKey")).isEqualTo("true");
+      visitor.ask(403, "activity");
+    }
+    try (Visitor visitor = new Visitor(repo)) {
+      Told activity = visitor.ask("activity");
+      assertThat(activity.each("deletions", "before")).contains("4");
+      assertThat(activity.all("warnings")).isEmpty();
+      assertThat(visitor.ask("activity", "history", old).at("warnings").toString())
+          .contains("missing");
+      assertThat(visitor.ask("moment", "at", "rev:5").each("commands", "line"))
+          .noneMatch(line -> line.contains("--history"));
+      assertThat(visitor.ask("moment", "at", "latest", "history", old).each("commands", "line"))
+          .allMatch(line -> line.contains("@rev:19 ") && line.contains("--history " + old));
+      visitor.ask(409, "moment", "at", "rev:12", "history", old);
+    }
+    repo.save(only("wiped").write(2), "a");
+    try (Visitor visitor = new Visitor(repo)) {
+      assertThat(visitor.ask("timeline").each("lanes", "state"))
+          .containsExactly("conflict", "conflict", "replaced");
+      assertThat(visitor.ask("overview").all("clusters").getFirst().each("alarms", "kind"))
+          .contains("contradiction");
+      assertThat(visitor.ask("moment").each("commands", "line"))
+          .allMatch(line -> line.contains("--history "));
+    }
+  }
+
+  @Test
+  void whatIsLostOrOutOfReachIsNotCalledGood() throws IOException {
+    repo.now = Instant.now().minusSeconds(90);
+    RecordedCluster etcd = only("etcd").write(3);
+    repo.save(etcd, "a");
+    repo.save(etcd.write(3), "a");
+    repo.save(etcd.write(3), "a");
+    Files.delete(repo.files("segment").getLast());
+    try (Visitor visitor = new Visitor(repo)) {
+      assertThat(visitor.ask("overview").each("clusters", "verdict")).containsExactly("alarm");
+      Told latest = visitor.ask("moment");
+      assertThat(List.of(latest.text("revision"), latest.text("worth")))
+          .containsExactly("7", "incomplete");
+      assertThat(visitor.ask("moment", "at", "rev:7").text("worth")).isEqualTo("complete");
+      assertThat(visitor.ask("moment").text("worth")).isEqualTo("incomplete");
+      assertThat(visitor.ask("timeline").all("lanes").getFirst().each("stretches", "kind"))
+          .containsExactly("complete", "missing");
+
+      repo.run("recover", "", "--members=" + plan.initialCluster()).requireExit(0);
+      Told recovery = visitor.ask("recovery").all("plans").getFirst();
+      assertThat(recovery.text("state")).isEqualTo("open");
+      assertThat(recovery.each("machines", "awaited")).containsExactly("true");
+
+      Files.move(repo.root, folder.resolve("away"));
+      Eventually.within(
+          Duration.ofMinutes(2),
+          () -> visitor.ask("overview").toString(),
+          () -> visitor.ask("overview").toString().contains("\"newest\":null"));
+      assertThat(visitor.ask("overview").each("clusters", "verdict"))
+          .doesNotContain("covered", "starting");
+    }
+  }
+
+  @Test
+  void onlyWhoHasTheTokenAndCallsItByItsNameIsAnswered() throws IOException {
+    try (Visitor visitor = new Visitor(repo)) {
+      String token = visitor.page.token();
+      assertThat(visitor.get("/api/overview").statusCode()).isEqualTo(401);
+      assertThat(visitor.get("/api/overview?token=" + token).statusCode()).isEqualTo(401);
+      assertThat(
+              visitor
+                  .get("/api/overview", "Authorization", "Bearer " + token.substring(1))
+                  .statusCode())
+          .isEqualTo(401);
+      assertThat(visitor.get("/?token=wrong").headers().allValues("Set-Cookie")).isEmpty();
+      HttpResponse<String> entry = visitor.get("/?token=" + token, "Origin", "http://example.org");
+      String cookie = entry.headers().firstValue("Set-Cookie").orElseThrow();
+      assertThat(cookie).contains("HttpOnly", "SameSite=Strict");
+      assertThat(entry.headers().allValues("Access-Control-Allow-Origin")).isEmpty();
+      assertThat(entry.headers().firstValue("Content-Security-Policy").orElseThrow())
+          .startsWith("default-src 'none'")
+          .doesNotContain("unsafe");
+      assertThat(visitor.get("/api/overview", "Cookie", cookie.split(";")[0]).statusCode())
+          .isIn(200, 202);
+      assertThat(
+              visitor
+                  .get(
+                      "/api/overview",
+                      "Cookie",
+                      cookie.split(";")[0],
+                      "Sec-Fetch-Site",
+                      "same-site")
+                  .statusCode())
+          .isEqualTo(401);
+      for (String host :
+          List.of("example.org", "127.0.0.1.example.org:80", "localhost@example.org", "")) {
+        assertThat(
+                status(
+                    visitor,
+                    "GET /api/overview HTTP/1.1\r\nHost: "
+                        + host
+                        + "\r\nAuthorization: Bearer "
+                        + token))
+            .isIn("421", "400");
+      }
+      assertThat(status(visitor, "POST /api/overview HTTP/1.1\r\nHost: localhost:1"))
+          .isEqualTo("405");
+      assertThat(status(visitor, "GET /../repo HTTP/1.1\r\nHost: [::1]:1")).isIn("404", "400");
+    }
+    assertThat(FireweedRun.of("ui", repo.root, "--listen=:0").requireExit(4).err())
+        .contains("loopback", "--cert-file");
+    FireweedRun.of("ui", repo.root, "--cert-file=x").requireExit(2);
+    FireweedRun.of("ui", repo.root, "--demo").requireExit(2);
+    assertThat(
+            FireweedRun.of(
+                    "ui",
+                    repo.root,
+                    "--token-file",
+                    Files.writeString(folder.resolve("token"), "guess"))
+                .requireExit(2)
+                .err())
+        .doesNotContain("guess");
+  }
+
+  private static String status(Visitor visitor, String head) throws IOException {
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), visitor.page.address().port())) {
+      socket.getOutputStream().write((head + "\r\nConnection: close\r\n\r\n").getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8).split(" ")[1];
+    }
+  }
+}
