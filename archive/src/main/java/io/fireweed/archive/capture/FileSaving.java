@@ -3,6 +3,7 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.files.FileSet;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.archive.files.StoredSet;
+import io.fireweed.archive.files.Valuables;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -21,6 +22,8 @@ record FileSaving(Run run) {
   /// In the workspace: what was last stored and with which base, then the revision of the last
   /// look.
   private static final String SAVED = "files";
+
+  private static final String VALUABLES = "valuables";
 
   void carryOut() throws IOException {
     List<String> troubles;
@@ -45,7 +48,7 @@ record FileSaving(Run run) {
     Repository repository = run.job().repository();
     Head head = run.writer().head();
     String history = run.job().machinePath() + head.history() + "/";
-    FileSet set = FileSet.of(run.job().files());
+    FileSet set = look();
     String state =
         String.join(
             " ",
@@ -87,6 +90,19 @@ record FileSaving(Run run) {
     }
     run.workspace().keep(SAVED, Bytes.ofUtf8(state + "\n" + path + "\n" + head.revision()));
     return set.lacks();
+  }
+
+  /// `fireweed save` is the operator's word that the files are as they should be.
+  private FileSet look() throws IOException {
+    Bytes noted = run.workspace().find(VALUABLES).orElse(Bytes.EMPTY);
+    Valuables known =
+        Valuables.decode(run.job().scope() == BackupJob.Scope.WITH_BASE ? Bytes.EMPTY : noted);
+    FileSet found = FileSet.of(run.job().files());
+    Bytes next = known.after(found, run.job().files()).encode();
+    if (!next.equals(noted)) {
+      run.workspace().keep(VALUABLES, next);
+    }
+    return known.check(found);
   }
 
   private boolean isStillThere(String path) throws IOException {

@@ -29,6 +29,7 @@ final class Lineage {
   private final boolean isParentAdopted;
   private final List<Problem> problems = new ArrayList<>();
   private final List<String> agrees = new ArrayList<>();
+  private final List<String> uncompared = new ArrayList<>();
   private final Map<String, Long> contradicts = new HashMap<>();
 
   /// Those whose newest rows the cluster has. A restored one has them too, so it is no agreement.
@@ -150,6 +151,8 @@ final class Lineage {
       alike.add(folder.id());
     } else if (isSame.isPresent()) {
       contradict(folder);
+    } else {
+      uncompared.add(folder.id());
     }
   }
 
@@ -230,6 +233,17 @@ final class Lineage {
       }
     }
     return replaced;
+  }
+
+  /// {@return that nothing shows the cluster to be the one of the earlier backups, if that is so}
+  Optional<String> findDoubt() {
+    List<String> open = uncompared.stream().filter(id -> !contradicts.containsKey(id)).toList();
+    return open.isEmpty() || !alike.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "this cluster could not be compared with history "
+                + String.join(", ", open)
+                + ", whose last revision it has compacted; to compare them: fireweed verify REPO@latest");
   }
 
   /// {@return what the operator must hear of the last [#record]}

@@ -232,6 +232,7 @@ final class Snapshotting {
                   now.answered()));
       run.began(begun.get());
       lineage.problems().forEach(run::problem);
+      lineage.findDoubt().ifPresent(run::note);
       if (writer.findHead().isPresent()) {
         others.keep(writer.head());
       }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -229,6 +230,18 @@ public final class Lines {
       }
     }
     return Optional.empty();
+  }
+
+  /// {@return for each part of a line that ended before a folder began, and that nothing links to
+  /// it, the folder that went furthest}
+  public List<Folder> unlinkedBefore(Line line, Folder own) throws IOException {
+    return group(line.folders()).stream()
+        .filter(part -> part.folders().stream().noneMatch(own::isSameAs))
+        .map(
+            part ->
+                Collections.max(part.folders(), Comparator.comparingLong(Folder::savedRevision)))
+        .filter(other -> other.savedRevision() > 0 && other.savedRevision() < own.firstRevision())
+        .toList();
   }
 
   private static boolean hasHoleAt(Folder folder, long revision) {

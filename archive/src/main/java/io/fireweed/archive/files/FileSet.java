@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -65,12 +66,44 @@ public record FileSet(List<SavedFile> files, List<String> lacks, FileSource sour
     return files.stream().filter(file -> file.path().equals(path)).findFirst();
   }
 
-  /// {@return this, and what only an earlier set has}
-  FileSet over(FileSet earlier) {
+  /// {@return this, and what an earlier set has of that which this lacks}
+  public FileSet over(FileSet earlier) {
     SortedMap<Path, SavedFile> all = new TreeMap<>();
-    Stream.concat(earlier.files.stream(), files.stream())
+    Stream.concat(earlier.files.stream().filter(file -> mayLack(file.path())), files.stream())
         .forEach(file -> all.put(file.path(), file));
     return new FileSet(List.copyOf(all.values()), lacks, source);
+  }
+
+  /// A lack begins with its path, if it has one. With a manifest, the files that it names are
+  /// unknown too.
+  private boolean mayLack(Path path) {
+    Optional<Path> pods = source.manifests().map(FileSource.Manifests::running);
+    return lacks.size() == MAX_LACKS
+        || lacks.stream()
+            .anyMatch(
+                lack ->
+                    !lack.startsWith("/")
+                        || isAbout(lack, path)
+                        || pods.filter(
+                                folder -> lack.startsWith(folder + "/") && !path.startsWith(folder))
+                            .isPresent());
+  }
+
+  private static boolean isAbout(String lack, Path path) {
+    return Stream.iterate(path, Objects::nonNull, Path::getParent)
+        .anyMatch(above -> lack.startsWith(above + ":"));
+  }
+
+  /// {@return what was not saved, and is not in this either}
+  public List<String> stillLacking() {
+    return lacks.stream()
+        .filter(
+            lack ->
+                files.stream()
+                    .noneMatch(
+                        file ->
+                            file.type() != SavedFile.Type.DIRECTORY && isAbout(lack, file.path())))
+        .toList();
   }
 
   /// {@return what tells it from any other set, and nothing of it to those without the link key}

@@ -80,15 +80,20 @@ public record StoredSet(String history, ObjectName name) {
     }
   }
 
-  /// {@return its files, and if it is not whole, what the last whole set before it had besides}
+  /// {@return its files, and what it lacks as the sets before it had that}
   ///
   /// So a machine that has just lost its certificates does not save that loss over them.
   ///
   /// @param all those of its machine, the oldest first
   public FileSet readCompleted(Repository repository, List<StoredSet> all) throws IOException {
-    FileSet set = read(repository);
-    for (int i = all.indexOf(this); i > 0 && !all.get(i).isWhole(); i--) {
-      set = set.over(all.get(i - 1).read(repository));
+    int own = all.indexOf(this);
+    int first = own;
+    while (first > 0 && !all.get(first).isWhole()) {
+      first--;
+    }
+    FileSet set = all.get(first).read(repository);
+    for (StoredSet later : all.subList(first + 1, own + 1)) {
+      set = later.read(repository).over(set);
     }
     return set;
   }

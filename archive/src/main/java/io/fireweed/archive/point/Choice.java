@@ -289,8 +289,15 @@ final class Choice {
   }
 
   private long revisionAt(Instant time) throws IOException {
+    // The ticks of a clone tell the times of another cluster.
+    Set<ObjectName> strayed =
+        disputes.strays().stream()
+            .flatMap(stray -> stray.run().ticks().stream())
+            .collect(Collectors.toSet());
     List<ObjectName> marks =
-        Stream.concat(line.data(), line.ticks()).filter(name -> name.timeMillis() != 0).toList();
+        Stream.concat(line.data(), line.ticks())
+            .filter(name -> name.timeMillis() != 0 && !strayed.contains(name))
+            .toList();
     long revision =
         marks.stream()
             .filter(name -> !name.time().isAfter(time))

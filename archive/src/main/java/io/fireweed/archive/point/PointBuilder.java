@@ -7,6 +7,7 @@ import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
@@ -156,6 +157,14 @@ public final class PointBuilder {
     for (Folder other : line.folders()) {
       if (!other.path().equals(route.folder().path())
           && sawOtherKeys(other, replay.revision(), replay.ledger())) {
+        return Optional.of(other);
+      }
+    }
+    // A machine without the identity could not look into these when it began.
+    for (Folder other : lines.unlinkedBefore(line, route.folder())) {
+      if (!new Survivors(catalog, scratch.disk(), scratch.fresh("earlier.db"))
+          .areOf(other, replay.ledger())
+          .orElse(true)) {
         return Optional.of(other);
       }
     }

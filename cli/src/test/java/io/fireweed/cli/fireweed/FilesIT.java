@@ -139,6 +139,51 @@ class FilesIT extends BackupScene {
   }
 
   @Test
+  void aKeyThatGoesAloneOrIsEmptiedIsALossUntilTheOperatorSaves() throws IOException {
+    Path authority = Files.writeString(etc.resolve("pki/ca.key"), "authority");
+    Files.writeString(etc.resolve("pki/ca.crt"), "certificate");
+    Path retired = Files.writeString(etc.resolve("pki/retired.key"), "retired");
+    repo.save(etcd, "a");
+    Files.delete(authority);
+    Files.delete(retired);
+    Files.writeString(key, "");
+    repo.save(etcd.write(1), "a");
+    repo.save(etcd.write(1), "a");
+    assertThat(repo.run("points", "").out())
+        .contains(authority + ": gone without its certificate", key + ": empty now")
+        .doesNotContain("retired");
+    assertThat(keyAt("latest")).isEqualTo("first secret");
+    assertThat(restored(authority)).hasContent("authority");
+    assertThat(restored(retired)).doesNotExist();
+
+    repo.save(etcd.write(1), "a", Due.BASE);
+    assertThat(repo.run("points", "").out()).doesNotContain("files expected");
+    assertThat(keyAt("latest")).isEmpty();
+  }
+
+  @Test
+  void aNamedDirectoryThatHasNothingLeftIsALoss() throws IOException {
+    repo.files =
+        new FileSelection(List.of(key.getParent()), List.of(), List.of(), FileSource.UNKNOWN);
+    repo.save(etcd, "a");
+    Files.delete(key);
+    Files.delete(etc.resolve("pki/current"));
+    repo.save(etcd.write(1), "a");
+    assertThat(repo.run("points", "").out()).contains(key.getParent() + ": empty now");
+    assertThat(keyAt("latest")).isEqualTo("first secret");
+  }
+
+  @Test
+  @Slow
+  void whatWasNeverSavedSinceARestoreComesFromBeforeIt() throws IOException {
+    repo.save(etcd, "a");
+    RecordedCluster next = restored("latest", "next");
+    Files.delete(key);
+    repo.save(next.write(1), "a");
+    assertThat(keyAt("latest")).isEqualTo("first secret");
+  }
+
+  @Test
   void theyStayAsLongAsAPointOfAnyMachine() throws IOException {
     for (String secret : List.of("one", "two", "three", "four", "five", "six", "seven")) {
       Files.writeString(key, secret);

@@ -47,6 +47,27 @@ class LinesOfHistoryIT extends BackupScene {
     repo.verify().requireExit(0);
   }
 
+  /// No run can tell: the machines are new, and have no identity.
+  @Test
+  void aNewClusterThatHasPassedAndCompactedTheOldIsFoundByItsOldestKeys() throws IOException {
+    repo.encrypted(Keys.newPair());
+    RecordedCluster old = only("old").lease(7).write(1);
+    String history = repo.save(old, "a");
+    repo.save(old.write(2), "a");
+    BackedUp paused = repo.copy(folder.resolve("paused"));
+    paused.now = repo.now;
+    paused.save(old.write(20).compact(old.revision()), "x");
+    old.requireShown(paused.ls("latest").requireExit(0), old.revision());
+
+    RecordedCluster fresh = only("fresh").lease(7).write(23);
+    String other = repo.save(fresh.compact(fresh.revision()), "x");
+    assertThat(repo.restore("latest", plan, folder.resolve("new")).requireExit(4).err())
+        .contains(history, other);
+    repo.run("verify", "latest").requireExit(4);
+    requireLatest(fresh, other);
+    old.requireShown(repo.ls("rev:5", history).requireExit(0), 5);
+  }
+
   private String saveAll(RecordedCluster etcd, String machines, int writeCount) throws IOException {
     List<String> histories = new ArrayList<>();
     for (String machine : machines.split(" ")) {

@@ -151,12 +151,15 @@ class OutdatedEvidenceIT extends Scenarios {
     site.all().forEach(box -> box.kind = Kind.GO_3_5);
     site.begin();
     m1.kill();
-    m2.ask(
-        client ->
-            client.ask(
-                Rpc.ROLE_ADD,
-                AuthRoleAddRequest.newBuilder().setName("r" + System.nanoTime()).build()));
-    m2.header();
+    // With the second entry, the log notes that the first is committed.
+    for (int i = 0; i < 2; i++) {
+      m2.ask(
+          client ->
+              client.ask(
+                  Rpc.ROLE_ADD,
+                  AuthRoleAddRequest.newBuilder().setName("r" + System.nanoTime()).build()));
+      m2.header();
+    }
     site.all().forEach(Box::kill);
     site.etcdFlags = "--force-new-cluster";
     m1.start();

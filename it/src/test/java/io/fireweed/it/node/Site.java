@@ -265,7 +265,8 @@ final class Site {
                               .isAfter(
                                   head.reached()
                                       .plus(head.run())
-                                      .plus(head.every().multipliedBy(2)))));
+                                      .plus(head.every().multipliedBy(2))
+                                      .plusSeconds(2))));
     }
   }
 

@@ -15,6 +15,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -31,21 +32,32 @@ import java.util.function.Predicate;
 /// The sets of files that one machine has saved in a line of history.
 ///
 /// @param sets at least one, the oldest first
-public record MachineFiles(Repository repository, String machine, List<StoredSet> sets) {
+/// @param earlier those of any machine that were saved before, the last first
+public record MachineFiles(
+    Repository repository, String machine, List<StoredSet> sets, List<MachineFiles> earlier) {
   public MachineFiles {
     sets = List.copyOf(sets);
+    earlier = List.copyOf(earlier);
   }
 
   /// {@return those of every machine that has any, the one that has saved last first}
   ///
   /// A machine that has saved nothing since a restore has those from before it.
   public static List<MachineFiles> all(Catalog catalog, Line line) throws IOException {
-    SequencedMap<String, MachineFiles> all = new LinkedHashMap<>();
+    List<MachineFiles> found = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     for (Optional<Line> at = Optional.of(line);
         at.isPresent() && seen.add(at.get().id());
         at = findEarlier(catalog, at.get())) {
-      in(catalog, at.get()).forEach(files -> all.putIfAbsent(files.machine, files));
+      found.addAll(in(catalog, at.get()));
+    }
+    SequencedMap<String, MachineFiles> all = new LinkedHashMap<>();
+    for (int i = 0; i < found.size(); i++) {
+      MachineFiles one = found.get(i);
+      all.putIfAbsent(
+          one.machine,
+          new MachineFiles(
+              one.repository, one.machine, one.sets, found.subList(i + 1, found.size())));
     }
     return List.copyOf(all.values());
   }
@@ -75,7 +87,8 @@ public record MachineFiles(Repository repository, String machine, List<StoredSet
     return byMachine.entrySet().stream()
         .map(
             one ->
-                new MachineFiles(catalog.repository(), one.getKey(), List.copyOf(one.getValue())))
+                new MachineFiles(
+                    catalog.repository(), one.getKey(), List.copyOf(one.getValue()), List.of()))
         .sorted(
             Comparator.comparing((MachineFiles one) -> one.newest().name(), ObjectName.ORDER)
                 .reversed())
@@ -112,7 +125,30 @@ public record MachineFiles(Repository repository, String machine, List<StoredSet
   }
 
   /// {@return the files of a set} One that is damaged is read from another with the same files.
+  ///
+  /// What it has lacked from the first is taken from the same machine or member before a restore or
+  /// a move.
   public FileSet read(StoredSet set) throws IOException {
+    FileSet own = readOwn(set);
+    for (MachineFiles other : earlier) {
+      if (own.stillLacking().isEmpty()) {
+        break;
+      }
+      try {
+        FileSet older = other.readOwn(other.newest());
+        if (other.machine.equals(machine)
+            || (own.source().member().isPresent()
+                && own.source().member().equals(older.source().member()))) {
+          own = own.over(older);
+        }
+      } catch (CorruptException | RefusedException unread) {
+        // It is still told as lacking.
+      }
+    }
+    return own;
+  }
+
+  private FileSet readOwn(StoredSet set) throws IOException {
     try {
       return set.readCompleted(repository, sets);
     } catch (CorruptException | NotFoundException damaged) {

@@ -75,7 +75,12 @@ public record PointFiles(String machine, StoredSet stored, FileSet set, List<Str
                         + next.name().to()));
     set.lacks()
         .forEach(
-            lack -> remarks.add("not saved then, and taken from earlier if it was there: " + lack));
+            lack ->
+                remarks.add(
+                    (set.stillLacking().contains(lack)
+                            ? "not saved then, nor earlier: "
+                            : "not saved then, and taken from earlier: ")
+                        + lack));
     return new PointFiles(machine.machine(), stored, set, remarks);
   }
 

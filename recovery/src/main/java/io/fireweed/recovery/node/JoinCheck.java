@@ -70,10 +70,7 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
       return;
     }
     requireReached(ending.get().revision());
-    if (ending.get().authRevision() > 1
-        && tellsAuthRevision()
-        && serving.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()).getAuthRevision()
-            < ending.get().authRevision()) {
+    if (lacksUsersOf(ending.get())) {
       throw lacking(
           ending.get().revision(),
           "that it lacks changes of users or roles: it was forced from a member that was behind");
@@ -86,6 +83,26 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
               + differing.get()
               + " reads differently there: it was forced from a member that was behind");
     }
+    // A member that dies may not yet have noted that its last entries are committed.
+    Optional<Workshop.Ending> logged =
+        node.workshop()
+            .findEnding(node.machine().place(), UncommittedTail.KEEP)
+            .filter(all -> !all.equals(ending.get()));
+    if (logged.isPresent()
+        && (logged.get().revision() > revision()
+            || lacksUsersOf(logged.get())
+            || findDiffering(logged.get()).isPresent())) {
+      node.patience()
+          .say(
+              "warning: the log of this disk ends with writes that the cluster lacks. If the cluster was forced, they may have been acknowledged; fireweed salvage gets them from the old directory");
+    }
+  }
+
+  private boolean lacksUsersOf(Workshop.Ending ending) {
+    return ending.authRevision() > 1
+        && tellsAuthRevision()
+        && serving.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()).getAuthRevision()
+            < ending.authRevision();
   }
 
   /// The question goes through the log, where it would end a member of 3.4.

@@ -198,7 +198,13 @@ public record NewMachine(
     }
     say.accept("this machine lacks files; it gets those of " + member);
     set.lacks()
-        .forEach(lack -> say.accept("warning: at their last backup one was not saved: " + lack));
+        .forEach(
+            lack ->
+                say.accept(
+                    (set.stillLacking().contains(lack)
+                            ? "warning: no backup has this, so copy it from another machine if it is needed: "
+                            : "warning: this comes from an earlier backup than the last: ")
+                        + lack));
     holdBlankMember(folder);
     for (FileRestore.Item item : missing) {
       Optional<Path> _ = restore.write(item);
