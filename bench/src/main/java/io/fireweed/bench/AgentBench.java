@@ -3,6 +3,7 @@ package io.fireweed.bench;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.bench.member.BusyCluster;
 import io.fireweed.fixtures.FaultyProxy;
+import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
@@ -12,15 +13,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.DoubleSupplier;
 
 /// How far the agent is behind, and what it costs; `docs/benchmarks.md` has the method.
 final class AgentBench {
-  /// `flat` takes half an hour, and runs only when it is named.
-  static final List<String> PARTS = List.of("lag", "cost", "latency", "idle", "flat");
+  /// The last two run only when they are named; `flat` takes half an hour.
+  static final List<String> PARTS = List.of("lag", "cost", "latency", "idle", "flat", "visitor");
 
   private static final int KEYS = 100_000;
   private static final int VALUE_BYTES = 1_000;
@@ -56,6 +59,7 @@ final class AgentBench {
         case "latency" -> latency();
         case "idle" -> idle();
         case "flat" -> flat();
+        case "visitor" -> visitor();
         default -> throw new IllegalArgumentException(part);
       }
     }
@@ -102,31 +106,78 @@ final class AgentBench {
   private void lag(String store, BusyCluster cluster, String configuration, String folder)
       throws IOException {
     try (AgentProcess _ = new AgentProcess(installation, configuration)) {
-      Path saved =
-          installation.files(folder).keySet().stream()
-              .filter(file -> String.valueOf(file.getFileName()).startsWith("base-"))
-              .findFirst()
-              .orElseThrow()
-              .resolveSibling("");
       cluster.write(RATE * WINDOW_SECONDS / 2, history::nextPut);
       for (int rate : List.of(100, 1_000, 5_000)) {
-        try (Arrivals arrivals = new Arrivals(saved)) {
-          long start = System.nanoTime();
-          int count = rate * WINDOW_SECONDS * rounds;
-          double _ = cluster.write(count, rate, history::nextPut, arrivals::acknowledged);
-          double reached = count * 1e9 / (System.nanoTime() - start);
-          double[] lags = arrivals.lags();
-          IO.println(
-              "| %s | %,d | %,.0f | %.0f | %.0f | %.0f |"
-                  .formatted(
-                      store,
-                      rate,
-                      reached,
-                      lags[lags.length / 2],
-                      lags[lags.length * 99 / 100],
-                      lags[lags.length - 1]));
-        }
+        lagRow(store, cluster, folder, rate);
       }
+    }
+  }
+
+  /// The visitor asks for the newest moment and the newest changes without a pause.
+  private void visitor() throws IOException {
+    IO.println("\n| the agent's page | writes/s | reached | median lag, ms | p99 | most |");
+    IO.println("|---|" + "---:|".repeat(5));
+    try (BusyCluster cluster = begin(1);
+        AgentProcess agent =
+            new AgentProcess(
+                installation,
+                configure("file:store", cluster, "ui: {listen: " + FreePorts.one() + "}\n"));
+        PageClient page = agent.visit();
+        ExecutorService visitors = Executors.newFixedThreadPool(2)) {
+      cluster.write(RATE * WINDOW_SECONDS / 2, history::nextPut);
+      lagRow("nobody looks", cluster, "store", RATE);
+      AtomicBoolean isOver = new AtomicBoolean();
+      List<Future<Integer>> visits = new ArrayList<>();
+      for (String question : List.of("moment?at=latest&n=", "activity?fresh=")) {
+        visits.add(
+            visitors.submit(
+                () -> {
+                  int count = 0;
+                  while (!isOver.get()) {
+                    String _ = page.ask(question + count++);
+                  }
+                  return count;
+                }));
+      }
+      try {
+        lagRow("a visitor", cluster, "store", RATE);
+      } finally {
+        isOver.set(true);
+      }
+      IO.println(
+          "\nThe visitor opened "
+              + visits.getFirst().get()
+              + " moments, and read the changes "
+              + visits.getLast().get()
+              + " times.");
+    } catch (InterruptedException | ExecutionException failure) {
+      throw new IOException(failure);
+    }
+  }
+
+  private void lagRow(String store, BusyCluster cluster, String folder, int rate)
+      throws IOException {
+    Path saved =
+        installation.files(folder).keySet().stream()
+            .filter(file -> String.valueOf(file.getFileName()).startsWith("base-"))
+            .findFirst()
+            .orElseThrow()
+            .resolveSibling("");
+    try (Arrivals arrivals = new Arrivals(saved)) {
+      long start = System.nanoTime();
+      int count = rate * WINDOW_SECONDS * rounds;
+      double _ = cluster.write(count, rate, history::nextPut, arrivals::acknowledged);
+      double reached = count * 1e9 / (System.nanoTime() - start);
+      double[] lags = arrivals.lags();
+      IO.println(
+          "| %s | %,d | %,.0f | %.0f | %.0f | %.0f |"
+              .formatted(
+                  store,
+                  rate,
+                  reached,
+                  lags[lags.length / 2],
+                  lags[lags.length * 99 / 100],
+                  lags[lags.length - 1]));
     }
   }
 

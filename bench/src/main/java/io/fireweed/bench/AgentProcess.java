@@ -29,6 +29,11 @@ final class AgentProcess implements AutoCloseable {
     process.awaitLog("watching");
   }
 
+  /// {@return a visitor of the page that it serves}
+  PageClient visit() {
+    return new PageClient(process);
+  }
+
   Duration cpu() {
     return ProcessHandle.of(process.pid())
         .flatMap(handle -> handle.info().totalCpuDuration())

@@ -23,6 +23,7 @@ import java.util.List;
 /// | `backup` | `[rounds [installation] [part...]]` | backups and restores; see [BackupBench] |
 /// | `agent` | `[rounds [installation] [part...]]` | lag and cost of the agent; see [AgentBench] |
 /// | `recover` | `[rounds [installation]]` | a lost cluster comes back; see [RecoverBench] |
+/// | `undo`, `ui` | the same | `serve` and `put-back`; the page; see [UndoBench], [UiBench] |
 /// | `replay` | `DIRECTORY OUTPUT` | one [ReplayPhase], which `offline` runs in JVMs of their own |
 public final class Bench {
   private Bench() {}
@@ -77,7 +78,7 @@ public final class Bench {
     }
     if (words.size() >= 3 && words.getFirst().equals("agent")) {
       List<String> parts =
-          words.size() > 3 ? words.subList(3, words.size()) : AgentBench.PARTS.subList(0, 3);
+          words.size() > 3 ? words.subList(3, words.size()) : AgentBench.PARTS.subList(0, 4);
       if (words.get(1).matches("[1-9]") && AgentBench.PARTS.containsAll(parts)) {
         machine();
         new AgentBench(
@@ -93,6 +94,13 @@ public final class Bench {
           .run();
       System.exit(0);
     }
+    if (words.size() == 3 && words.getFirst().equals("ui") && words.get(1).matches("[1-9]")) {
+      machine();
+      int rounds = Integer.parseInt(words.get(1));
+      new UiBench(root.resolve(words.get(2)), work.resolve("ui"), rounds).run();
+      new AgentBench(root.resolve(words.get(2)), work.resolve("agent"), 2).run(List.of("visitor"));
+      System.exit(0);
+    }
     if (words.size() == 3 && words.getFirst().equals("recover") && words.get(1).matches("[1-9]")) {
       machine();
       new RecoverBench(
@@ -103,9 +111,9 @@ public final class Bench {
     IO.print(
         """
         usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
-               ./dev bench start|recover|undo [rounds [installation]]  or
+               ./dev bench start|recover|undo|ui [rounds [installation]]  or
                ./dev bench backup [rounds [installation] [runs|harm|replay|tenfold|file|s3|base...]]  or
-               ./dev bench agent [rounds [installation] [lag|cost|idle|flat...]]  or
+               ./dev bench agent [rounds [installation] [lag|cost|latency|idle|flat|visitor...]]  or
                ./dev bench member|cluster [rounds [seconds [row...]]]
         """);
     System.exit(2);

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -50,12 +51,17 @@ final class GeneratedRepository {
 
   /// @param revisions in segments
   /// @param keyCount at the end
-  record Size(int baseRevisions, int revisions, int keyCount) {}
+  record Size(int baseRevisions, int revisions, int keyCount, int segmentRevisions) {
+    Size(int baseRevisions, int revisions, int keyCount) {
+      this(baseRevisions, revisions, keyCount, SEGMENT_REVISIONS);
+    }
+  }
 
   private final Repository repository;
   private final Path scratch;
   private final RowLedger ledger;
   private final GeneratedHistory history;
+  private Instant now = Instant.now();
   private Head head = Head.begin(HISTORY, CLUSTER_ID);
 
   private GeneratedRepository(Repository repository, Path scratch, RowLedger ledger, int keyCount) {
@@ -69,8 +75,12 @@ final class GeneratedRepository {
   static Path make(Path parent, Size size, Path scratch) throws IOException {
     Path directory =
         parent.resolve(
-            "repository-%d-%d-%d"
-                .formatted(size.baseRevisions(), size.revisions(), size.keyCount()));
+            "repository-%d-%d-%d-%d"
+                .formatted(
+                    size.baseRevisions(),
+                    size.revisions(),
+                    size.keyCount(),
+                    size.segmentRevisions()));
     if (!Files.exists(directory.resolve(MACHINE + Head.NAME))) {
       new LocalDisk().deleteTree(directory);
       try (ObjectStore store = Stores.open(directory.toString(), Map.of());
@@ -83,7 +93,9 @@ final class GeneratedRepository {
   }
 
   private void fill(Size size) throws IOException {
-    repository.initialize(Instant.now());
+    Duration every = Settings.Schedule.USUAL.every();
+    now = now.minus(every.multipliedBy(Math.ceilDiv(size.revisions(), size.segmentRevisions())));
+    repository.initialize(now);
     base(size.baseRevisions());
     long first = head.revision();
     long last = first + size.revisions();
@@ -93,7 +105,7 @@ final class GeneratedRepository {
                 HISTORY,
                 CLUSTER_ID,
                 first,
-                Instant.now(),
+                now,
                 "it was generated",
                 Optional.empty(),
                 List.of(),
@@ -104,7 +116,8 @@ final class GeneratedRepository {
             .label());
     witness(0);
     for (int count = 1; head.revision() < last; count++) {
-      long to = Math.min(last, head.revision() + SEGMENT_REVISIONS);
+      now = now.plus(every);
+      long to = Math.min(last, head.revision() + size.segmentRevisions());
       long compactions = (to - first) / COMPACTION_REVISIONS;
       long compacted = compactions == 0 ? 0 : first + (compactions - 1) * COMPACTION_REVISIONS;
       segment(to, compacted);
@@ -112,8 +125,7 @@ final class GeneratedRepository {
         witness(compacted);
       }
     }
-    Instant now = Instant.now();
-    head = head.seeing(last, last, ACCOUNTS).reaching(now, now, Settings.Schedule.USUAL.every());
+    head = head.seeing(last, last, ACCOUNTS).reaching(now, now, every);
     repository.store().put(MACHINE + Head.NAME, head.label(now, "").encode(Keys.NONE));
   }
 
@@ -129,7 +141,7 @@ final class GeneratedRepository {
               .withLink(Keys.NONE.digest("base", digest));
       put(
           position
-              .into(Label.of(ObjectKind.BASE, 1, history.revision(), 1, Instant.now()))
+              .into(Label.of(ObjectKind.BASE, 1, history.revision(), 1, now))
               .with("history", HISTORY)
               .with("version", "3.5.0")
               .with("bytes", Files.size(file))
@@ -154,12 +166,7 @@ final class GeneratedRepository {
     Surroundings surroundings =
         new Surroundings(new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), compacted);
     Label label =
-        Label.of(
-                ObjectKind.SEGMENT,
-                before.revision(),
-                to,
-                head.newest().serial() + 1,
-                Instant.now())
+        Label.of(ObjectKind.SEGMENT, before.revision(), to, head.newest().serial() + 1, now)
             .with("link-before", before.link())
             .with("bytes", rows.size())
             .with("content", surroundings.digest());
@@ -178,11 +185,7 @@ final class GeneratedRepository {
     int hash = ledger.hash(head.revision(), compacted).orElseThrow();
     Label label =
         new Witness(OTHER_MEMBER, head.revision(), compacted, hash)
-            .label(
-                head.position().link(),
-                Witness.Verdict.EQUAL,
-                head.newest().serial(),
-                Instant.now());
+            .label(head.position().link(), Witness.Verdict.EQUAL, head.newest().serial(), now);
     repository.put(FOLDER, label, InputStream.nullInputStream(), scratch);
   }
 }
