@@ -7,14 +7,19 @@
   import Footer from './shell/Footer.svelte';
   import Header from './shell/Header.svelte';
   import OutOfTouch from './shell/OutOfTouch.svelte';
+  import { forgetOffer } from './shell/token';
   import TokenForm from './shell/TokenForm.svelte';
   import Views from './shell/Views.svelte';
+
+  const LATE_MILLIS = 30_000;
 
   const asked = query('overview', () => ({}), 5000);
   const locked = $derived(asked.trouble?.status === 401);
   const overview = $derived(locked ? null : asked.answer);
   const cluster = $derived(overview?.clusters.find(({ id }) => id === (route.place.cluster ?? id)));
   const view = $derived(route.view);
+  let late = $state(false);
+  const outdated = $derived(late || asked.trouble !== null);
   let main: HTMLElement;
   let shown = route.view;
 
@@ -23,7 +28,13 @@
   });
 
   $effect.pre(() => {
-    if (overview) clock.now = overview.now;
+    if (!overview) return;
+    clock.now = overview.now;
+    forgetOffer();
+    // A server that waits for its repository keeps saying so, while its verdict grows old.
+    late = false;
+    const timer = setTimeout(() => (late = true), LATE_MILLIS);
+    return () => clearTimeout(timer);
   });
 
   $effect(() => {
@@ -34,6 +45,8 @@
   });
 </script>
 
+<svelte:window ononline={() => asked.reload()} onoffline={() => asked.reload()} />
+<svelte:document onvisibilitychange={() => document.hidden || asked.reload()} />
 <svelte:head>
   <title>{cluster ? `${VIEWS[view]} · ${cluster.name} · ` : ''}Fireweed</title>
 </svelte:head>
@@ -43,8 +56,8 @@
   {#if locked}
     <TokenForm />
   {:else if overview}
-    {#if asked.trouble}<OutOfTouch trouble={asked.trouble} since={overview.now} />{/if}
-    <Views {overview} {cluster} outdated={asked.trouble !== null} />
+    {#if outdated}<OutOfTouch trouble={asked.trouble} since={overview.now} />{/if}
+    <Views {overview} {cluster} {outdated} />
   {:else}
     <h1 class="unseen">Fireweed</h1>
     <Answer of={asked}>{null}</Answer>

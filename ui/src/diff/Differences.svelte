@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Diff } from '../api';
   import { atRevision } from '../lib/at';
-  import { linkTo, route } from '../lib/route.svelte';
+  import { linkTo } from '../lib/route.svelte';
   import { number } from '../lib/words';
   import Card from '../parts/Card.svelte';
   import ChangeBadge from '../parts/ChangeBadge.svelte';
@@ -33,7 +33,6 @@
           <a
             href={linkTo('keys', {
               at: change === 'removed' ? at : to,
-              folder: route.place.folder,
               key,
             })}
           >

@@ -15,6 +15,7 @@ export class Query<T> {
 
   #url: () => string | null;
   #settledUrl = $state<string | null>(null);
+  #answeredUrl: string | null = null;
   #round = $state(0);
 
   constructor(url: () => string | null, everyMillis?: number) {
@@ -45,7 +46,6 @@ export class Query<T> {
     const ended = new AbortController();
     const slowTimer = setTimeout(() => (this.slow = true), SLOW_MILLIS);
     let nextTimer: number | undefined;
-    let first = true;
 
     const ask = async () => {
       const outcome = await call<T>(url, ended.signal, (working) => (this.working = working));
@@ -56,8 +56,8 @@ export class Query<T> {
       this.#settledUrl = url;
       this.trouble = 'trouble' in outcome ? outcome.trouble : null;
       if ('answer' in outcome) this.answer = outcome.answer;
-      else if (first) this.answer = null;
-      first = false;
+      else if (url !== this.#answeredUrl) this.answer = null;
+      this.#answeredUrl = url;
       const pause = everyMillis ?? (this.trouble?.status === GONE ? RETRY_MILLIS : null);
       if (pause !== null && this.trouble?.status !== 401) nextTimer = setTimeout(ask, pause);
     };

@@ -17,5 +17,7 @@ export function size(bytes: number): string {
 
 /** The server's messages begin in lower case, as on the command line. Names stay as they are. */
 export function sentence(text: string): string {
-  return text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
+  return text.replace(/^(?!etcd|fireweed|kube|systemd)[a-z](?=[a-z]*[ ,])/, (letter) =>
+    letter.toUpperCase(),
+  );
 }

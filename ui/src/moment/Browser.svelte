@@ -14,8 +14,14 @@
   let { scope, moment, at }: { scope: Scope; moment: Moment; at: string } = $props();
   const { key, search, after } = $derived(route.place);
   const value = query('value', () => (key === undefined ? null : { ...scope, at, key }));
-  const folder = $derived(route.place.folder ?? moment.roots.objects ?? moment.roots.keys);
-  const listing = query('keys', () => ({ ...scope, at, folder, search, after }));
+  // An address that names only a key opens the folder that holds it.
+  const folder = $derived(
+    route.place.folder ??
+      (value.pending ? null : (value.answer?.folder ?? moment.roots.objects ?? moment.roots.keys)),
+  );
+  const listing = query('keys', () =>
+    folder === null ? null : { ...scope, at, folder, search, after },
+  );
 </script>
 
 <div class={['columns', { 'with-key': key !== undefined }]}>
@@ -30,15 +36,15 @@
   </section>
   <div class="stack">
     {#if key !== undefined}
-      <KeyPane {scope} {at} {key} {value} revision={moment.revision} />
+      <KeyPane {scope} {at} {folder} {key} {value} revision={moment.revision} />
     {:else}
-      <CommandsCard title="This folder" commands={listing.current?.commands ?? []} />
-      <CommandsCard title="The whole moment" commands={moment.commands} />
       <p>
         <a class="button" href={linkTo('diff', { at, folder })}>
-          Compare this folder with the newest
+          Compare this folder with the newest moment
         </a>
       </p>
+      <CommandsCard title="This folder" commands={listing.current?.commands ?? []} />
+      <CommandsCard title="The whole moment" commands={moment.commands} />
     {/if}
   </div>
 </div>

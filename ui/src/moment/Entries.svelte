@@ -7,10 +7,14 @@
   import Pager from '../parts/Pager.svelte';
 
   let { at, folder }: { at: string; folder: Folder } = $props();
+  const here = $derived({ at, folder: folder.trail.at(-1)?.id });
+  const hasFolders = $derived(folder.entries.some(({ isFolder }) => isFolder));
   const largest = $derived(Math.max(1, ...folder.entries.map(({ bytes }) => bytes)));
 
   function link({ id, isFolder }: Entry): string {
-    return isFolder ? linkTo('keys', { at, folder: id }) : linkHere({ at, key: id, since: null });
+    return isFolder
+      ? linkTo('keys', { at, folder: id })
+      : linkHere({ ...here, key: id, since: null });
   }
 </script>
 
@@ -25,7 +29,11 @@
 {:else}
   <table>
     <thead>
-      <tr><th>Name</th><th class="number">Keys</th><th class="number">Size</th></tr>
+      <tr>
+        <th>Name</th><th class="number">{hasFolders ? 'Keys' : 'Written at'}</th><th class="number">
+          Size
+        </th>
+      </tr>
     </thead>
     <tbody>
       {#each folder.entries as entry, index (index)}
@@ -37,7 +45,9 @@
               <bdi>{entry.label || '(no name)'}</bdi>
             </a>
           </th>
-          <td class="number muted">{entry.isFolder ? number(entry.keys) : ''}</td>
+          <td class="number muted">
+            {#if entry.isFolder}{number(entry.keys)}{:else if !hasFolders}rev {entry.modified}{/if}
+          </td>
           <td class="number muted">
             {size(entry.bytes)}
             <span class="share wide-only">
@@ -49,7 +59,7 @@
     </tbody>
   </table>
 {/if}
-<Pager next={folder.next} place={{ at }} />
+<Pager next={folder.next} place={here} />
 
 <style>
   tbody tr:hover {

@@ -16,11 +16,12 @@
     scope: Scope;
     at: string;
     revision: number;
+    folder: string | null;
     key: string;
     value: Query<Value>;
   }
 
-  let { scope, at, revision, key, value }: Props = $props();
+  let { scope, at, revision, folder, key, value }: Props = $props();
   const FORMS = { yaml: 'YAML', json: 'JSON', text: 'Text', hex: 'Hex' };
   const forms = $derived(value.answer?.forms ?? []);
   const wantsVersions = $derived(route.place.form === 'versions');
@@ -39,7 +40,7 @@
 <div class="stack" tabindex="-1" {@attach bringIntoView}>
   <Card title={value.answer?.label ?? key}>
     {#snippet aside()}
-      <a class="button" href={linkHere({ key: null, form: null, since: null })}>
+      <a class="button" href={linkHere({ folder, key: null, form: null, since: null })}>
         <Icon name="cross" size={12} /> Close
       </a>
     {/snippet}
@@ -68,7 +69,7 @@
         {#snippet children({ notes })}
           <div class="padded stack tight">
             <Remarks remarks={notes} />
-            {#if shown}<ValueText text={shown.text} wrap={shown.form !== 'hex'} />{/if}
+            {#if shown}<ValueText text={shown.text} wrap={shown.form === 'text'} />{/if}
           </div>
         {/snippet}
       </Answer>

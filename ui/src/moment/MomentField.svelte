@@ -36,7 +36,7 @@
 
   @media (max-width: 600px) {
     input {
-      width: 90px;
+      width: 110px;
     }
   }
 </style>

@@ -44,8 +44,8 @@
       {:else if drill.failure}
         On {drill.machine}: {drill.failure}
       {:else}
-        {drill.machine} restored a point {duration(drill.pointAgeMillis)} old in
-        {duration(drill.restoreMillis)}; {duration(drill.totalMillis)} in all
+        Restored in {duration(drill.restoreMillis)}, {duration(drill.totalMillis)} in all, on {drill.machine};
+        the point was {duration(drill.pointAgeMillis)} old
       {/if}
     </dd>
   </div>

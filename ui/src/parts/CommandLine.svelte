@@ -8,7 +8,7 @@
 
 <div>
   <!-- prettier-ignore -->
-  <code bind:this={source}>{#each words as word, index (index)}<span class={{ whole: word.startsWith('-') }}>{word}</span>{/each}</code>
+  <code bind:this={source}>{#each words as word, index (index)}<span class={{ whole: word !== ' ' }}>{word}</span>{/each}</code>
   <CopyButton {source} what={title} />
 </div>
 
@@ -31,20 +31,20 @@
     white-space: pre-wrap;
   }
 
-  /* A flag that is broken after its hyphens reads as another one. */
+  /* A word that is broken at a hyphen reads as two. */
   .whole {
     display: inline-block;
   }
 
   @media (max-width: 600px) {
     div {
-      flex-direction: column;
-      align-items: end;
-      gap: 2px;
+      flex-wrap: wrap;
+      justify-content: end;
+      row-gap: 2px;
     }
 
     code {
-      align-self: stretch;
+      flex-basis: auto;
     }
   }
 </style>

@@ -2,6 +2,7 @@
   import type { Command } from '../api';
   import { sentence } from '../lib/words';
   import CommandLine from './CommandLine.svelte';
+  import Prose from './Prose.svelte';
 
   let { commands }: { commands: Command[] } = $props();
 </script>
@@ -10,9 +11,9 @@
   <div class="command">
     <p class="title">{sentence(title)}</p>
     <CommandLine {line} {title} />
-    {#each notes as note, index (index)}
-      <p class="muted small">{sentence(note)}</p>
-    {/each}
+    {#if notes.length > 0}<p class="muted small">
+        <Prose text={notes.map(sentence).join(' ')} />
+      </p>{/if}
   </div>
 {/each}
 

@@ -1,6 +1,6 @@
 <script lang="ts">
-  import { sentence } from '../lib/words';
   import Notice from './Notice.svelte';
+  import Prose from './Prose.svelte';
 
   let { remarks, warning = false }: { remarks: string[]; warning?: boolean } = $props();
 </script>
@@ -8,7 +8,7 @@
 {#if remarks.length > 0}
   <Notice tone={warning ? 'warn' : 'plain'} icon={warning ? 'bad' : 'info'}>
     {#each remarks as remark, index (index)}
-      <p>{sentence(remark)}</p>
+      <p><Prose text={remark} /></p>
     {/each}
   </Notice>
 {/if}

@@ -5,18 +5,18 @@
   import CommandLine from '../parts/CommandLine.svelte';
   import Notice from '../parts/Notice.svelte';
 
-  let { trouble, since }: { trouble: Trouble; since: number } = $props();
+  let { trouble, since }: { trouble: Trouble | null; since: number } = $props();
 </script>
 
 <div role="alert">
   <Notice tone="warn" icon="bad">
-    <p><strong>{sentence(trouble.error)}</strong></p>
+    <p><strong>{sentence(trouble?.error ?? 'the server takes long to answer')}</strong></p>
     <p>
       What you see is from {dateTime(since)}. This page keeps trying.
-      {trouble.status === GONE
+      {trouble?.status === GONE
         ? 'Does the command that serves it still run?'
-        : sentence(trouble.hint)}
+        : sentence(trouble?.hint ?? '')}
     </p>
-    {#if trouble.command}<CommandLine line={trouble.command} />{/if}
+    {#if trouble?.command}<CommandLine line={trouble.command} />{/if}
   </Notice>
 </div>

@@ -1,19 +1,13 @@
 <script lang="ts">
   import Notice from '../parts/Notice.svelte';
+  import { offerToken, wasTokenOffered } from './token';
 
-  const TRIED = 'fireweed-token-tried';
-  const RELOAD_MILLIS = 10_000;
-
-  // The server does not say that a token was wrong: it sends the browser back here.
-  const refused = Date.now() - Number(sessionStorage.getItem(TRIED)) < RELOAD_MILLIS;
-  sessionStorage.removeItem(TRIED);
+  const refused = wasTokenOffered();
   let typed = $state('');
 
   function submit(event: SubmitEvent) {
     event.preventDefault();
-    const token = /[?&]token=([^&#\s]+)/.exec(typed)?.[1] ?? encodeURIComponent(typed.trim());
-    sessionStorage.setItem(TRIED, String(Date.now()));
-    location.replace(`./?token=${token}${location.hash}`);
+    offerToken(typed);
   }
 </script>
 

@@ -3,7 +3,7 @@
   import { atTime } from '../lib/at';
   import { go, linkHere } from '../lib/route.svelte';
   import { duration } from '../lib/time';
-  import Time from '../parts/Time.svelte';
+  import TimeSpan from '../parts/TimeSpan.svelte';
   import Bars from './Bars.svelte';
   import Bursts from './Bursts.svelte';
   import LaneRow from './LaneRow.svelte';
@@ -17,23 +17,26 @@
     timeline: Timeline;
     activity: Activity | null;
     period: Period;
+    /** The bars are still those of another period or history. */
+    stale: boolean;
     selectedTime: number | null;
     deletion: Deletion | undefined;
     show: (period: Period) => void;
   }
 
-  let { timeline, activity, period, selectedTime, deletion, show }: Props = $props();
+  let { timeline, activity, period, stale, selectedTime, deletion, show }: Props = $props();
   const allSeries = $derived(seriesOf(timeline, activity));
 </script>
 
 <section class="card" aria-label="Chart" style:--gutter="{GUTTER}px">
   <div class="padded">
     <p class="muted small">
-      <Time time={period.from} /> to <Time time={period.to} />
+      <TimeSpan from={period.from} to={period.to} />
       <span class="wide-only">· {duration(length(period))}</span>
+      {#if stale}· reading…{/if}
     </p>
     <Bursts deletions={activity?.deletions ?? []} {period} selected={deletion} />
-    <div class="plots">
+    <div class={['plots', { stale }]}>
       {#each allSeries as series, index (series.name)}
         <Bars {series} {period} withTimes={index === allSeries.length - 1} />
       {/each}
@@ -58,6 +61,10 @@
   .plots {
     position: relative;
     display: flow-root;
+  }
+
+  .stale :global(canvas) {
+    opacity: 0.4;
   }
 
   .lanes {

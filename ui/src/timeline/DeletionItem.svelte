@@ -8,6 +8,7 @@
   import Icon from '../parts/Icon.svelte';
   import Remarks from '../parts/Remarks.svelte';
   import Time from '../parts/Time.svelte';
+  import TimeSpan from '../parts/TimeSpan.svelte';
 
   interface Props {
     deletion: Deletion;
@@ -28,8 +29,7 @@
       <span class="what">
         <span class={{ burst }}>Deleted: {told}</span>
         <span class="muted small">
-          {#if earliest !== null}Between <Time time={earliest} /> and{/if}
-          <Time {time} /> · <Time {time} asAge />
+          <TimeSpan from={earliest ?? time} to={time} /> · <Time {time} asAge />
           {#if terminating > 0}· {number(terminating)} still terminating{/if}
         </span>
       </span>

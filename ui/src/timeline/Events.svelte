@@ -8,6 +8,7 @@
   import Empty from '../parts/Empty.svelte';
   import Icon from '../parts/Icon.svelte';
   import Time from '../parts/Time.svelte';
+  import TimeSpan from '../parts/TimeSpan.svelte';
   import { contains } from './period';
   import { describe, within } from './stretches';
 
@@ -39,7 +40,7 @@
           <span class="failed"><Icon name="bad" /></span>
           <p>
             {describe(gap)}<br /><span class="muted small">
-              <Time time={gap.from} /> to <Time time={gap.to} />
+              <TimeSpan from={gap.from} to={gap.to} />
             </span>
           </p>
         </li>

@@ -84,6 +84,7 @@
   }
 
   .marks > .failed {
+    z-index: 1;
     color: var(--bad);
   }
 

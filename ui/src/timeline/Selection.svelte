@@ -23,7 +23,7 @@
     {#if at}<a class="small" href={linkHere({ at: null })}>Clear</a>{/if}
   {/snippet}
   {#if !at}
-    <Empty>Click the chart or a deletion to see the cluster as it was then.</Empty>
+    <Empty>Click the chart to see the cluster as it was then.</Empty>
   {:else}
     <Answer of={moment}>
       {#snippet children(answer)}

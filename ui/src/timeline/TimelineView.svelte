@@ -28,6 +28,7 @@
   const moment = query('moment', () => (readable && at ? { ...scope, at } : null));
 
   const activity = $derived(reading.activity.answer);
+  const stale = $derived([timeline, reading.activity].some(({ pending, slow }) => pending && slow));
   const deletion = $derived(
     activity?.deletions.find(({ before }) => before !== null && atRevision(before) === at),
   );
@@ -63,31 +64,51 @@
   {#if timeline.answer && period}<PeriodButtons {period} timeline={timeline.answer} {show} />{/if}
 </div>
 {#if timeline.answer && period}
-  <Chart timeline={timeline.answer} {activity} {period} {selectedTime} {deletion} {show} />
+  <Chart timeline={timeline.answer} {activity} {period} {stale} {selectedTime} {deletion} {show} />
 {/if}
 <Answer of={timeline}>
   {#snippet children(answer)}
     <div class="columns">
-      <Card title="Deletions">
-        <ReadingState {reading} {readable}>
-          {#snippet children({ deletions, moreDeletions })}
-            {#if deletions.length === 0}
-              <Empty>No deletion was found in this period.</Empty>
-            {:else}
-              <DeletionList {deletions} selected={deletion} select={(at) => linkHere({ at })} />
-            {/if}
-            {#if moreDeletions > 0}
-              <p class="padded muted small">
-                Zoom in to see {count(moreDeletions, 'smaller one')}.
-              </p>
-            {/if}
-          {/snippet}
-        </ReadingState>
-      </Card>
-      <div class="stack">
-        {#if readable}<Selection {at} {moment} {deletion} />{/if}
-        <Events timeline={answer} {readable} />
+      {#if readable}
+        <div class={{ empty: !at }}><Selection {at} {moment} {deletion} /></div>
+      {/if}
+      <div class="deletions">
+        <Card title="Deletions">
+          <ReadingState {reading} {readable}>
+            {#snippet children({ deletions, moreDeletions })}
+              {#if deletions.length === 0}
+                <Empty>No deletion was found in this period.</Empty>
+              {:else}
+                <DeletionList {deletions} selected={deletion} select={(at) => linkHere({ at })} />
+              {/if}
+              {#if moreDeletions > 0}
+                <p class="padded muted small">
+                  Zoom in to see {count(moreDeletions, 'smaller one')}.
+                </p>
+              {/if}
+            {/snippet}
+          </ReadingState>
+        </Card>
       </div>
+      <Events timeline={answer} {readable} />
     </div>
   {/snippet}
 </Answer>
+
+<style>
+  @media (min-width: 861px) {
+    .columns {
+      grid-template-rows: auto 1fr;
+    }
+
+    .deletions {
+      grid-area: 1 / 1 / span 2;
+    }
+  }
+
+  @media (max-width: 860px) {
+    .empty {
+      display: none;
+    }
+  }
+</style>

@@ -3,7 +3,7 @@ import type { Parameters } from '../lib/call';
 import { query, type Query } from '../lib/query.svelte';
 import { MINUTE } from '../lib/time';
 
-export const BUCKETS = innerWidth < 600 ? 72 : 180;
+export const BUCKETS = innerWidth < 600 ? 48 : 144;
 export const POLL_MILLIS = 10_000;
 
 const UNASKED_BYTES = 256_000_000;
