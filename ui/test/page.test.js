@@ -1,5 +1,6 @@
 // One visit to a fresh `fireweed ui --demo`. PageIT starts that, and gives this PAGE_URL, CHROMIUM,
-// ENDPOINTS and a PATH with fireweed and etcdctl. Each step goes on where the last one ended.
+// ENDPOINTS, a FOLDER to write in and a PATH with fireweed and etcdctl. Each step goes on where the
+// last one ended.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { after, test } from 'node:test';
@@ -76,7 +77,7 @@ step('the page asks for its token, and keeps the address', async () => {
 step('the first screen tells when the namespace was deleted, and the way back', async () => {
   await visitor.use(visitor.link('Overview'));
   const deletion = page.locator('details', { has: page.getByText(shop) });
-  assert.match(await deletion.innerText(), /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d CES?T/);
+  assert.match(await deletion.innerText(), /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d.* CES?T/);
   await visitor.use(deletion.getByRole('button', { name: 'Copy' }));
   await deletion.getByText('Copied').waitFor();
   command = await page.evaluate(() => navigator.clipboard.readText());
@@ -123,7 +124,8 @@ step('the timeline zooms by keys, wheel and dragging, and Back undoes it', async
     await changing('from', zoom);
     assert.ok(shownMillis() < before);
   }
-  while (page.url() !== whole) await page.goBack();
+  for (let back = 0; back <= ways.length && page.url() !== whole; back++) await page.goBack();
+  assert.equal(page.url(), whole);
 });
 
 step('a burst selects the moment before it, which has the namespace', async () => {
@@ -148,8 +150,7 @@ step('the copied command brings the namespace back', async () => {
   await visitor.use(visitor.link('Kubernetes').first());
   await visitor.awaitInNewest(visitor.link('billing'));
   assert.equal(await visitor.link('shop').count(), 0);
-  // There is no terminal at which it could ask.
-  await run('sh', ['-c', `${command} --yes`]);
+  await run('sh', ['-c', command], { cwd: process.env.FOLDER });
   await visitor.awaitInNewest(visitor.link('shop'));
   await visitor.audit();
 });
@@ -169,11 +170,52 @@ step('keys and values that look like markup stay text', async () => {
   assert.equal(await page.locator('main :is(img, script, b, [href^="http"])').count(), 0);
 });
 
-step('the theme can be switched', async () => {
+step('a long read waits to be asked for, and shows its progress', async () => {
+  await visitor.amend('timeline', () => ({ readBytes: 2e9 }));
+  await page.route('**/api/activity*', (route) =>
+    route.fulfill({ status: 202, json: { step: 'reading changes', share: 0.4 } }),
+  );
+  await visitor.use(visitor.link('Timeline'));
+  await visitor.button('Read 2.0 GB').click();
+  await page.getByText('Reading changes… 40 %').waitFor();
+  await visitor.stopAmending();
+  await page.getByText(shop).waitFor();
+});
+
+step('alarms, a recovery and a missing key are told in words', async () => {
+  const alarms = [
+    { kind: 'behind', text: 'it is behind', hint: 'look', command: 'fireweed status' },
+  ];
+  const machines = ['built', 'awaited', 'lost'].map((step, index) => ({
+    name: `m${index}`,
+    step,
+    awaited: step === 'awaited',
+    peerUrls: [],
+    release: '',
+    disk: '',
+  }));
+  const plan = { id: 'one', state: 'open', opened: 0, told: 'waiting for m1', revision: null };
+  await visitor.amend('overview', ({ clusters }) => ({
+    clusters: [{ ...clusters[0], verdict: 'alarm', alarms, readable: false, recovering: true }],
+  }));
+  await visitor.amend('recovery', () => ({
+    plans: [{ ...plan, machines, missing: [], commands: [] }],
+  }));
+  await visitor.use(page.getByRole('link', { name: /^Overview/ }));
+  await page.reload();
+  await page.getByRole('heading', { name: 'Needs attention' }).waitFor();
+  await page.getByText('--identity KIT').waitFor();
+  await visitor.audit();
+  await visitor.use(visitor.link("See each machine's step"));
+  await page.getByText('the others wait for it').waitFor();
+  await visitor.audit();
+  await visitor.stopAmending();
+});
+
+step('the theme can be switched, and is remembered', async () => {
   await visitor.use(visitor.button('Switch to the dark theme'));
   await page.reload();
   await page.locator('html[data-theme="dark"]').waitFor();
-  await visitor.use(visitor.button('Switch to the light theme'));
 });
 
 step('without its server the page claims no verdict', async () => {

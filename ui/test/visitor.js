@@ -104,6 +104,22 @@ export class Visitor {
     } while (!(await target.isVisible()));
   }
 
+  /** From now on the answers of a call are the server's, with some fields replaced. */
+  async amend(call, change) {
+    await this.page.route(`**/api/${call}*`, async (route) => {
+      const response = await route.fetch();
+      const answer = await response.json();
+      await route.fulfill({
+        response,
+        json: response.status() === 200 ? { ...answer, ...change(answer) } : answer,
+      });
+    });
+  }
+
+  async stopAmending() {
+    await this.page.unrouteAll({ behavior: 'ignoreErrors' });
+  }
+
   /** The present view has no violation in either theme, and fits a phone. */
   async audit() {
     await this.settle();

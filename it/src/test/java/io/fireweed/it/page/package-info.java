@@ -1,0 +1,5 @@
+/// The page of `fireweed ui` in a real browser. The steps of the visit are in `ui/test`.
+@NullMarked
+package io.fireweed.it.page;
+
+import org.jspecify.annotations.NullMarked;
