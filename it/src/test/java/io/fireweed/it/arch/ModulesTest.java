@@ -50,7 +50,9 @@ class ModulesTest {
         new Arrows(
             "recovery",
             List.of("net", "kubernetes", "archive", "host", "storage", "format", "client", "api")),
-        new Arrows("agent", List.of("net", "recovery", "archive", "host", "format", "client")),
+        new Arrows(
+            "agent",
+            List.of("net", "recovery", "kubernetes", "archive", "host", "format", "client")),
         new Arrows(
             "cli",
             List.of(
