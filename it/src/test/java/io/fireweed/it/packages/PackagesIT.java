@@ -223,7 +223,7 @@ class PackagesIT {
         """;
     assertThat(machine.run(NOBODY + job)).endsWith("grün\nhello");
     assertThat(machine.run("cd /opt/fireweed; cat share/doc/fireweed/copyright; ls runtime/legal"))
-        .contains("netty-common", "java.base");
+        .contains("netty-common", "Svelte", "uPlot", "java.base");
     assertThat(machine.run("ls /opt/fireweed/runtime/lib/security"))
         .contains("public-authorities.pem")
         .doesNotContain("cacerts");
