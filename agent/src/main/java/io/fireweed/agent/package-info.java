@@ -11,6 +11,7 @@
 ///
 /// Once a second the agent asks each post for its coverage, and hands that to `agent.monitor`.
 /// [Setup] is one reading of the configuration; [Reloading] notices when there is a new one.
+/// [PageProcess] keeps `fireweed ui` running.
 ///
 /// Callers: the command line. Invariant: nothing is printed; lines go to the caller's log.
 @NullMarked

@@ -5,6 +5,8 @@
 /// [Downloads] fetches them, and hands a [RowListener] each row with when it was [Seen], by the
 /// [Times] that names and labels have. It tells each [Gap] and [Restoration] in its place;
 /// [Findings] keeps what was damaged.
+///
+/// An [Outline] reads no rows: it has a [Lane] for each line, dated by a [RevisionClock].
 @NullMarked
 package io.fireweed.archive.timeline;
 

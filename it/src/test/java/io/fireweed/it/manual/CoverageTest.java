@@ -34,6 +34,7 @@ class CoverageTest {
     "docs/proxy.md, ProxyPageIT",
     "docs/recover.md, RecoverPageIT",
     "docs/salvage.md, ToolPagesIT",
+    "docs/ui.md, UiPageIT",
     "docs/undo.md, UndoPageIT",
     "docs/v2.md, V2PageIT"
   })

@@ -8,7 +8,9 @@
 /// [Bursts] knows which groups may still grow, and a [Cover] which keys they have. What grows with
 /// the period is in files: a [LongTable], the [ChangeSpool].
 ///
-/// Callers: `cli`. Invariant: every deletion that is not hidden is in exactly one group.
+/// [DeletionWords] tells a deletion, and [CommandWords] spells the command that takes it back.
+///
+/// Callers: `cli`, `browse`. Invariant: every deletion that is not hidden is in exactly one group.
 @NullMarked
 package io.fireweed.recovery.changes;
 
