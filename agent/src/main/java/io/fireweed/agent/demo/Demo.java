@@ -45,7 +45,7 @@ public final class Demo implements Closeable {
         name: demo
         endpoints: [%s]
       backup:
-        full: 70m
+        full: 25m
         work-dir: work
       drill:
         every: 10m

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/// The last three hours of a small Kubernetes cluster, played in seconds. Backups are taken on the
+/// The last hour of a small Kubernetes cluster, played in seconds. Backups are taken on the
 /// way with a clock that says so.
 final class Story {
-  private static final Duration SCENE = Duration.ofMinutes(4);
-  private static final int SCENES = 45;
+  private static final Duration SCENE = Duration.ofMinutes(2);
+  private static final int SCENES = 30;
 
   /// The scene in which somebody deletes the wrong namespace.
-  private static final int MISTAKE = 36;
+  private static final int MISTAKE = 23;
 
   private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
   private static final List<Application> APPLICATIONS =
@@ -84,7 +84,7 @@ final class Story {
   }
 
   private void work(Workloads workloads, int scene) {
-    for (int beats = 3 + chance.nextInt(5); beats > 0; beats--) {
+    for (int beats = 6 + chance.nextInt(6); beats > 0; beats--) {
       workloads.heartbeat(NODES.get(beats % NODES.size()));
     }
     Application one = APPLICATIONS.get(1 + scene % (APPLICATIONS.size() - 1));

@@ -137,10 +137,17 @@ record ClusterView(
                 ? Verdict.ALARM
                 : coverage.stored().isEmpty() ? Verdict.STARTING : Verdict.COVERED;
     Optional<Overview> overview = listing.found().map(Listing.Found::overview);
-    Concord concord = Concord.of(overview.map(Overview::lines).orElse(List.of()), coverage, now);
+    Concord concord =
+        Concord.of(
+            overview.map(Overview::lines).orElse(List.of()),
+            listing.found().map(Listing.Found::members).orElse(List.of()),
+            coverage,
+            now);
     return new ClusterView(
         listing.id(),
-        listing.name().isEmpty() ? "(this folder)" : listing.name(),
+        !listing.name().isEmpty()
+            ? listing.name()
+            : overview.isPresent() ? "(this folder)" : "(none found)",
         coverage.repository(),
         verdict,
         told(verdict, coverage, alarms.size()),

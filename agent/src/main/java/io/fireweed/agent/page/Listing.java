@@ -1,5 +1,6 @@
 package io.fireweed.agent.page;
 
+import io.fireweed.agent.status.Concord;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.agent.status.Drills;
@@ -15,6 +16,7 @@ import io.fireweed.archive.timeline.Lane;
 import io.fireweed.archive.timeline.Outline;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.schema.MemberRow;
 import io.fireweed.recovery.browse.Suggestions;
 import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
@@ -43,6 +45,7 @@ record Listing(
       List<Pin> pins,
       Map<String, DrillRecord> drills,
       List<RestoreRecord> restores,
+      List<MemberRow> members,
       boolean isRecovering) {}
 
   /// @param catalog of that cluster
@@ -62,6 +65,7 @@ record Listing(
                 : new Drills(repository, name)
                     .all(before.flatMap(Listing::found).map(Found::drills).orElse(Map.of())),
             List.copyOf(catalog.restores().values()),
+            Concord.readMembers(catalog, overview.lines()),
             isRecovering(repository, name, now));
     return new Listing(
         id,

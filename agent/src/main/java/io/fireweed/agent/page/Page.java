@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 public final class Page implements Closeable {
   /// What is said if the files of the page are not in this build.
   public static final String NOT_BUILT =
-      "this build lacks the page, since Node.js was missing\nhint: install Node.js 20 or later, and build again: ./dev build";
+      "this build lacks the page, since Node.js was missing\nhint: install Node.js 20.19 or later, and build again: ./dev build";
 
   private static final int TOKEN_BYTES = 16;
   private static final int DNS_NAME = 2;

@@ -1,12 +1,20 @@
 package io.fireweed.agent.status;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.SegmentReader;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.MemberRow;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,14 +42,16 @@ public record Concord(SortedMap<String, List<String>> members, Verdict verdict, 
   }
 
   /// @param lines those that no restore has left behind
-  public static Concord of(List<Line> lines, Coverage coverage, Instant now) {
+  /// @param named members whose names are known
+  public static Concord of(
+      List<Line> lines, List<MemberRow> named, Coverage coverage, Instant now) {
     List<Folder> folders = lines.stream().flatMap(line -> line.folders().stream()).toList();
     List<Head> heads =
         folders.stream()
             .flatMap(folder -> folder.head().stream())
             .sorted(Comparator.comparing(Head::reached))
             .toList();
-    SortedMap<String, List<String>> members = members(heads);
+    SortedMap<String, List<String>> members = members(heads, named);
     Optional<String> split =
         coverage.troubles().stream()
             .filter(trouble -> trouble.kind() == Trouble.Kind.MEMBERS_DIFFER)
@@ -96,9 +106,33 @@ public record Concord(SortedMap<String, List<String>> members, Verdict verdict, 
             "At revision " + revision + " a second member had the same hash as the saved keys.");
   }
 
+  /// {@return the members in the newest segment; none if that cannot be read}
+  public static List<MemberRow> readMembers(Catalog catalog, List<Line> lines) throws IOException {
+    Optional<Folder> newest =
+        lines.stream()
+            .flatMap(line -> line.folders().stream())
+            .max(Comparator.comparing(Folder::reached));
+    Optional<ObjectName> segment =
+        newest.flatMap(
+            folder -> folder.online().all(ObjectKind.SEGMENT).reversed().stream().findFirst());
+    if (segment.isEmpty()
+        || (segment.get().isEncrypted() && !catalog.repository().keys().hasIdentity())) {
+      return List.of();
+    }
+    try (OpenObject object =
+        catalog.repository().open(newest.orElseThrow().path(), segment.get())) {
+      return new SegmentReader(object, catalog.repository().keys()).surroundings().members();
+    } catch (CorruptException | NotFoundException | RefusedException unread) {
+      return List.of();
+    }
+  }
+
   /// The newest head has listed the members last; any head may know a name.
-  private static SortedMap<String, List<String>> members(List<Head> heads) {
+  private static SortedMap<String, List<String>> members(List<Head> heads, List<MemberRow> named) {
     Map<String, String> names = new HashMap<>();
+    named.stream()
+        .filter(row -> !row.name().isEmpty())
+        .forEach(row -> row.attributes().clientUrls().forEach(url -> names.put(url, row.name())));
     heads.stream()
         .flatMap(head -> head.notes(Head.ENDPOINT).stream())
         .map(note -> note.split(" ", 2))

@@ -91,8 +91,9 @@ final class Shelves implements Closeable {
     boolean isRelative =
         !path.isEmpty() && !place.equals(NextCommand.REPO) && !Stores.isLocation(path);
     return new Shelf.Voice(
+        // The configuration names its repository, which makes for short commands.
         new CommandWords(
-            isRelative ? absolute(path) : place,
+            call.arguments().isEmpty() ? "" : isRelative ? absolute(path) : place,
             absolute(words.repositoryFlags()),
             absolute(words.clusterFlags())),
         hint -> Hints.filled(call, hint),

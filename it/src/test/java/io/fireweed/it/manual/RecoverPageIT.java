@@ -56,7 +56,7 @@ class RecoverPageIT {
     operator.type(2, client + " # exit 28");
     operator.follow(runbook, "Let clients in");
     operator.type(2, client);
-    assertThat(greeting(3)).isEqualTo("hello");
+    assertThat(greeting(3)).isEqualTo("later");
 
     assertThat(
             Pattern.compile("\"(\\w+)\":")

@@ -29,6 +29,9 @@ final class TreeSizes {
   private final Map<Bytes, Size> large = new HashMap<>();
   private final NavigableMap<String, Map<Bytes, Size>> kinds = new TreeMap<>();
 
+  private Bytes lastFolder = Bytes.EMPTY;
+  private Optional<Place.Kind> lastKind = Optional.empty();
+
   private record Open(Bytes prefix, Size before) {}
 
   TreeSizes(Moment moment, Progress progress) {
@@ -48,8 +51,7 @@ final class TreeSizes {
       }
       Size size = new Size(1, keys.value().byteSize());
       total = total.plus(size);
-      ObjectKey.find(key)
-          .map(Place::kindOf)
+      findKind(key)
           .ifPresent(
               kind ->
                   kinds
@@ -62,6 +64,20 @@ final class TreeSizes {
     while (!open.isEmpty()) {
       close(open.removeLast(), total);
     }
+  }
+
+  /// Objects in one folder are of one kind and namespace, but for the namespaces themselves.
+  private Optional<Place.Kind> findKind(Bytes key) {
+    Bytes folder = Place.folderOf(key).bytes();
+    if (lastKind.isEmpty()
+        || !folder.equals(lastFolder)
+        || folder.length() == key.length()
+        || key.findUtf8().isEmpty()) {
+      Optional<ObjectKey> object = ObjectKey.find(key);
+      lastKind = object.map(Place::kindOf);
+      lastFolder = object.filter(ObjectKey::isNamespace).isPresent() ? key : folder;
+    }
+    return lastKind;
   }
 
   private void close(Open folder, Size total) {

@@ -5,7 +5,10 @@ import io.fireweed.format.fault.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 
 /// Three empty members on 127.0.0.1, in a directory of their own. Both go with this, or with the
@@ -29,7 +32,17 @@ public final class PlayCluster implements AutoCloseable {
   /// @param parent where its directory is made
   /// @throws UnavailableException if they do not become so
   public static PlayCluster start(DrillPlan.EtcdChoice choice, Path parent) throws IOException {
-    WorkArea area = WorkArea.open(parent, DrillPlan.Remains.REMOVED);
+    // Its name is part of commands that people read.
+    Path directory =
+        parent
+            .toAbsolutePath()
+            .resolve("fireweed-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt()));
+    WorkArea area =
+        WorkArea.in(
+            Files.createDirectory(
+                directory,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))),
+            DrillPlan.Remains.REMOVED);
     try {
       EtcdProgram program =
           switch (EtcdProgram.search(choice, area.directory())) {

@@ -51,7 +51,11 @@ final class WorkArea implements AutoCloseable {
           "open " + parent + ": a directory expected, found none",
           "--work-dir names an existing directory; a new one is made inside it");
     }
-    Path directory = Files.createTempDirectory(parent.toAbsolutePath(), PREFIX);
+    return in(Files.createTempDirectory(parent.toAbsolutePath(), PREFIX), remains);
+  }
+
+  /// @param directory new, and for this user only
+  static WorkArea in(Path directory, DrillPlan.Remains remains) {
     WorkArea area = new WorkArea(directory, remains);
     Runtime.getRuntime().addShutdownHook(area.hook);
     return area;
