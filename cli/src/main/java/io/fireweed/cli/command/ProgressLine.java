@@ -18,6 +18,7 @@ public final class ProgressLine implements Progress, AutoCloseable {
   private final LongSupplier nanoTime;
   private String step = "";
   private long stepStart;
+  private long doneAtStart;
   private long lastShown;
   private boolean drawn;
 
@@ -30,8 +31,10 @@ public final class ProgressLine implements Progress, AutoCloseable {
   @Override
   public synchronized void update(String name, long done, long total, Unit unit) {
     long now = nanoTime.getAsLong();
-    if (!name.equals(step)) {
+    // A step may begin in the middle, and one of the same name may follow it.
+    if (!name.equals(step) || done < doneAtStart) {
       step = name;
+      doneAtStart = done;
       stepStart = now;
       lastShown = now;
       return;
@@ -51,16 +54,19 @@ public final class ProgressLine implements Progress, AutoCloseable {
   }
 
   private String describe(long done, long total, Unit unit, long nanos) {
-    double rate = nanos <= 0 ? 0 : done / (nanos / NANOS_PER_SECOND);
+    double rate = nanos <= 0 ? 0 : (done - doneAtStart) / (nanos / NANOS_PER_SECOND);
     StringBuilder line = new StringBuilder(step).append(": ").append(amount(done, unit));
     if (total > 0) {
       line.append(" of ").append(amount(total, unit));
       line.append(String.format(Locale.ROOT, ", %d %%", Math.min(100, done * 100 / total)));
     }
     line.append(", ").append(amount((long) rate, unit)).append("/s");
-    if (rate > 0 && total > done) {
+    // Before a hundredth is done, the rate tells little of the rest.
+    if (rate > 0 && total > done && (done - doneAtStart) * 100.0 >= total - doneAtStart) {
       long seconds = (long) Math.ceil((total - done) / rate);
-      line.append(", ").append(seconds).append(" s left");
+      line.append(", ")
+          .append(seconds < 120 ? seconds + " s" : Math.ceilDiv(seconds, 60) + " min")
+          .append(" left");
     }
     return line.toString();
   }
