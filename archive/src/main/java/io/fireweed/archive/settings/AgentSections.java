@@ -7,7 +7,6 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -135,7 +134,10 @@ final class AgentSections {
         new PageSettings(
             address,
             key.map(file -> new TlsFiles.Identity(certificate.orElseThrow(), file)),
-            page.find("hosts").map(Setting::words).orElse(List.of()),
+            page.find("hosts").stream()
+                .flatMap(hosts -> hosts.items().stream())
+                .flatMap(item -> item.words().stream())
+                .toList(),
             page.find("token-file").map(Setting::path),
             secrets.filter(AgentSections::isOn).isPresent()));
   }

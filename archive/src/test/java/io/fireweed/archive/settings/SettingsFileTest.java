@@ -165,6 +165,10 @@ class SettingsFileTest {
       pins: {prefixes: {/a: 1, /a: 2}} | twice
       pins: {for: ever} | pins.for: expected a duration
       pins: {max: 0} | write pins: off
+      ui: {listen: "10.0.0.1:9480"} | cert-file and key-file beside it
+      ui: {listen: 0} | ui.listen: expected an address
+      ui: {cert-file: a} | together
+      ui: {show-secrets: perhaps} | on or off
       repositories: [a, b] | either repository or repositories
       """)
   void aMistakeIsToldWithItsLineAndNoSecret(String line, String message) {
@@ -215,6 +219,21 @@ class SettingsFileTest {
         .isEqualTo(
             new AgentSettings.AutoPins(
                 Map.of("", 0, "/registry/Secrets/", 50, "/cache/", 0), Duration.ofDays(2), 1));
+  }
+
+  @Test
+  void thePageHasItsAddressNamesAndFiles() throws IOException {
+    assertThat(read(LEAST + "ui: off").agent().page()).isEmpty();
+    assertThat(read(LEAST + "ui: on").agent().page().map(page -> page.listen().address()))
+        .contains("127.0.0.1:9480");
+    PageSettings page =
+        read(LEAST + "ui: {listen: ':443', cert: c, key: k, hosts: [a, 'b, c'], show-secrets: yes}")
+            .agent()
+            .page()
+            .orElseThrow();
+    assertThat(page.hosts()).containsExactly("a", "b", "c");
+    assertThat(page.tls().orElseThrow().key()).isEqualTo(folder.resolve("k"));
+    assertThat(page.showsSecrets()).isTrue();
   }
 
   @Test
