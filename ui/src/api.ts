@@ -198,12 +198,12 @@ export interface Deletion {
  * /api/moment?cluster&history&at
  *
  * `at` is `latest`, `proven`, `rev:N`, `pin:NAME`, or a time as the command line takes it. Further
- * calls about the same moment should say `rev:N`.
+ * calls about the same moment must say the answer's `at`: two histories may have that revision.
  */
 export interface Moment {
   revision: number;
   time: number | null;
-  history: string;
+  at: string;
   worth: 'proven' | 'complete' | 'incomplete';
   remarks: string[];
   keys: number;
@@ -288,6 +288,9 @@ export interface Version {
 export interface Diff {
   from: number;
   to: number;
+  /** As the `at` of a Moment. */
+  fromAt: string;
+  toAt: string;
   added: number;
   removed: number;
   changed: number;

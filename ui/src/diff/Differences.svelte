@@ -1,6 +1,5 @@
 <script lang="ts">
   import type { Diff } from '../api';
-  import { atRevision } from '../lib/at';
   import { linkTo } from '../lib/route.svelte';
   import { number } from '../lib/words';
   import Card from '../parts/Card.svelte';
@@ -12,8 +11,8 @@
   const CHANGES = ['added', 'removed', 'changed'] as const;
 
   let { diff }: { diff: Diff } = $props();
-  const at = $derived(atRevision(diff.from));
-  const to = $derived(atRevision(diff.to));
+  const at = $derived(diff.fromAt);
+  const to = $derived(diff.toAt);
 </script>
 
 <Card title="From revision {diff.from} to {diff.to}">

@@ -4,6 +4,11 @@ export function atRevision(revision: number): string {
   return `rev:${revision}`;
 }
 
+/** Another revision of the history that the `at` of a Moment is in. */
+export function besides(at: string, revision: number): string {
+  return at.replace(/^rev:\d+/, atRevision(revision));
+}
+
 export function atTime(time: number): string {
   return new Date(time).toISOString().replace(/\.\d+Z$/, 'Z');
 }

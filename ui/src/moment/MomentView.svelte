@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { atRevision, fromTyped, typedForm } from '../lib/at';
+  import { fromTyped, typedForm } from '../lib/at';
   import { query } from '../lib/query.svelte';
   import { go, linkHere, route } from '../lib/route.svelte';
   import type { Scope } from '../lib/scope';
@@ -35,6 +35,6 @@
 <Answer of={moment}>
   {#snippet children(answer)}
     <div class="stack tight"><MomentFacts moment={answer} /></div>
-    <Browser {scope} moment={answer} at={atRevision(answer.revision)} />
+    <Browser {scope} moment={answer} at={answer.at} />
   {/snippet}
 </Answer>

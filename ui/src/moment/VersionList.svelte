@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { atRevision } from '../lib/at';
+  import { besides } from '../lib/at';
   import { query } from '../lib/query.svelte';
   import { linkHere, route } from '../lib/route.svelte';
   import type { Scope } from '../lib/scope';
@@ -27,7 +27,7 @@
         <li class="stack tight">
           <p class="row">
             <ChangeBadge change={version.change} />
-            <a href={linkHere({ at: atRevision(version.revision), form: null, after: null })}>
+            <a href={linkHere({ at: besides(at, version.revision), form: null, after: null })}>
               Revision {version.revision}
             </a>
             <span class="muted small">

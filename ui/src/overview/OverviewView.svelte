@@ -31,11 +31,13 @@
 {/if}
 <section class="card" aria-label="Verdict">
   <Verdict {cluster} {outdated} />
-  <Figures {cluster} />
+  {#if cluster.verdict !== 'unknown'}<Figures {cluster} />{/if}
 </section>
 {#if cluster.alarms.length > 0}<Alarms alarms={cluster.alarms} />{/if}
 {#if cluster.newest}<LastDay cluster={cluster.id} readable={cluster.readable} />{/if}
-<div class="columns">
-  <Machines machines={cluster.machines} />
-  <Members members={cluster.members} hashes={cluster.hashes} />
-</div>
+{#if cluster.verdict !== 'unknown'}
+  <div class="columns">
+    <Machines machines={cluster.machines} />
+    <Members members={cluster.members} hashes={cluster.hashes} />
+  </div>
+{/if}

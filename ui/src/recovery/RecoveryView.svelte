@@ -13,6 +13,7 @@
 <h1>Recovery</h1>
 <Answer of={recovery}>
   {#snippet children({ plans, commands })}
+    {#if plans[0]}<PlanCard plan={plans[0]} />{/if}
     {#if !plans.some(({ state }) => state === 'open')}
       <Card title="No recovery is under way">
         <div class="padded stack">
@@ -25,6 +26,6 @@
         </div>
       </Card>
     {/if}
-    {#each plans as plan (plan.id)}<PlanCard {plan} />{/each}
+    {#each plans.slice(1) as plan (plan.id)}<PlanCard {plan} />{/each}
   {/snippet}
 </Answer>

@@ -38,7 +38,9 @@
         <Notice tone="plain" icon="branch">
           <p>
             This is the history <code>{scope.history}</code>.
-            <a href={linkHere({ history: null, at: null, to: null })}>Go to the current one</a>
+            <a href={linkHere({ history: null, at: null, to: null })}>
+              Go to the one that was saved last
+            </a>
           </p>
         </Notice>
       {/if}

@@ -109,10 +109,10 @@
   }
 
   .track > .branch {
-    inset-block: -14px 4px;
+    inset-block: 4px -14px;
     border: dashed var(--muted);
-    border-width: 0 0 1px 1px;
-    border-bottom-left-radius: 8px;
+    border-width: 1px 0 0 1px;
+    border-top-left-radius: 8px;
   }
 
   p {

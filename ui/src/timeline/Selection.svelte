@@ -1,6 +1,5 @@
 <script lang="ts">
   import type { Deletion, Moment } from '../api';
-  import { atRevision } from '../lib/at';
   import type { Query } from '../lib/query.svelte';
   import { linkHere, linkTo } from '../lib/route.svelte';
   import MomentFacts from '../moment/MomentFacts.svelte';
@@ -27,7 +26,7 @@
   {:else}
     <Answer of={moment}>
       {#snippet children(answer)}
-        {const place = $derived({ at: atRevision(answer.revision), folder: deletion?.folder })}
+        {const place = $derived({ at: answer.at, folder: deletion?.folder })}
         <div class="padded stack tight">
           <MomentFacts moment={answer} />
           <p class="row">

@@ -1,6 +1,7 @@
 package io.fireweed.agent.page;
 
 import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Windows;
 import io.fireweed.archive.point.Bearing;
 import io.fireweed.archive.timeline.Buckets;
 import io.fireweed.archive.timeline.Lane;
@@ -42,6 +43,7 @@ final class ActivityViews {
 
   private final ScratchFolders folders;
   private final Values values;
+  private final Discoveries discoveries;
   private final Deque<Kept> kept = new ArrayDeque<>();
 
   record ActivityView(
@@ -93,7 +95,8 @@ final class ActivityViews {
     }
   }
 
-  ActivityViews(ScratchFolders folders, Values values) {
+  ActivityViews(ScratchFolders folders, Values values, Discoveries discoveries) {
+    this.discoveries = discoveries;
     this.folders = folders;
     this.values = values;
   }
@@ -114,7 +117,12 @@ final class ActivityViews {
     if (found == null) {
       long began = System.nanoTime();
       Reading read =
-          new Periods(outline, listing.findNeeded(query), folders, progress).read(from, to);
+          new Periods(outline, Listing.findNeeded(lane), folders, progress).read(from, to);
+      read.gaps().stream()
+          .filter(
+              gap -> gap.kind() == Windows.Kind.LOST && !outline.lacks(lane, gap.span().first()))
+          .findFirst()
+          .ifPresent(gap -> discoveries.note(listing, gap.span().first()));
       found =
           new Kept(
               name,
@@ -130,7 +138,7 @@ final class ActivityViews {
       }
     }
     Reading reading = found.reading();
-    Suggestions suggestions = listing.suggestions(query);
+    Suggestions suggestions = listing.suggestions(lane);
     List<Deletion> within =
         reading.deletions().stream()
             .filter(
@@ -191,7 +199,7 @@ final class ActivityViews {
 
   Versions versions(Listing listing, Query query, Progress progress) throws IOException {
     Outline outline = listing.requireReadable();
-    Optional<String> history = listing.findNeeded(query);
+    Optional<String> history = Listing.findNeeded(outline.require(query.findHistory("at")));
     Bearing at =
         Bearing.of(outline.catalog(), new Lines(outline.catalog()), query.moment("at"), history);
     Instant from =

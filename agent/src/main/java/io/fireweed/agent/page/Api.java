@@ -2,6 +2,7 @@ package io.fireweed.agent.page;
 
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Progress;
 import io.fireweed.kubernetes.value.StoredValue;
 import io.fireweed.net.http.HttpAnswer;
@@ -38,6 +39,7 @@ final class Api implements Closeable {
 
   private final Page.Options options;
   private final Jobs jobs = new Jobs();
+  private final Discoveries discoveries = new Discoveries();
   private final ExecutorService lists = Executors.newSingleThreadExecutor(threads("page-lists"));
   private final ExecutorService quick = Executors.newFixedThreadPool(4, threads("page-names"));
   private final ScheduledExecutorService dbs =
@@ -66,8 +68,9 @@ final class Api implements Closeable {
     this.options = options;
     this.listings = new Listings(shelves, lists);
     Values values = new Values(options.secrets());
-    this.moments = new MomentViews(new Visits(options.folders()), values);
-    this.activities = new ActivityViews(options.folders(), values);
+    this.moments = new MomentViews(new Visits(options.folders()), values, discoveries);
+    this.activities = new ActivityViews(options.folders(), values, discoveries);
+    dbs.execute(this::sweep);
     ScheduledFuture<?> _ = dbs.scheduleWithFixedDelay(this::dropIdleDbs, 1, 1, TimeUnit.MINUTES);
   }
 
@@ -151,13 +154,23 @@ final class Api implements Closeable {
 
   private OverviewView overview() {
     List<ClusterView> clusters =
-        listings.recent().stream().map(listing -> ClusterView.of(listing, Instant.now())).toList();
+        listings.recent().stream()
+            .map(listing -> ClusterView.of(listing, discoveries.of(listing), Instant.now()))
+            .toList();
     return new OverviewView(
         options.version(),
         Instant.now(),
         options.subject() == Page.Subject.DEMO,
         options.secrets() == StoredValue.Secrets.SHOWN,
         clusters);
+  }
+
+  private void sweep() {
+    try {
+      moments.visits().sweep();
+    } catch (IOException | Fault unusable) {
+      // The first moment tells that there is no room.
+    }
   }
 
   private void dropIdleDbs() {

@@ -96,7 +96,8 @@ record ClusterView(
 
   record AlarmLine(String kind, String text, String hint, Optional<String> command) {}
 
-  static ClusterView of(Listing listing, Instant now) {
+  /// @param met what the page itself has found
+  static ClusterView of(Listing listing, List<Trouble> met, Instant now) {
     List<AlarmLine> alarms = new ArrayList<>();
     listing
         .failure()
@@ -108,30 +109,32 @@ record ClusterView(
                         failure.error(),
                         failure.hint(),
                         failure.command())));
-    List<Trouble> unheard = new ArrayList<>();
+    List<Trouble> more = new ArrayList<>(met);
     Optional<Coverage> told = Optional.empty();
     try {
       told = listing.voice().agent().findCoverage();
     } catch (IOException | Fault silent) {
-      unheard.add(
+      more.add(
           Trouble.of(
               Trouble.Kind.FAILING, silent, "ask it as its own user: fireweed status -c FILE"));
     }
-    Coverage coverage = told.orElse(listing.coverage()).with(unheard);
+    Coverage coverage = told.orElse(listing.coverage());
     // The agent lists the repository less often than the page does.
     Set<Trouble.Kind> kinds =
         coverage.troubles().stream().map(Trouble::kind).collect(Collectors.toSet());
     coverage =
-        coverage.with(
-            listing.coverage().troubles().stream()
-                .filter(trouble -> !kinds.contains(trouble.kind()))
-                .toList());
+        coverage
+            .with(
+                listing.coverage().troubles().stream()
+                    .filter(trouble -> !kinds.contains(trouble.kind()))
+                    .toList())
+            .with(more);
     for (Trouble trouble : coverage.troubles()) {
       Failure.Advice next = Failure.Advice.of(trouble.hint(), listing.voice().advice());
       alarms.add(new AlarmLine(trouble.kind().word(), trouble.text(), next.hint(), next.command()));
     }
     Verdict verdict =
-        listing.failure().filter(failure -> failure.status() != 404).isPresent()
+        listing.isUnknown()
             ? Verdict.UNKNOWN
             : !alarms.isEmpty()
                 ? Verdict.ALARM

@@ -47,7 +47,11 @@ record Failure(int status, String error, String hint, Optional<String> command, 
       Matcher parts = COMMAND.matcher(whole);
       return parts.find()
           ? new Advice(
-              parts.replaceFirst("$1").replaceAll("\\s*\n\\s*", ". ").strip(),
+              parts
+                  .replaceFirst("$1:")
+                  .replaceAll(":?\\s*\n\\s*", ". ")
+                  .replaceFirst("^see:$", "")
+                  .strip(),
               Optional.of(parts.reset().results().findFirst().orElseThrow().group(2)))
           : new Advice(whole, Optional.empty());
     }

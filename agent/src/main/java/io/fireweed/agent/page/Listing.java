@@ -15,6 +15,7 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.timeline.Lane;
 import io.fireweed.archive.timeline.Outline;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.recovery.browse.Suggestions;
@@ -91,6 +92,15 @@ record Listing(
   static Listing failed(
       String id, String name, Shelf shelf, Optional<Listing> before, Throwable cause) {
     Shelf.Voice voice = voiceOf(name, shelf, before);
+    // A disk that is no longer mounted is empty too.
+    Failure failure =
+        cause instanceof NotFoundException
+                && before.filter(last -> last.found().isPresent() || last.isUnknown()).isPresent()
+            ? Failure.plain(
+                503,
+                "expected the backups that were here a while ago, found none",
+                "check that the store is there, and mounted")
+            : Failure.of(cause, voice.advice());
     return new Listing(
         id,
         name,
@@ -98,7 +108,12 @@ record Listing(
         voice,
         RepositoryFacts.nothing(name, shelf.repository().repository().store().location()),
         Optional.empty(),
-        Optional.of(Failure.of(cause, voice.advice())));
+        Optional.of(failure));
+  }
+
+  /// {@return whether the repository could not be read, as opposed to having no backups}
+  boolean isUnknown() {
+    return failure.filter(why -> why.status() != 404).isPresent();
   }
 
   private static Shelf.Voice voiceOf(String name, Shelf shelf, Optional<Listing> before) {
@@ -126,14 +141,15 @@ record Listing(
     return require().outline();
   }
 
-  /// {@return the history that a question names, unless that is meant anyway}
-  Optional<String> findNeeded(Query query) {
-    return Optional.of(require().outline().require(query.find("history")))
-        .filter(lane -> lane.state() != Lane.State.CURRENT)
-        .map(Lane::id);
+  /// {@return the id by which a lane must be named, unless it is meant anyway}
+  static Optional<String> findNeeded(Lane lane) {
+    return Optional.of(lane.id()).filter(_ -> lane.state() != Lane.State.CURRENT);
   }
 
-  Suggestions suggestions(Query query) {
-    return new Suggestions(findNeeded(query).map(voice.words()::inHistory).orElse(voice.words()));
+  Suggestions suggestions(Lane lane) {
+    return new Suggestions(
+        findNeeded(lane).map(voice.words()::inHistory).orElse(voice.words()),
+        lane.state(),
+        require().members());
   }
 }

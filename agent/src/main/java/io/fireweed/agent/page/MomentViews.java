@@ -1,5 +1,7 @@
 package io.fireweed.agent.page;
 
+import io.fireweed.archive.timeline.Lane;
+import io.fireweed.archive.timeline.Outline;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.text.Printable;
@@ -16,18 +18,19 @@ import io.fireweed.recovery.browse.Visits;
 import io.fireweed.recovery.changes.DeletionWords;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /// What there was at a moment. It belongs to the thread of its [Visits].
-record MomentViews(Visits visits, Values values) {
+record MomentViews(Visits visits, Values values, Discoveries discoveries) {
   record Roots(String keys, Optional<String> objects) {}
 
   record MomentView(
       long revision,
       Optional<Instant> time,
-      String history,
+      String at,
       Visit.Worth worth,
       List<String> remarks,
       long keys,
@@ -61,6 +64,8 @@ record MomentViews(Visits visits, Values values) {
   record DiffView(
       long from,
       long to,
+      String fromAt,
+      String toAt,
       long added,
       long removed,
       long changed,
@@ -69,33 +74,70 @@ record MomentViews(Visits visits, Values values) {
       List<String> remarks,
       List<Suggestions.Command> commands) {}
 
-  private Visit open(Listing listing, Query query, String parameter, Progress progress)
+  /// A moment, and the lane to which its commands and further questions must keep.
+  ///
+  /// @param at names it in those questions
+  private record Opened(Visit visit, Lane lane, String at, List<String> remarks) {}
+
+  /// @param history in which the moment is looked for
+  private Opened open(
+      Listing listing, Query query, String parameter, Optional<String> history, Progress progress)
       throws IOException {
-    return visits.open(
-        listing.requireReadable(), query.moment(parameter), listing.findNeeded(query), progress);
+    Outline outline = listing.requireReadable();
+    Lane asked = outline.require(history);
+    Visit visit =
+        visits.open(outline, query.moment(parameter), Listing.findNeeded(asked), progress);
+    if (visit.revision() < visit.listedRevision()) {
+      discoveries.note(listing, visit.revision() + 1);
+    }
+    Lane lane = outline.laneOf(asked, visit.line(), visit.revision());
+    List<String> remarks = new ArrayList<>(visit.remarks());
+    switch (lane.state()) {
+      case CURRENT -> {}
+      case REPLACED ->
+          remarks.addFirst(
+              "this moment is of history " + lane.id() + ", which a restore has replaced");
+      case CONFLICT ->
+          remarks.addFirst(
+              "histories contradict each other, and this moment is of "
+                  + lane.id()
+                  + "; the timeline shows the others");
+    }
+    boolean isUsual = lane.equals(outline.require(query.find("history")));
+    return new Opened(
+        visit,
+        lane,
+        isUsual ? "rev:" + visit.revision() : Query.spell(visit.revision(), lane.id()),
+        remarks);
+  }
+
+  private Opened open(Listing listing, Query query, Progress progress) throws IOException {
+    return open(listing, query, "at", query.findHistory("at"), progress);
   }
 
   MomentView moment(Listing listing, Query query, Progress progress) throws IOException {
-    Visit visit = open(listing, query, "at", progress);
+    Opened opened = open(listing, query, progress);
+    Visit visit = opened.visit();
     Size size = visit.tree().size(Place.keys());
     return new MomentView(
         visit.revision(),
         visit.time(),
-        listing.require().outline().require(query.find("history")).id(),
+        opened.at(),
         visit.worth(),
-        visit.remarks(),
+        opened.remarks(),
         size.keys(),
         size.bytes(),
         new Roots(
             Place.keys().id(),
             Optional.of(new Place.Objects().id()).filter(_ -> visit.tree().hasObjects())),
-        listing.suggestions(query).ofMoment(visit.revision()));
+        listing.suggestions(opened.lane()).ofMoment(visit.revision()));
   }
 
   FolderView keys(Listing listing, Query query, Progress progress) throws IOException {
     Place place = query.folder();
     Optional<Bytes> after = query.findBytes("after");
-    Visit visit = open(listing, query, "at", progress);
+    Opened opened = open(listing, query, progress);
+    Visit visit = opened.visit();
     MomentTree tree = visit.tree();
     MomentTree.Page page =
         query
@@ -114,12 +156,15 @@ record MomentViews(Visits visits, Values values) {
         size.bytes(),
         page.entries(),
         page.next().map(Printable::text),
-        size.keys() == 0 ? List.of() : listing.suggestions(query).ofPlace(place, visit.revision()));
+        size.keys() == 0
+            ? List.of()
+            : listing.suggestions(opened.lane()).ofPlace(place, visit.revision()));
   }
 
   ValueView value(Listing listing, Query query, Progress progress) throws IOException {
     Bytes key = query.key();
-    Visit visit = open(listing, query, "at", progress);
+    Opened opened = open(listing, query, progress);
+    Visit visit = opened.visit();
     KeyValue row =
         visit
             .tree()
@@ -141,26 +186,35 @@ record MomentViews(Visits visits, Values values) {
         Optional.of(row.lease()).filter(lease -> lease != 0).map(Long::toHexString),
         shown.forms(),
         shown.notes(),
-        listing.suggestions(query).ofKey(key, visit.revision()));
+        listing.suggestions(opened.lane()).ofKey(key, visit.revision()));
   }
 
   DiffView diff(Listing listing, Query query, Progress progress) throws IOException {
     Place place = query.folder();
-    Visit from = open(listing, query, "at", progress);
-    Visit to = open(listing, query, "to", progress);
+    Opened opened = open(listing, query, progress);
+    // The newest is what the cluster has now, not where a replaced history ended.
+    Optional<String> history = query.findHistory("to");
+    boolean isNow =
+        query.find("to").orElse("latest").equals("latest")
+            && listing.requireReadable().require(history).state() == Lane.State.REPLACED;
+    Opened other = open(listing, query, "to", isNow ? Optional.empty() : history, progress);
+    Visit from = opened.visit();
+    Visit to = other.visit();
     Comparison comparison =
         Comparison.of(from.tree(), to.tree(), place, query.findBytes("after"), values, progress);
     return new DiffView(
         from.revision(),
         to.revision(),
+        opened.at(),
+        other.at(),
         comparison.added(),
         comparison.removed(),
         comparison.changed(),
         comparison.entries(),
         comparison.next().map(Printable::text),
-        Stream.concat(from.remarks().stream(), to.remarks().stream()).distinct().toList(),
+        Stream.concat(opened.remarks().stream(), other.remarks().stream()).distinct().toList(),
         from.tree().size(place).keys() == 0
             ? List.of()
-            : listing.suggestions(query).ofPlace(place, from.revision()));
+            : listing.suggestions(opened.lane()).ofPlace(place, from.revision()));
   }
 }

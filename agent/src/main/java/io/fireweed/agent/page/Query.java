@@ -13,6 +13,7 @@ import java.util.Optional;
 
 /// The parameters of one question, checked as they are taken. An empty one is absent.
 record Query(Map<String, List<String>> parameters) {
+  private static final String IN = " in ";
   private static final int MAX_BUCKETS = 4000;
   private static final int USUAL_BUCKETS = 240;
 
@@ -42,12 +43,28 @@ record Query(Map<String, List<String>> parameters) {
                         "choose one in the overview")));
   }
 
+  /// {@return the history of a moment: the one that it names itself, else that of the question}
+  Optional<String> findHistory(String name) {
+    return find(name)
+        .filter(text -> text.contains(IN))
+        .map(text -> text.substring(text.indexOf(IN) + IN.length()))
+        .or(() -> find("history"));
+  }
+
+  /// {@return what names a revision of one history for good, whatever history a question has}
+  static String spell(long revision, String history) {
+    return "rev:" + revision + IN + history;
+  }
+
   Moment moment(String name) {
-    return Moment.parse(find(name).orElse("latest"))
+    return Moment.parse(find(name).orElse("latest").split(IN, 2)[0])
         .orElseThrow(
             () ->
-                mistake(
-                    name, "latest, proven, rev:N, pin:NAME, or a time such as 2026-12-24 03:00"));
+                new Failure.Told(
+                    Failure.plain(
+                        400,
+                        "expected a moment, found " + shown(name),
+                        "type a time such as 2026-12-24 03:00, or latest, proven, rev:N, pin:NAME")));
   }
 
   Place folder() {

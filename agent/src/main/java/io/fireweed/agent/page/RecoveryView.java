@@ -18,6 +18,8 @@ import java.util.Optional;
 /// The recovery plans of one cluster, as the store has them now.
 record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
   private static final int MAX_PLANS = 10;
+  private static final String OWN_FILES =
+      "Each machine needs its configuration, and for encrypted backups --identity with the recovery kit.";
 
   record PlanView(
       String id,
@@ -38,6 +40,9 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
       String disk) {}
 
   static RecoveryView of(Listing listing, Instant now) throws IOException {
+    if (listing.isUnknown()) {
+      throw new Failure.Told(listing.failure().orElseThrow());
+    }
     List<PlanView> plans = new ArrayList<>();
     List<Plan> all = new Plans(listing.shelf().repository().repository(), listing.name()).all();
     for (Plan plan :
@@ -50,11 +55,12 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
     return new RecoveryView(
         plans,
         List.of(
-            new Suggestions.Command(
+            command(
+                listing,
                 "If the quorum is lost, on each machine",
                 "fireweed node recover",
-                List.of(
-                    "It refuses while the cluster lives. For encrypted backups add --identity and the recovery kit.")),
+                "It refuses while the cluster lives.",
+                OWN_FILES),
             command(listing, "See what a recovery would do", "fireweed recover REPO --plan")));
   }
 
@@ -91,15 +97,17 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
           case EXPIRED -> "It was not finished within a day, and no machine acts on it.";
           case CANCELLED -> "It was cancelled.";
         },
-        verdict.map(fixed -> fixed.offer().revision()),
+        verdict.map(fixed -> fixed.offer().revision()).or(plan.opening()::at),
         verdict.map(fixed -> fixed.offer().losses()).orElse(List.of()),
         machines,
         state == Plan.State.OPEN
             ? List.of(
-                new Suggestions.Command(
+                command(
+                    listing,
                     "On each machine that is awaited",
                     "fireweed node recover",
-                    List.of("If one will not come, add --without and its name on the others.")),
+                    OWN_FILES,
+                    "If one will not come, add --without and its name on the others."),
                 command(
                     listing,
                     "End this plan",
@@ -107,10 +115,11 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
             : List.of());
   }
 
-  private static Suggestions.Command command(Listing listing, String title, String line) {
+  private static Suggestions.Command command(
+      Listing listing, String title, String line, String... notes) {
     return new Suggestions.Command(
         title,
         Failure.Advice.of("run: " + line, listing.voice().advice()).command().orElse(line),
-        List.of());
+        List.of(notes));
   }
 }

@@ -135,6 +135,22 @@ public final class Outline {
     return legs;
   }
 
+  /// {@return whether the names show a revision on the way to a lane as missing or expired}
+  public boolean lacks(Lane lane, long revision) {
+    return legs(lane).stream()
+        .anyMatch(leg -> revision <= leg.upTo() && leg.lane().lacks(revision));
+  }
+
+  /// {@return the lane if a revision of a line is on the way to it, else the lane of that line}
+  ///
+  /// A restore leaves revisions behind, and without a bump the new cluster has their numbers too.
+  public Lane laneOf(Lane lane, Line line, long revision) {
+    Lane holder = find(line.id()).orElse(lane);
+    return legs(lane).stream().anyMatch(leg -> leg.lane().equals(holder) && revision <= leg.upTo())
+        ? lane
+        : holder;
+  }
+
   /// {@return how many revisions led to a lane in each part of a period}
   public List<Long> revisions(Lane lane, Buckets buckets) {
     double[] sums = new double[buckets.count()];

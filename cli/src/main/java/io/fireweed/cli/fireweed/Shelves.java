@@ -13,22 +13,28 @@ import io.fireweed.recovery.repository.OpenRepository;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /// The repositories that `fireweed ui` shows: that of the call, or all of the configuration.
 final class Shelves implements Closeable {
   private static final Set<String> FILE_FLAGS =
-      Set.of("-c", "--identity", "--cacert", "--cert", "--" + ClusterFlags.BESIDE_KEYS.keyFlag());
+      Set.of(
+          Configuration.FLAG,
+          "cacert",
+          "cert",
+          ClusterFlags.BESIDE_KEYS.keyFlag(),
+          ClusterFlags.USUAL.keyFlag());
 
   private final List<Shelf> all = new ArrayList<>();
 
-  Shelves(Invocation call) throws IOException {
+  Shelves(Invocation typed) throws IOException {
+    Invocation call = anywhere(typed);
     // Flags that cannot be handed on are refused now.
     CommandWords _ = UndoCommand.of(call);
     try {
@@ -83,31 +89,33 @@ final class Shelves implements Closeable {
     }
   }
 
-  /// Commands are pasted into any directory.
   private static Shelf.Voice voice(Invocation call, Shelf.Informant agent) {
     CommandWords words = UndoCommand.of(call);
-    String place = words.repository();
-    String path = place.replaceFirst("^file:(?!/)", "");
-    boolean isRelative =
-        !path.isEmpty() && !place.equals(NextCommand.REPO) && !Stores.isLocation(path);
+    // The configuration names its repository, which makes for short commands.
     return new Shelf.Voice(
-        // The configuration names its repository, which makes for short commands.
-        new CommandWords(
-            call.arguments().isEmpty() ? "" : isRelative ? absolute(path) : place,
-            absolute(words.repositoryFlags()),
-            absolute(words.clusterFlags())),
+        call.arguments().isEmpty()
+            ? new CommandWords("", words.repositoryFlags(), words.clusterFlags())
+            : words,
         hint -> Hints.filled(call, hint),
         agent);
   }
 
-  private static List<String> absolute(List<String> flags) {
-    return IntStream.range(0, flags.size())
-        .mapToObj(
-            i ->
-                i > 0 && FILE_FLAGS.contains(flags.get(i - 1))
-                    ? absolute(flags.get(i))
-                    : flags.get(i))
-        .toList();
+  /// {@return the call with absolute paths, since its commands are pasted into any directory}
+  private static Invocation anywhere(Invocation call) {
+    Map<String, String> files = new HashMap<>();
+    new CallFacts(call)
+        .findIdentity()
+        .ifPresent(kit -> files.put(RepositoryFlags.IDENTITY, absolute(kit)));
+    FILE_FLAGS.stream()
+        .filter(call::isGiven)
+        .forEach(flag -> files.put(flag, absolute(call.text(flag))));
+    List<String> places =
+        call.arguments().stream()
+            .map(place -> place.replaceFirst("^file:(?!/)", ""))
+            .map(place -> place.isEmpty() || Stores.isLocation(place) ? place : absolute(place))
+            .toList();
+    return new Invocation(
+        call.path(), places, call.afterDash(), Hints.with(files, call).flags(), call.terminal());
   }
 
   private static String absolute(String path) {

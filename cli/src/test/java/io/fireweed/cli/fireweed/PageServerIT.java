@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -206,7 +207,7 @@ class PageServerIT extends BackupScene {
       assertThat(activity.each("deletions", "before")).contains("4");
       assertThat(activity.all("warnings")).isEmpty();
       assertThat(visitor.ask("activity", "history", old).at("warnings").toString())
-          .contains("missing");
+          .contains("not shown are");
       assertThat(visitor.ask("moment", "at", "rev:5").each("commands", "line"))
           .noneMatch(line -> line.contains("--history"));
       assertThat(visitor.ask("moment", "at", "latest", "history", old).each("commands", "line"))
@@ -221,6 +222,58 @@ class PageServerIT extends BackupScene {
           .contains("contradiction");
       assertThat(visitor.ask("moment").each("commands", "line"))
           .allMatch(line -> line.contains("--history "));
+    }
+  }
+
+  @Test
+  void aTimeThatARestoreLeftBehindKeepsToItsHistory() throws IOException {
+    RecordedCluster first = only("first").write(1);
+    String old = repo.save(first, "a");
+    repo.save(first.write(2), "a");
+    String time = repo.time();
+    repo.save(first.write(1), "a");
+    repo.save(restored("rev:2", "next", "--bump=none").write(2), "a");
+    try (Visitor visitor = new Visitor(repo)) {
+      Told moment = visitor.ask("moment", "at", time);
+      String at = moment.text("at");
+      assertThat(moment.number("revision")).isEqualTo(4);
+      assertThat(moment.at("remarks").toString()).contains("a restore has replaced");
+      assertThat(moment.each("commands", "line"))
+          .allMatch(line -> line.contains("--history " + old));
+      assertThat(visitor.ask("value", "at", at, "key", "k4").each("forms", "text"))
+          .contains("first-4");
+      assertThat(visitor.ask("value", "at", "rev:4", "key", "k4").each("forms", "text"))
+          .contains("next-4");
+      assertThat(visitor.ask("versions", "at", at, "key", "k4").each("versions", "change"))
+          .containsExactly("deleted", "created");
+      assertThat(visitor.ask("diff", "at", at, "to", "latest").number("changed")).isEqualTo(2);
+      Told ofOld = visitor.ask("diff", "history", old, "at", "rev:4", "to", "latest");
+      assertThat(ofOld.number("changed")).isEqualTo(2);
+      assertThat(
+              visitor
+                  .ask("value", "history", old, "at", ofOld.text("toAt"), "key", "k4")
+                  .each("forms", "text"))
+          .contains("next-4");
+    }
+  }
+
+  @Test
+  void damageThatThePageMeetsEndsItsGoodVerdict() throws IOException {
+    repo.now = Instant.now().minusSeconds(30);
+    RecordedCluster etcd = only("etcd").write(1);
+    repo.save(etcd, "a");
+    repo.save(etcd.write(2), "a");
+    Path segment = repo.files("segment").getFirst();
+    byte[] bytes = Files.readAllBytes(segment);
+    bytes[bytes.length - 9] ^= 1;
+    Files.write(segment, bytes);
+    for (String question : List.of("moment", "activity")) {
+      try (Visitor visitor = new Visitor(repo)) {
+        assertThat(visitor.ask("overview").toString()).doesNotContain("fireweed verify");
+        visitor.ask(question);
+        assertThat(visitor.ask("overview").toString())
+            .contains("\"verdict\":\"alarm\"", "fireweed verify");
+      }
     }
   }
 
@@ -252,8 +305,8 @@ class PageServerIT extends BackupScene {
           Duration.ofMinutes(2),
           () -> visitor.ask("overview").toString(),
           () -> visitor.ask("overview").toString().contains("\"newest\":null"));
-      assertThat(visitor.ask("overview").each("clusters", "verdict"))
-          .doesNotContain("covered", "starting");
+      assertThat(visitor.ask("overview").each("clusters", "verdict")).containsExactly("unknown");
+      visitor.ask(503, "recovery");
     }
   }
 

@@ -76,6 +76,14 @@ class UiPageIT {
         operator.addresses().keep(operator.addresses().here("http://10.0.0.1:2379"));
         operator.type("cd tmp && " + undo + " && rm ./*");
         assertThat(operator.type("etcdctl get greeting")).contains("hello");
+        String plan =
+            Pattern.compile("fireweed recover [^\"]+")
+                .matcher(ask(ui, "recovery", ""))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
+        assertThat(operator.type("cd tmp && " + plan)).contains("not written");
         assertThat(ask(ui, "keys", "")).contains("\"entries\"");
         assertThat(openDbs(ui)).isNotEmpty().allMatch(mode -> mode.equals("rw-------"));
       }

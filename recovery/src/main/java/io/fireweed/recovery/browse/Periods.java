@@ -73,6 +73,7 @@ public record Periods(
                 changes.activity(),
                 List.copyOf(largest),
                 droppedCount.get(),
+                changes.gaps(),
                 warnings(open.timeline(), changes.gaps()));
           }
         });
@@ -110,8 +111,8 @@ public record Periods(
 
   static List<String> warnings(Timeline timeline, List<Gap> gaps) {
     List<String> warnings = new ArrayList<>();
-    gaps.forEach(gap -> warnings.add((gap.isLoss() ? "missing: " : "not shown are ") + gap.told()));
-    timeline.losses().forEach(text -> warnings.add("missing: " + text));
+    gaps.forEach(gap -> warnings.add("not shown are " + gap.told()));
+    warnings.addAll(timeline.losses());
     warnings.addAll(timeline.warnings());
     return warnings;
   }

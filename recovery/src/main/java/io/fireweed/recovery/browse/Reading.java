@@ -1,5 +1,6 @@
 package io.fireweed.recovery.browse;
 
+import io.fireweed.archive.timeline.Gap;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.recovery.changes.Activity;
 import io.fireweed.recovery.changes.Deletion;
@@ -21,6 +22,7 @@ public record Reading(
     Activity activity,
     List<Deletion> deletions,
     long droppedCount,
+    List<Gap> gaps,
     List<String> warnings) {
   /// From so many keys on, a deletion stands out.
   private static final int BURST_KEYS = 20;
@@ -33,6 +35,7 @@ public record Reading(
 
   public Reading {
     deletions = List.copyOf(deletions);
+    gaps = List.copyOf(gaps);
     warnings = List.copyOf(warnings);
   }
 

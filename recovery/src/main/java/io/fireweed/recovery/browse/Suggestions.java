@@ -1,19 +1,30 @@
 package io.fireweed.recovery.browse;
 
+import io.fireweed.archive.timeline.Lane;
+import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.recovery.changes.CommandWords;
 import io.fireweed.recovery.changes.Cover;
 import io.fireweed.recovery.changes.Deletion;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The commands that act on what is shown. Nothing here runs one.
-public record Suggestions(CommandWords words) {
+///
+/// @param state of the history that they are about
+/// @param members those of the cluster, if they are known
+public record Suggestions(CommandWords words, Lane.State state, List<MemberRow> members) {
   private static final String PREVIEW = "Without --confirm it only shows what it would do.";
   private static final String ONLY_MISSING =
       "It creates what is missing in the living cluster; add --overwrite to set back what has changed too.";
+
+  public Suggestions {
+    members = List.copyOf(members);
+  }
 
   /// @param line as a shell takes it
   public record Command(String title, String line, List<String> notes) {}
@@ -24,18 +35,31 @@ public record Suggestions(CommandWords words) {
 
   /// {@return those for the whole cluster at a revision}
   public List<Command> ofMoment(long revision) {
+    String pairs =
+        members.stream()
+            .filter(row -> row.role() == MemberRow.Role.VOTER && !row.name().isEmpty())
+            .flatMap(row -> row.peerUrls().stream().map(url -> row.name() + "=" + url))
+            .filter(pair -> CommandWords.isPlain(Bytes.ofUtf8(pair)))
+            .sorted()
+            .collect(Collectors.joining(","));
     return List.of(
         command(
             "Restore the whole cluster to this moment",
             words.about(
                 "restore",
                 revision,
-                List.of("--members", "members.yaml", "--output-dir", "restored", "--bump", "auto")),
-            "It writes new data directories, and touches no running member. members.yaml names the members."),
+                List.of(
+                    "--members",
+                    pairs.isEmpty() ? "m1=http://127.0.0.1:2380" : pairs,
+                    "--output-dir",
+                    "restored",
+                    "--bump",
+                    "auto")),
+            "It writes new data directories, and touches no running member. Check the names and peer URLs after --members first."),
         command(
             "Write this moment as a snapshot file",
             words.about("extract", revision, List.of("--output", "snapshot.db")),
-            "For etcdutl, k3s, RKE2, Talos or OpenShift. Add --bump auto if it is to replace a cluster."));
+            "For etcdutl, k3s, RKE2, Talos or OpenShift. If it is to replace a cluster, bump it as in the restore."));
   }
 
   public List<Command> ofPlace(Place place, long revision) {
@@ -96,7 +120,12 @@ public record Suggestions(CommandWords words) {
     return CommandWords.selecting(new Cover(List.of(new Cover.Part(bytes, extent))));
   }
 
-  private static Command command(String title, List<String> words, String... notes) {
-    return new Command(title, CommandWords.line(words), List.of(notes));
+  private Command command(String title, List<String> call, String... notes) {
+    List<String> all = new ArrayList<>(List.of(notes));
+    if (call.getFirst().equals("put-back") && state != Lane.State.CURRENT) {
+      all.add(
+          "If the living cluster has not gone on from this moment, it refuses without --other-cluster.");
+    }
+    return new Command(title, CommandWords.line(call), all);
   }
 }

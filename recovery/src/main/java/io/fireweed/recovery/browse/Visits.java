@@ -23,6 +23,7 @@ import io.fireweed.recovery.point.ScratchFolders;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -85,6 +86,11 @@ public final class Visits implements Closeable {
     this.folders = folders;
   }
 
+  /// Removes what a killed process has left in the middle of a build.
+  public void sweep() throws IOException {
+    folders.newScratch().close();
+  }
+
   /// @param history the id of a folder, where histories contradict each other
   /// @throws io.fireweed.format.fault.Fault as a restore of that moment would
   public Visit open(Outline outline, Moment moment, Optional<String> history, Progress progress)
@@ -106,8 +112,8 @@ public final class Visits implements Closeable {
             progress);
     BuiltPoint point = db.point();
     long revision = Math.min(way.revision(), point.revision());
-    SequencedSet<String> losses = new LinkedHashSet<>(bearing.losses());
-    losses.addAll(point.losses());
+    SequencedSet<String> losses =
+        new LinkedHashSet<>(point.isComplete() ? bearing.losses() : point.losses());
     if (revision < bearing.revision() && point.isComplete()) {
       losses.add(
           "the cluster reached revision "
@@ -122,8 +128,13 @@ public final class Visits implements Closeable {
                 && point.warnings().isEmpty()
                 && way.route().provenByNames() == revision;
     return new Visit(
+        bearing.line(),
         revision,
-        outline.findTime(bearing.line(), revision),
+        way.revision(),
+        // Rounded up, so that it can be typed as a moment.
+        outline
+            .findTime(bearing.line(), revision)
+            .map(time -> time.plusMillis(999).truncatedTo(ChronoUnit.SECONDS)),
         !losses.isEmpty()
             ? Visit.Worth.INCOMPLETE
             : isProven ? Visit.Worth.PROVEN : Visit.Worth.COMPLETE,

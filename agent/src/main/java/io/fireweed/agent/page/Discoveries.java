@@ -1,0 +1,40 @@
+package io.fireweed.agent.page;
+
+import io.fireweed.agent.status.Trouble;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/// Damage that the page has met while it read objects, and that no list of names shows.
+final class Discoveries {
+  /// As long as a hole is an alarm.
+  private static final Duration LIFE = Duration.ofHours(1);
+
+  private final Map<String, Found> byCluster = new ConcurrentHashMap<>();
+
+  private record Found(String text, long nanos) {}
+
+  void note(Listing listing, long revision) {
+    byCluster.put(
+        listing.id(),
+        new Found(
+            "expected revision "
+                + revision
+                + " as the names promise it, found an object that cannot be read or believed",
+            System.nanoTime()));
+  }
+
+  List<Trouble> of(Listing listing) {
+    return Stream.ofNullable(byCluster.get(listing.id()))
+        .filter(found -> System.nanoTime() - found.nanos() < LIFE.toNanos())
+        .map(
+            found ->
+                new Trouble(
+                    Trouble.Kind.REPOSITORY,
+                    found.text(),
+                    "take a new base with fireweed save, and see all damage with: fireweed verify REPO"))
+        .toList();
+  }
+}
