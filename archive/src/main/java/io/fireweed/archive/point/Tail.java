@@ -118,6 +118,24 @@ public final class Tail implements AutoCloseable {
     return unsaved.isEmpty() ? relation : Relation.CONTRADICTS;
   }
 
+  /// {@return whether a db has every row of the point that is as old as it is}
+  ///
+  /// The db of a member that was only behind has them all, since they lived then too.
+  public static boolean leadsTo(ReadTx db, ReadTx point) {
+    try (RowLedger earlier = new RowLedger();
+        RowLedger later = new RowLedger()) {
+      earlier.addAll(db);
+      later.addAll(point);
+      return earlier.hasSurvivorsOf(
+          later, Math.min(HashKv.currentRevision(db), HashKv.currentRevision(point)));
+    }
+  }
+
+  /// {@return the same for a snapshot that is [Relation#BEHIND]}
+  public boolean leadsToPoint() {
+    return leadsTo(tx, pointTx);
+  }
+
   public List<MemberRow> members() {
     return Surroundings.of(tx).members();
   }

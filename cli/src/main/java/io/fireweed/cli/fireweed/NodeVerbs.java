@@ -24,6 +24,7 @@ import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.node.MemberWait;
 import io.fireweed.recovery.node.NodeRecovery;
 import io.fireweed.recovery.node.Orders;
+import io.fireweed.recovery.node.OtherRepository;
 import io.fireweed.recovery.node.Outcome;
 import io.fireweed.recovery.node.Patience;
 import io.fireweed.recovery.plan.Plans;
@@ -213,9 +214,10 @@ final class NodeVerbs {
     Optional<String> copy = RecoverVerb.given(call, "from");
     Furnishing.ifNeeded(call, copy);
     Machine machine = controlledMachine(call);
-    if (role != Orders.Role.JOIN) {
-      PlanReading.requireNoneInOther(call, Configuration.read(call), machine.cluster().name());
-    }
+    OtherRepository other =
+        role == Orders.Role.JOIN
+            ? OtherRepository.NONE
+            : PlanReading.readOther(call, Configuration.read(call), machine.cluster().name());
     Orders orders =
         new Orders(
             role,
@@ -240,7 +242,7 @@ final class NodeVerbs {
                   new LocalDisk(),
                   machine,
                   orders,
-                  new Backups(access.catalog(), machine.cluster().name(), scratch, progress),
+                  new Backups(access.catalog(), machine.cluster().name(), scratch, progress, other),
                   patience,
                   InstantSource.system())
               .carryOut();

@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
@@ -8,10 +9,12 @@ import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.node.Guard;
+import io.fireweed.recovery.node.OtherRepository;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,6 +27,8 @@ import java.util.function.Consumer;
 /// The plans of one repository, read beside whatever else is waited for.
 final class PlanReading {
   private static final Duration STORE_LIMIT = Duration.ofSeconds(5);
+
+  private static final Duration LIST_LIMIT = Duration.ofMinutes(1);
 
   private final FutureTask<List<Plan>> reading;
   private final long deadline = System.nanoTime() + STORE_LIMIT.toNanos();
@@ -81,35 +86,61 @@ final class PlanReading {
     return List.of();
   }
 
-  /// Refuses to begin where the other repository has a plan under way: two would make two clusters.
-  static void requireNoneInOther(Invocation call, Settings settings, String cluster) {
+  /// Reads the other repository, and refuses to begin where that has a plan under way: two would
+  /// make two clusters.
+  static OtherRepository readOther(Invocation call, Settings settings, String cluster) {
     if (settings.second().isEmpty()) {
-      return;
+      return OtherRepository.NONE;
+    }
+    boolean isSwapped = call.isOn(Configuration.SECOND);
+    String switching = (isSwapped ? "without" : "with") + " --" + Configuration.SECOND;
+    List<String> silences = new ArrayList<>();
+    List<Plan> plans =
+        new PlanReading(settings, settings.second().get(), cluster).await(silences::add);
+    if (!silences.isEmpty()) {
+      call.terminal()
+          .err()
+          .println(
+              "warning: make sure that no machine recovers by the other repository, whose plans cannot be read: "
+                  + silences.getFirst());
+      return OtherRepository.NONE;
     }
     Optional<Plan> open =
-        new PlanReading(settings, settings.second().get(), cluster)
-                .await(
-                    why ->
-                        call.terminal()
-                            .err()
-                            .println(
-                                "warning: make sure that no machine recovers by the other repository, whose plans cannot be read: "
-                                    + why))
-                .stream()
-                .filter(plan -> plan.state(Instant.now()) == Plan.State.OPEN)
-                .findFirst();
+        plans.stream().filter(plan -> plan.state(Instant.now()) == Plan.State.OPEN).findFirst();
     if (open.isPresent()) {
-      boolean isSwapped = call.isOn(Configuration.SECOND);
       throw new RefusedException(
           "expected no open plan in the "
               + (isSwapped ? "first" : "second")
               + " repository, found "
               + open.get().id(),
           "all machines must use the same: run this command "
-              + (isSwapped ? "without" : "with")
-              + " --"
-              + Configuration.SECOND
+              + switching
               + ", or cancel that plan");
     }
+    return new OtherRepository(
+        plans, lastRevision(call, settings, settings.second().get(), cluster), switching);
+  }
+
+  private static long lastRevision(
+      Invocation call, Settings settings, String location, String cluster) {
+    FutureTask<Long> listing =
+        new FutureTask<>(
+            () -> {
+              try (ObjectStore store = Stores.open(location, settings.environment())) {
+                return OtherRepository.revisionOf(
+                    Catalog.read(new Repository(store, settings.keys()), cluster + "/"));
+              }
+            });
+    Thread.ofPlatform().daemon().start(listing);
+    try {
+      return listing.get(LIST_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException | ExecutionException silent) {
+      call.terminal()
+          .err()
+          .println("warning: the other repository cannot be listed, and may have later writes");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return 0;
   }
 }

@@ -50,6 +50,10 @@ public interface BackupView {
   /// {@return the objects of an offer, from its base on}
   List<ObjectName> objects(Offer offer);
 
+  default OtherRepository other() {
+    return OtherRepository.NONE;
+  }
+
   default Repository repository() {
     return catalog().repository();
   }

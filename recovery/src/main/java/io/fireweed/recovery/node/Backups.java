@@ -36,11 +36,18 @@ public final class Backups implements BackupView {
   private final String cluster;
   private final Scratch scratch;
   private final Progress progress;
+  private final OtherRepository other;
   private Catalog catalog;
   private Optional<BuiltPoint> built = Optional.empty();
 
   /// @param catalog of one cluster, listed from the top of the repository
   public Backups(Catalog catalog, String cluster, Scratch scratch, Progress progress) {
+    this(catalog, cluster, scratch, progress, OtherRepository.NONE);
+  }
+
+  public Backups(
+      Catalog catalog, String cluster, Scratch scratch, Progress progress, OtherRepository other) {
+    this.other = other;
     this.catalog = catalog;
     this.cluster = cluster;
     this.scratch = scratch;
@@ -50,6 +57,11 @@ public final class Backups implements BackupView {
   @Override
   public Catalog catalog() {
     return catalog;
+  }
+
+  @Override
+  public OtherRepository other() {
+    return other;
   }
 
   Scratch scratch() {

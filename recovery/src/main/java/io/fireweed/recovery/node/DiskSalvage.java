@@ -17,6 +17,7 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.directory.RevisionCeiling;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
@@ -161,7 +162,7 @@ final class DiskSalvage {
     SalvagePlan certain = SalvagePlan.decide(evidence, UncommittedTail.DROP);
     Found sure = salvaged(inquest, certain, member, Long.MAX_VALUE, now);
     if (sure.relation() == Tail.Relation.CONTRADICTS) {
-      unused("its directory, at revision " + sure.revision() + ", contradicts the backups");
+      unused("its directory, at revision " + sure.revision() + ", " + Report.CONTRADICTION);
       return;
     }
     committed = sure.offer();
@@ -279,6 +280,11 @@ final class DiskSalvage {
       return Tail.Relation.CONTINUES;
     }
     Tail.Relation relation = tail.relation();
+    if (relation == Tail.Relation.BEHIND
+        && isOfOneLife(tail.revision(), point.revision())
+        && !tail.leadsToPoint()) {
+      return Tail.Relation.CONTRADICTS;
+    }
     if (relation == Tail.Relation.UNCOMPARED && trust != Orders.Directory.USE) {
       throw new RefusedException(
           "the data directory is at revision "
@@ -291,6 +297,11 @@ final class DiskSalvage {
               + ". If it is the cluster that you want, run the command again with --directory use; else with --directory ignore, which leaves its writes out");
     }
     return relation == Tail.Relation.UNCOMPARED ? Tail.Relation.CONTINUES : relation;
+  }
+
+  /// What lies before a bump was left behind by a restore, on purpose.
+  static boolean isOfOneLife(long revision, long later) {
+    return later - revision < RevisionCeiling.MARGIN / 2;
   }
 
   private static LogPosition end(Inquest inquest, SalvagePlan how) throws IOException {

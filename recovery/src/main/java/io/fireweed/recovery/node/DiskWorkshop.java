@@ -4,6 +4,7 @@ import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.capture.Spool;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.Tail;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
@@ -138,22 +139,48 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
 
   private static Ending ending(ReadTx tx) throws IOException {
     List<KeyValue> puts = new ArrayList<>();
+    List<KeyValue> deletes = new ArrayList<>();
     Optional<Cursor> rows = tx.findBucket(EtcdBucket.KEY.bytes()).map(Bucket::cursor);
     for (boolean found = rows.isPresent() && rows.get().last();
         found && puts.size() < LAST_PUTS;
         found = rows.get().previous()) {
+      // The row that a bump leaves has no key.
+      if (rows.get().value().byteSize() == 0) {
+        continue;
+      }
       if (rows.get().key().byteSize() == RevisionKey.PUT_LENGTH) {
         puts.add(KeyValue.parseFrom(Bytes.of(rows.get().value()).toArray()));
+      } else if (deletes.size() < LAST_PUTS) {
+        deletes.add(
+            KeyValue.parseFrom(Bytes.of(rows.get().value()).toArray()).toBuilder()
+                .setModRevision(RevisionKey.mainAt(rows.get().key(), 0))
+                .build());
       }
     }
     return new Ending(
         HashKv.currentRevision(tx),
         puts,
+        deletes,
         tx.findBucket(EtcdBucket.AUTH.bytes())
             .flatMap(auth -> auth.find(AuthKey.REVISION.bytes()))
             .filter(value -> value.byteSize() == Long.BYTES)
             .map(value -> Bytes.of(value).buffer().getLong())
             .orElse(0L));
+  }
+
+  @Override
+  public boolean hasOtherWrites(MemberDir place, Plan plan, Verdict verdict) throws IOException {
+    BuiltPoint point = backups.build(plan, verdict.offer());
+    try (SnapshotImage image = SnapshotImage.open(backups.scratch().disk(), point.file());
+        ReadTx fixed = image.db().read()) {
+      return findIn(
+              place,
+              UncommittedTail.DROP,
+              tx ->
+                  DiskSalvage.isOfOneLife(HashKv.currentRevision(tx), point.revision())
+                      && !Tail.leadsTo(tx, fixed))
+          .orElse(false);
+    }
   }
 
   @Override

@@ -227,7 +227,9 @@ final class Gathering {
     Report report =
         new OldDirectory(node, plan, seat.name())
             .report(seat.voter().map(Peer::name), saved.revision());
-    if (unsaved.isPresent() && report.witness().isEmpty()) {
+    long backedUp = node.files().findLastHead().map(Head::revision).orElse(0L);
+    if (unsaved.isPresent()
+        && (report.witness().isEmpty() || report.whole().revision() < backedUp)) {
       report = report.told(report.disk(), List.of(unsaved.get()));
     }
     node.patience()

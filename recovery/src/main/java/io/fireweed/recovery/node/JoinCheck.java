@@ -25,6 +25,12 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
   /// A member reads every key to find those of some revisions, which only a small db may cost it.
   private static final long MAX_SEARCHED_BYTES = 64L << 20;
 
+  /// Whether the cluster still has this member.
+  private enum Standing {
+    LISTED,
+    REMOVED
+  }
+
   void require() throws IOException {
     Optional<WalMetadata> own = node.directories().findWholeIdentity();
     if (own.isEmpty() || node.orders().directory() == Orders.Directory.IGNORE) {
@@ -34,10 +40,10 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
       requireNotBeyondRestore(own.get());
     } else if (serving.members().stream()
         .noneMatch(member -> member.getID() == own.get().nodeId())) {
-      requireContained();
+      requireContained(Standing.REMOVED);
     } else if (!node.directories().isInUse()) {
-      requireNotAhead();
       requireNotForced(own.get());
+      requireContained(Standing.LISTED);
     }
   }
 
@@ -49,13 +55,6 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
     return serving.findRevision().orElse(serving.status().getHeader().getRevision());
   }
 
-  /// Members that started empty have the old ids, and raft would take their log for this one's.
-  private void requireNotAhead() throws IOException {
-    if (node.directories().logEnd() > serving.status().getRaftIndex()) {
-      requireReached(findEnding().map(Workshop.Ending::revision).orElse(0L));
-    }
-  }
-
   private void requireReached(long here) {
     long there = revision();
     if (here > there) {
@@ -63,8 +62,10 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
     }
   }
 
-  /// A member that was forced has removed this one, and may have lacked its last writes.
-  private void requireContained() throws IOException {
+  /// A member that was forced has removed this one, and may have lacked its last writes. Members
+  /// that started empty or from old copies still list it, and raft would put their log over its
+  /// own.
+  private void requireContained(Standing standing) throws IOException {
     Optional<Workshop.Ending> ending = findEnding();
     if (ending.isEmpty()) {
       return;
@@ -75,13 +76,16 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
           ending.get().revision(),
           "that it lacks changes of users or roles: it was forced from a member that was behind");
     }
-    Optional<Long> differing = findDiffering(ending.get());
+    Optional<Long> differing = findDiffering(ending.get(), standing);
     if (differing.isPresent()) {
       throw lacking(
           ending.get().revision(),
           "that revision "
               + differing.get()
-              + " reads differently there: it was forced from a member that was behind");
+              + " reads differently there: it was forced from a member that was behind, or runs on old copies");
+    }
+    if (standing == Standing.LISTED) {
+      return;
     }
     // A member that dies may not yet have noted that its last entries are committed.
     Optional<Workshop.Ending> logged =
@@ -91,7 +95,7 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
     if (logged.isPresent()
         && (logged.get().revision() > revision()
             || lacksUsersOf(logged.get())
-            || findDiffering(logged.get()).isPresent())) {
+            || findDiffering(logged.get(), Standing.LISTED).isPresent())) {
       node.patience()
           .say(
               "warning: the log of this disk ends with writes that the cluster lacks. If the cluster was forced, they may have been acknowledged; fireweed salvage gets them from the old directory");
@@ -116,7 +120,12 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
   }
 
   /// {@return one of the disk's last revisions that the cluster has otherwise}
-  private Optional<Long> findDiffering(Workshop.Ending ending) {
+  private Optional<Long> findDiffering(Workshop.Ending ending, Standing standing) {
+    Optional<Long> undone =
+        ending.deletes().stream().filter(this::isUndone).map(KeyValue::getModRevision).findFirst();
+    if (undone.isPresent()) {
+      return undone;
+    }
     for (KeyValue put : ending.puts()) {
       RangeRequest request =
           RangeRequest.newBuilder().setKey(put.getKey()).setRevision(put.getModRevision()).build();
@@ -129,15 +138,34 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
         if (!CallWords.isAbout(failure, EtcdError.COMPACTED)) {
           throw failure;
         }
-        return findDifferingSurvivor(ending);
+        return findDifferingSurvivor(ending, standing);
       }
     }
     return Optional.empty();
   }
 
+  /// {@return whether the cluster had a key when the disk deleted it, or still has it from before}
+  private boolean isUndone(KeyValue deleted) {
+    RangeRequest.Builder request =
+        RangeRequest.newBuilder().setKey(deleted.getKey()).setKeysOnly(true);
+    List<KeyValue> rows;
+    try {
+      rows =
+          serving
+              .ask(Rpc.RANGE, request.setRevision(deleted.getModRevision()).build())
+              .getKvsList();
+    } catch (Fault failure) {
+      if (!CallWords.isAbout(failure, EtcdError.COMPACTED)) {
+        throw failure;
+      }
+      rows = serving.ask(Rpc.RANGE, request.setRevision(0).build()).getKvsList();
+    }
+    return rows.stream().anyMatch(row -> row.getCreateRevision() < deleted.getModRevision());
+  }
+
   /// A compaction leaves the keys that have not changed since. Those of the disk's last revisions
   /// must be the disk's.
-  private Optional<Long> findDifferingSurvivor(Workshop.Ending ending) {
+  private Optional<Long> findDifferingSurvivor(Workshop.Ending ending, Standing standing) {
     long from = ending.puts().stream().mapToLong(KeyValue::getModRevision).min().orElseThrow() + 1;
     ByteString lowest = ByteString.copyFrom(new byte[1]);
     List<KeyValue> survivors =
@@ -159,7 +187,10 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
             .filter(row -> !ending.puts().contains(row))
             .map(KeyValue::getModRevision)
             .findFirst();
-    if (differing.isEmpty() && !survivors.contains(ending.puts().getFirst())) {
+    // Every member that was down for long is in that state.
+    if (standing == Standing.REMOVED
+        && differing.isEmpty()
+        && !survivors.contains(ending.puts().getFirst())) {
       node.patience()
           .say(
               "warning: the cluster has compacted the last revisions of this disk, so nothing shows that it has their writes; if it was forced, keep the old directory");

@@ -13,6 +13,7 @@ import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Step;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,8 @@ import java.util.Optional;
 public final class NodeRecovery {
   /// Where the store has no lock, each machine gives those before it so long to open the plan.
   private static final Duration HEAD_START = Duration.ofSeconds(4);
+
+  private static final Duration FORGOTTEN = Duration.ofMinutes(30);
 
   private final Node node;
   private final Machine machine;
@@ -137,6 +140,7 @@ public final class NodeRecovery {
               .draft(new Moment.Latest(), orders.history(), Optional.empty(), founder, node.now())
               .opening();
       requireWorthOpening(opening);
+      new Successors(node).requireNone();
     } catch (RefusedException refusal) {
       // Faster machines may have begun meanwhile.
       plans.refresh();
@@ -208,6 +212,23 @@ public final class NodeRecovery {
     }
   }
 
+  /// A plan to go back is written while the cluster still runs, and may then be forgotten.
+  private void requireNotForgotten(Plan plan) {
+    Opening opening = plan.opening();
+    if (opening.at().isPresent()
+        && orders.plan().isEmpty()
+        && plan.having(Step.REPORT).isEmpty()
+        && node.backups().catalog().folders().stream()
+            .anyMatch(folder -> folder.reached().isAfter(opening.time().plus(FORGOTTEN)))) {
+      throw new RefusedException(
+          "plan %s goes back to revision %d; expected it to be recent, found that the cluster has been backed up for over %d minutes since"
+              .formatted(plan.id(), opening.at().get(), FORGOTTEN.toMinutes()),
+          "to go back all the same, add --plan "
+              + plan.id()
+              + ". For the newest point, first: fireweed recover cancel REPO");
+    }
+  }
+
   /// A member that moves to this machine needs certificates for its address.
   private void requireCertificates(Opening opening) throws IOException {
     Optional<String> old = opening.findVoter(machine.name()).flatMap(NodeRecovery::findHost);
@@ -232,6 +253,7 @@ public final class NodeRecovery {
     requireRole(plan.opening().founder());
 
     requireHistory(plan.opening());
+    requireNotForgotten(plan);
     requireCertificates(plan.opening());
     Keys keys = node.backups().repository().keys();
     if (keys.hasLinkKey() && !keys.hasRecipient()) {
@@ -246,6 +268,15 @@ public final class NodeRecovery {
                 + " for "
                 + Peer.names(plan.opening().members())
                 + plan.opening().founder().map(name -> ", founded by " + name).orElse(""));
+    plan.opening()
+        .at()
+        .ifPresent(
+            revision ->
+                node.patience()
+                    .say(
+                        "this plan goes back to revision "
+                            + revision
+                            + ", and leaves all later writes behind"));
     PlanRole seat = new Gathering(node, plan).carryOut();
     return new Rebuilding(
             node,

@@ -1,6 +1,8 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
@@ -212,7 +214,57 @@ record OldDirectory(Node node, Plan plan, String seat) {
         missing.addAll(beyond(Optional.of(other), isLate));
       }
     }
+    Optional<Verdict> verdict = plan.findVerdict();
+    if (verdict.isPresent()) {
+      if (missing.isEmpty()
+          && counts(place)
+          && isUncompared(verdict.get(), isLate)
+          && hasOtherWrites(place.orElseThrow(), verdict.get())) {
+        missing.add(
+            "the old directory has committed other writes than the point has, as after --force-new-cluster; "
+                + howToSalvage(place.orElseThrow()));
+      }
+      new Successors(node).findMissing(plan, verdict.get()).ifPresent(missing::add);
+    }
     return missing;
+  }
+
+  /// {@return whether the reports could not show that the point goes on from this machine's disk}
+  ///
+  /// They tell the changes of recent revisions only, and none that a compaction has taken.
+  private boolean isUncompared(Verdict verdict, boolean isLate) throws IOException {
+    Report own = plan.reports().get(seat);
+    Report source = plan.reports().get(verdict.source());
+    if (isLate || own == null || source == null) {
+      return true;
+    }
+    return !seat.equals(verdict.source())
+        && own.committed().revision() > own.committed().last().to()
+        && own.witness().isPresent()
+        && !own.trace().isComparable(source.trace(), own.committed().revision());
+  }
+
+  private boolean hasOtherWrites(MemberDir old, Verdict verdict) throws IOException {
+    try {
+      return node.workshop().hasOtherWrites(old, plan, verdict);
+    } catch (CorruptException | NotFoundException expired) {
+      node.patience()
+          .say(
+              "warning: "
+                  + old.dataDir()
+                  + " could not be compared with the point: "
+                  + expired.getMessage());
+      return false;
+    }
+  }
+
+  private static String howToSalvage(MemberDir old) {
+    return "get its writes with: fireweed salvage "
+        + ShellWord.of(old.dataDir())
+        + (old.equals(MemberDir.of(old.dataDir()))
+            ? ""
+            : " --wal-dir " + ShellWord.of(old.walDir()))
+        + " --uncommitted keep --output FILE";
   }
 
   private List<String> beyond(Optional<MemberDir> place, boolean isLate) throws IOException {
@@ -242,12 +294,8 @@ record OldDirectory(Node node, Plan plan, String seat) {
                     + revision
                     + ", and came too late for the point "
                     + reached
-                    + "; get its writes with: fireweed salvage "
-                    + ShellWord.of(old.dataDir())
-                    + (old.equals(MemberDir.of(old.dataDir()))
-                        ? ""
-                        : " --wal-dir " + ShellWord.of(old.walDir()))
-                    + " --uncommitted keep --output FILE")
+                    + "; "
+                    + howToSalvage(old))
         .stream()
         .toList();
   }

@@ -111,6 +111,11 @@ final class Rebuilding {
     directories.keep(new Directories.Note(plan.id(), "", urls));
     awaitBuilt(plan, verdict);
     Agreement agreement = startAndAwait(cluster.id().value(), id);
+    if (verdict.voters().size() > 1
+        && plan.expected().size() > 1
+        && agreement.names().size() == 1) {
+      requireNotAlone(cluster.id().value());
+    }
     requireAsBuilt(plan, verdict, agreement);
     Label _ =
         plan.write(
@@ -424,6 +429,19 @@ final class Rebuilding {
         }
       }
       node.process().requireAlive();
+    }
+  }
+
+  /// A start command may still have the flag of an earlier attempt.
+  private void requireNotAlone(long cluster) throws IOException {
+    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
+      if (call.findServing(one -> one == cluster)
+          .filter(voice -> voice.members().size() == 1)
+          .isPresent()) {
+        throw new RefusedException(
+            "expected the members of the plan, found a cluster of one, as after --force-new-cluster",
+            "take that flag out of member.start, and restart etcd. Then end the plan: fireweed recover cancel REPO; and on the other machines: fireweed node join");
+      }
     }
   }
 

@@ -25,8 +25,9 @@ interface Workshop {
   /// How a directory ends.
   ///
   /// @param puts its last ones, as clients read them
+  /// @param deletes its last ones, each with its key and revision
   /// @param authRevision counts the changes of users and roles
-  record Ending(long revision, List<KeyValue> puts, long authRevision) {}
+  record Ending(long revision, List<KeyValue> puts, List<KeyValue> deletes, long authRevision) {}
 
   /// Refuses disks on which a new member does not fit beside the old one.
   void requireRoom(long dbBytes) throws IOException;
@@ -44,6 +45,12 @@ interface Workshop {
 
   default Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException {
     return findEnding(place, tail).map(Ending::revision);
+  }
+
+  /// {@return whether a directory has committed writes in place of which the fixed point has
+  /// others}
+  default boolean hasOtherWrites(MemberDir place, Plan plan, Verdict verdict) throws IOException {
+    return false;
   }
 
   /// Builds the fixed point. {@return the size of its db}

@@ -30,6 +30,10 @@ public record Report(
     EtcdRelease release,
     long startRevision,
     Trace trace) {
+  /// How a doubt says that a disk has committed other writes. No quorum of others makes up for
+  /// them.
+  public static final String CONTRADICTION = "contradicts the backups";
+
   public Report {
     doubts = List.copyOf(doubts);
   }

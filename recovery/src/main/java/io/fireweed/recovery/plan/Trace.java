@@ -52,6 +52,11 @@ public record Trace(long cluster, List<Peer> voters, Map<Long, String> digests) 
         .min(Comparator.naturalOrder());
   }
 
+  /// {@return whether both tell what a revision changed}
+  public boolean isComparable(Trace other, long revision) {
+    return digests.containsKey(revision) && other.digests.containsKey(revision);
+  }
+
   /// {@return whether the two are known to have different changes at a revision}
   boolean contradicts(Trace other, long revision) {
     String own = digests.get(revision);

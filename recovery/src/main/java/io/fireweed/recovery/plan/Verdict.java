@@ -53,10 +53,11 @@ public record Verdict(
     Map.Entry<String, Offer> taken = drops ? best(reports, Report::committed, committed) : whole;
     Offer offer = taken.getValue();
     List<String> losses = new ArrayList<>(offer.losses());
-    if (!hasQuorum) {
-      reports.forEach(
-          (name, report) -> report.doubts().forEach(doubt -> losses.add(name + ": " + doubt)));
-    }
+    reports.forEach(
+        (name, report) ->
+            report.doubts().stream()
+                .filter(doubt -> !hasQuorum || doubt.contains(Report.CONTRADICTION))
+                .forEach(doubt -> losses.add(name + ": " + doubt)));
     Report source = Objects.requireNonNull(reports.get(taken.getKey()));
     long cluster = source.trace().cluster();
     reports.forEach(

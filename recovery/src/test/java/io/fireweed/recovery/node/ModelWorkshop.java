@@ -15,6 +15,7 @@ import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Trace;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
+import io.fireweed.server.rpc.Ending;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,7 +66,7 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
   @Override
   public Optional<Ending> findEnding(MemberDir place, UncommittedTail tail) {
     return Optional.ofNullable(machine.folders.get(place.dataDir()))
-        .map(folder -> new Ending(folder.holding.revision(), List.of(), 0));
+        .map(folder -> new Ending(folder.holding.revision(), List.of(), List.of(), 0));
   }
 
   @Override

@@ -1,0 +1,260 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.api.rpc.CompactionRequest;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.recovery.node.Backups;
+import io.fireweed.recovery.node.Drafting;
+import io.fireweed.recovery.plan.ConditionalWrite;
+import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Plans;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// A disk, a repository or a cluster has writes that the state which goes on lacks. That is never
+/// passed over with exit code 0.
+@Slow
+class OtherWritesIT extends Scenarios {
+  /// `m2` and `m3` acknowledge what `m1` misses; then `m1` is forced, and writes more than they
+  /// did.
+  private void forceALaggingMember(Consumer<Box> missed) {
+    site.begin();
+    m1.kill();
+    missed.accept(m2);
+    // With another entry, the logs note that all before it are committed.
+    m2.ask(client -> client.grantLease(0, Duration.ofHours(1)));
+    List.of(m2, m3).forEach(Box::header);
+    site.all().forEach(Box::kill);
+    force(m1);
+    for (int i = 0; i < 8; i++) {
+      put(m1, "forced-" + i);
+    }
+  }
+
+  private void force(Box box) {
+    site.etcdFlags = "--force-new-cluster";
+    box.start();
+    box.header();
+    site.etcdFlags = "";
+  }
+
+  private static void put(Box box, String key) {
+    box.ask(client -> client.put(Bytes.ofUtf8(key), Bytes.ofUtf8("v")));
+  }
+
+  private void planForAll() throws IOException {
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --members " + site.initialCluster(m1)).ends(0);
+  }
+
+  @Test
+  void aForcedMemberThatHasCompactedIsStillCompared() throws IOException {
+    forceALaggingMember(box -> put(box, "paid"));
+    m1.ask(
+        client ->
+            client.ask(
+                Rpc.COMPACT,
+                CompactionRequest.newBuilder()
+                    .setRevision(m1.header().getRevision())
+                    .setPhysical(true)
+                    .build()));
+    put(m1, "last");
+    planForAll();
+    List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
+    calls.get(1).ends(3, "committed other writes");
+  }
+
+  @Test
+  void aDiskBehindTheBackupsIsStillCompared() throws IOException {
+    forceALaggingMember(box -> put(box, "paid"));
+    m1.fireweed("backup").exitCode();
+    planForAll();
+    assertThat(site.onEach(site.all(), "recover", 3))
+        .contains("m2: its directory", "contradicts the backups");
+  }
+
+  @Test
+  void aDiskThatComesLateIsStillCompared() throws IOException {
+    forceALaggingMember(box -> put(box, "paid"));
+    m2.wipe();
+    planForAll();
+    site.onEach(List.of(m1, m2), "recover --without m3 --lost m3", 0);
+    m3.node("join").ends(3, "committed other writes");
+  }
+
+  @Test
+  void aJoinDoesNotBringDeletedKeysBack() {
+    forceALaggingMember(
+        box ->
+            box.ask(
+                client ->
+                    client.delete(Bytes.ofUtf8(site.acknowledged.keySet().iterator().next()))));
+    m2.node("join --peer-urls " + m2.peerUrl).ends(4, "reads differently there");
+  }
+
+  @Test
+  void aQuorumOfLogsDoesNotHideAForcedMembersWrites() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    force(m3);
+    IntStream.range(0, 8).forEach(i -> put(m3, "paid-" + i));
+    m3.kill();
+    List.of(m1, m2).forEach(Box::start);
+    site.write("other", List.of(m1, m2));
+    m1.fireweed("backup").exitCode();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    assertThat(site.onEach(site.all(), "recover", 3)).contains("missing   m3: its directory");
+  }
+
+  @Test
+  void aJoinDoesNotPutOldCopiesOverTheOnlyDiskThatHasAll() {
+    site.begin();
+    site.all().forEach(Box::kill);
+    List.of(m1, m2).forEach(box -> Site.run("cp", "-a", box.data, box.home.resolve("image")));
+    site.all().forEach(Box::start);
+    site.write("paid");
+    site.all().forEach(Box::kill);
+    for (Box box : List.of(m1, m2)) {
+      box.wipe();
+      Site.run("mv", box.home.resolve("image"), box.data);
+      box.start();
+    }
+    IntStream.range(0, 25).forEach(i -> put(m1, "other-" + i));
+    m3.node("join").ends(4, "reads differently there", "old copies");
+  }
+
+  @Test
+  void aDiskThatIsBehindDoesNotVouchForAnOldCopyOfTheRepository() throws IOException {
+    site.begin();
+    site.backup(m3);
+    Path copy = site.folder.resolve("copy");
+    Site.run("cp", "-a", site.store(), copy);
+    m3.kill();
+    site.write("paid", List.of(m1, m2));
+    site.backup(m3);
+    site.lose(m1, m2);
+    site.awaitStaleBackup();
+    site.all().forEach(box -> box.otherRepository = Optional.of("file:" + copy));
+    assertThat(site.onEach(site.all(), "recover", 3))
+        .contains("m3: this machine has backed up revision");
+  }
+
+  @Test
+  void aMemberThatWasOnlyDownJoinsWithItsDirectory() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    site.recover();
+    m3.kill();
+    m3.node("join").ends(0);
+    site.write("before");
+    m3.kill();
+    long revision = site.write("meanwhile", List.of(m1, m2));
+    m1.ask(
+        client ->
+            client.ask(Rpc.COMPACT, CompactionRequest.newBuilder().setRevision(revision).build()));
+    assertThat(m3.node("join").ends(0).text()).doesNotContain("warning");
+    site.requireOneCluster(site.all());
+  }
+
+  private void beginAloneWithTwoRepositories() {
+    site.size = 1;
+    site.second = Optional.of("file:" + site.folder.resolve("far"));
+    site.begin();
+  }
+
+  @Test
+  void theRepositoryThatIsBehindIsNotTakenUnasked() throws IOException {
+    beginAloneWithTwoRepositories();
+    Path copy = site.folder.resolve("copy");
+    Site.run("cp", "-a", site.store(), copy);
+    site.write("paid");
+    site.backup();
+    m1.wipe();
+    Site.run("rm", "-r", site.store(), m1.home.resolve("work"));
+    Site.run("mv", copy, site.store());
+    site.awaitStaleBackup();
+    m1.node("recover").ends(4, "the other at 13", "with --second-repository");
+    m1.fireweed("recover").ends(0);
+    m1.node("recover").ends(3, "the other repository has revisions up to 13");
+  }
+
+  @Test
+  void aClusterThatTheOtherRepositoryHasMadeIsNotMadeAgain() throws IOException {
+    beginAloneWithTwoRepositories();
+    m1.kill();
+    site.awaitStaleBackup();
+    m2.fireweed(
+            "recover --second-repository --members m2=" + m2.peerUrl + " --lost m1 --without m1")
+        .ends(0);
+    m2.listed = Optional.of(List.of(m2));
+    m2.node("recover --second-repository").ends(0);
+    m1.node("recover").ends(4, "of the other repository has made one");
+  }
+
+  @Test
+  void aClusterThatWasRestoredSinceTheLastBackupMayRunElsewhere() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    site.awaitStaleBackup();
+    m2.fireweed(
+            "restore @latest --members m2="
+                + m2.peerUrl
+                + " --output-dir "
+                + m2.home.resolve("out"))
+        .ends(0);
+    m1.node("recover").ends(4, "may run elsewhere");
+    m1.fireweed("recover").ends(0);
+    m1.node("recover").ends(0);
+    site.requireRecovered();
+  }
+
+  @Test
+  void aFlagThatWasLeftInTheStartCommandDoesNotPassForARecovery() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    site.etcdFlags = "--force-new-cluster";
+    List<Call> calls = site.all().stream().map(box -> box.node("recover --timeout 30s")).toList();
+    assertThat(calls.stream().map(Call::exitCode)).doesNotContain(0);
+  }
+
+  @Test
+  void aPlanToGoBackThatWasForgottenMustBeNamed() throws IOException {
+    site.size = 1;
+    site.begin();
+    Plans plans = site.plans();
+    try (Scratch scratch = new Scratch(site.folder)) {
+      Opening opening =
+          new Drafting(new Backups(site.catalog(), "prod", scratch, Progress.NONE), plans)
+              .draft(
+                  new Moment.AtRevision(5),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Instant.now().minus(Duration.ofHours(2)))
+              .opening();
+      plans.open(opening, Optional.empty(), ConditionalWrite.tryOut(plans.repository().store()));
+    }
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(4, "goes back to revision 5", "--plan " + site.plan().id());
+    m1.node("recover --plan " + site.plan().id()).ends(0, "leaves all later writes behind");
+  }
+}
