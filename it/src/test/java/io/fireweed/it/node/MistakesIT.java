@@ -185,7 +185,7 @@ class MistakesIT extends Scenarios {
     loseAllButTheFirst();
     site.awaitStaleBackup();
     m1.node("restore --lost m2,m3").ends(0);
-    m2.launcher = "exit 1;";
+    m2.launcher = "true; exit 1;";
     m2.node("join").ends(6);
     Call blocked = m3.node("join").says("etcdctl member remove");
     m1.fireweed("recover cancel").ends(0);
