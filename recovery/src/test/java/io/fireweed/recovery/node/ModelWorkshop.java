@@ -15,7 +15,6 @@ import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Trace;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
-import io.fireweed.server.rpc.Ending;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
