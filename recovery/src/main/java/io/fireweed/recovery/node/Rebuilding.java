@@ -48,8 +48,9 @@ final class Rebuilding {
     Verdict verdict = plan.findVerdict().orElseThrow();
     OldDirectory old = new OldDirectory(node, plan, seat);
     old.requireAsReported();
+    // A report under a name that the plan no longer has was not counted.
     boolean isLate =
-        !plan.has(Step.REPORT, seat)
+        !plan.reports().containsKey(seat)
             || (!verdict.voters().contains(seat)
                 && (plan.has(Step.WITHOUT, seat) || plan.isLost(machine.name())));
     Optional<Peer> member = plan.opening().findMember(seat);
