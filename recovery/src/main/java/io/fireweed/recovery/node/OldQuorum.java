@@ -175,9 +175,8 @@ record OldQuorum(Node node, RollCall call) {
         list ->
             electorates.stream()
                 .anyMatch(one -> Set.copyOf(one.voters()).equals(Set.copyOf(list))));
-    return findSlow(
-        lists.stream().map(Electorate::of).toList(),
-        node.network().probePeers(lists.stream().flatMap(List::stream).toList()));
+    List<Electorate> others = lists.stream().map(Electorate::of).toList();
+    return findSlow(others, probe(others));
   }
 
   private Optional<Finding.Alive> findSlow(
