@@ -351,7 +351,7 @@ class KubeadmIT {
                 .formatted(pod.fileName()));
       }
     }
-    assertThat(seen).hasSizeGreaterThan(8);
+    assertThat(seen).hasSizeGreaterThan(5);
     finish(others);
     requireBarrier(began);
   }

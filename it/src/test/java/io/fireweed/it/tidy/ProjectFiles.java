@@ -17,7 +17,22 @@ final class ProjectFiles {
   private static final Set<String> NOT_OURS =
       Set.of("target", ".git", ".fireweed", ".idea", ".vscode", "node_modules");
   private static final Set<String> TEXTS =
-      Set.of("java", "md", "sh", "xml", "proto", "yaml", "yml", "properties", "config", "txt", "ts", "js", "svelte", "css", "html");
+      Set.of(
+          "java",
+          "md",
+          "sh",
+          "xml",
+          "proto",
+          "yaml",
+          "yml",
+          "properties",
+          "config",
+          "txt",
+          "ts",
+          "js",
+          "svelte",
+          "css",
+          "html");
 
   private ProjectFiles() {}
 
