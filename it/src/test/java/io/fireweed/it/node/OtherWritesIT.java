@@ -3,10 +3,15 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.CompactionRequest;
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.PointBuilder;
+import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.node.Backups;
@@ -14,6 +19,7 @@ import io.fireweed.recovery.node.Drafting;
 import io.fireweed.recovery.plan.ConditionalWrite;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.point.RepositoryRestore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// A disk, a repository or a cluster has writes that the state which goes on lacks. That is never
@@ -223,6 +230,80 @@ class OtherWritesIT extends Scenarios {
     m1.fireweed("recover").ends(0);
     m1.node("recover").ends(0);
     site.requireRecovered();
+  }
+
+  @Test
+  void aBackupWhoseClockIsAheadDoesNotHideARestore() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    site.awaitStaleBackup();
+    Catalog catalog = site.catalog();
+    try (Scratch scratch = new Scratch(site.folder)) {
+      BuiltPoint point =
+          new PointBuilder(
+                  catalog,
+                  new PointRequest(
+                      new Moment.Latest(),
+                      Optional.empty(),
+                      PointRequest.Shape.COMPACTED,
+                      PointRequest.Dissent.REFUSED),
+                  scratch,
+                  Progress.NONE)
+              .build();
+      new RepositoryRestore(catalog, point)
+          .recordOnce(new ClusterId(7), 1_000_000_000, Instant.now().minus(Duration.ofHours(1)));
+    }
+    m1.node("recover").ends(4, "may run elsewhere");
+  }
+
+  @Test
+  void aReplacedClusterThatWasStartedAgainIsNotPassedOver() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    site.recover();
+    site.all().forEach(Box::kill);
+    List<Box> revived = List.of(m1, m2);
+    for (Box box : revived) {
+      Site.run("rm", "-r", box.data);
+      Site.run("mv", box.kept().getFirst(), box.data);
+      box.start();
+    }
+    site.write("paid", revived);
+    m1.fireweed("backup").exitCode();
+    revived.forEach(Box::kill);
+    site.awaitStaleBackup();
+    List<Call> others = revived.stream().map(box -> box.node("recover")).toList();
+    m3.node("recover").ends(4, "both may have taken writes", "--directory ignore");
+    Call third = m3.node("recover --directory ignore");
+    Stream.concat(others.stream(), Stream.of(third)).forEach(Call::exitCode);
+    assertThat(m3.keys()).containsAllEntriesOf(site.acknowledged);
+  }
+
+  @Test
+  void aForcedMemberOfACancelledPlanKeepsItsWrites() throws IOException {
+    site.begin();
+    site.lose(m2, m3);
+    m1.kill();
+    site.awaitStaleBackup();
+    site.recover();
+    site.all().forEach(Box::kill);
+    // As if the others had died before they were built.
+    Site.run(
+        "sh",
+        "-c",
+        "rm " + site.store() + "/plans/*-in.* " + site.store() + "/plans/*-built.m[23]*");
+    site.lose(m2, m3);
+    m1.fireweed("recover cancel").ends(0);
+    force(m1);
+    m1.listed = Optional.of(List.of(m1));
+    m1.fireweed("backup").exitCode();
+    site.write("paid", List.of(m1));
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(0);
+    assertThat(m1.keys()).containsAllEntriesOf(site.acknowledged);
   }
 
   @Test

@@ -230,6 +230,8 @@ class WrongClusterIT extends Scenarios {
     m2.header();
     m1.node("join --peer-urls " + m1.peerUrl).ends(4, "was restored from revision");
     m2.kill();
+    m1.node("recover").ends(4, "may run elsewhere");
+    m1.fireweed("recover").ends(0);
     site.finish(
         List.of(m1.node("recover"), m2.node("recover --directory ignore"), m3.node("recover")), 0);
     site.requireRecovered();

@@ -214,7 +214,9 @@ final class Gathering {
     BackupView.Saved saved = node.backups().read(plan.opening());
     node.workshop().requireRoom(saved.dbBytes());
     Optional<String> unsaved = findUnsaved(saved);
-    new OldDirectory(node, plan, seat().name()).requireNoneElsewhere(saved.revision());
+    OldDirectory old = new OldDirectory(node, plan, seat().name());
+    old.requireNoneElsewhere(saved.revision());
+    old.requireNotOutlived();
     // Building the point may have taken minutes, in which members have come back.
     if (node.directories().isInUse() && !awaitNoQuorum()) {
       return;

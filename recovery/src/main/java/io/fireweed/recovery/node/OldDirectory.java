@@ -45,11 +45,33 @@ record OldDirectory(Node node, Plan plan, String seat) {
   }
 
   private boolean isInVain(Plan earlier, MemberDir built) throws IOException {
-    return !earlier.hasReplaced()
-        || (earlier.has(Step.CANCELLED, "")
-            && node.workshop()
-                .findRevision(built, UncommittedTail.KEEP)
-                .equals(earlier.findVerdict().map(Verdict::startRevision)));
+    if (earlier.hasReplaced() && !earlier.has(Step.CANCELLED, "")) {
+      return false;
+    }
+    // A member without a quorum takes writes too, once it is forced.
+    Optional<Long> revision = node.workshop().findRevision(built, UncommittedTail.KEEP);
+    return revision.isEmpty()
+        ? !earlier.hasReplaced()
+        : revision.equals(earlier.findVerdict().map(Verdict::startRevision));
+  }
+
+  /// Refuses the directory of a new cluster without backups, if the cluster that it has replaced was
+  /// backed up since: its higher revisions do not make it the later one.
+  void requireNotOutlived() throws IOException {
+    Optional<Plan> maker = node.findUnsaved();
+    if (maker.isEmpty()
+        || plan.opening().at().isPresent()
+        || node.orders().directory() != Orders.Directory.ASK
+        || !findCluster(find()).equals(maker.get().findClusterId())
+        || new Revival(node, maker.get()).findBackedUp().isEmpty()) {
+      return;
+    }
+    throw new RefusedException(
+        node.machine().place().dataDir()
+            + ": expected the last cluster that ran, found that of plan "
+            + maker.get().id()
+            + ", and a later backup of the cluster that it replaced; both may have taken writes",
+        "for the cluster of the backups, run the command again with --directory ignore, which leaves this directory's writes out; for this directory's, with --directory use, which loses the other's");
   }
 
   /// Refuses a directory that has more than this machine has reported.

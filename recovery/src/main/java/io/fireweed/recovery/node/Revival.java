@@ -87,7 +87,8 @@ record Revival(Node node, Plan plan) {
     return Optional.empty();
   }
 
-  private Optional<String> findBackedUp() throws IOException {
+  /// {@return what shows that the old cluster was backed up after the reports}
+  Optional<String> findBackedUp() throws IOException {
     List<Head> heads = heads();
     for (String name : plan.having(Step.REPORT)) {
       Optional<Label> report =

@@ -53,11 +53,14 @@ record Successors(Node node) {
             .max(Comparator.naturalOrder())
             .orElse(Instant.EPOCH);
     for (RestoreRecord restore : catalog.restores().values()) {
+      // A backup's clock may be ahead, so only a later revision shows that it came afterwards.
+      long revision =
+          catalog.origins(restore).stream().mapToLong(Folder::knownRevision).max().orElse(0);
       if (!known.contains(restore.clusterId())
           && restore.clusterId() != 0
-          && restore.time().isAfter(saved)) {
+          && (restore.time().isAfter(saved) || revision == restore.reached())) {
         throw new RefusedException(
-            "expected no cluster in place of this one, found that %s was restored at %s, after the last backup, and may run elsewhere%s"
+            "expected no cluster in place of this one, found that %s was restored at %s, after the last write that was backed up, and may run elsewhere%s"
                 .formatted(
                     new ClusterId(restore.clusterId()),
                     restore.time().truncatedTo(ChronoUnit.SECONDS),
