@@ -3,19 +3,22 @@ package io.fireweed.bench.http2;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 
 /// A socket, and both directions of what is spoken over it.
 final class Connection implements AutoCloseable {
-  private final SocketChannel channel;
+  private final ByteChannel channel;
   private final SelectionKey key;
   private final Outbound outbound;
   private final Inbound inbound;
 
-  private Connection(SocketChannel channel, SelectionKey key, Outbound out, Inbound in) {
+  private Connection(ByteChannel channel, SelectionKey key, Outbound out, Inbound in) {
     this.channel = channel;
     this.key = key;
     this.outbound = out;
@@ -24,14 +27,19 @@ final class Connection implements AutoCloseable {
 
   /// Opens a connection, whose key has it attached.
   static Connection open(
-      Selector selector, SocketAddress address, Outbound out, Consumer<Call> answered)
+      Selector selector,
+      SocketAddress address,
+      Optional<SSLContext> tls,
+      Outbound out,
+      Consumer<Call> answered)
       throws IOException {
     SocketChannel channel = SocketChannel.open(address);
     try {
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      ByteChannel spoken = tls.isPresent() ? new TlsChannel(channel, tls.get()) : channel;
       channel.configureBlocking(false);
       SelectionKey key = channel.register(selector, SelectionKey.OP_READ);
-      Connection connection = new Connection(channel, key, out, new Inbound(out, answered));
+      Connection connection = new Connection(spoken, key, out, new Inbound(out, answered));
       key.attach(connection);
       return connection;
     } catch (IOException e) {
@@ -54,10 +62,10 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /// Writes once, and again when the socket has room if that was not all.
+  /// Writes, and again when the socket has room if that was not all.
   void flush() throws IOException {
     int wanted =
-        outbound.flush(channel)
+        outbound.flush(channel) && (!(channel instanceof TlsChannel tls) || tls.drain())
             ? SelectionKey.OP_READ
             : SelectionKey.OP_READ | SelectionKey.OP_WRITE;
     if (key.interestOps() != wanted) {

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// What goes to the server: calls that wait for their turn, calls that are open, and the bytes of
-/// one round of the loop, for one write.
+/// What goes to the server: calls that wait for their turn, calls that are open, and the bytes that
+/// the socket has not taken yet.
 ///
 /// A request goes out whole, in one frame: one that is larger than a frame or a new stream's window
 /// is refused, so windows of single streams need no account. The connection's does. Stream ids end
@@ -121,20 +121,20 @@ final class Outbound {
     }
   }
 
-  /// Writes what is there in one call of the system. {@return whether nothing is left to write}
+  /// Writes each call by itself. {@return whether nothing is left to write}
   boolean flush(WritableByteChannel channel) throws IOException {
-    fill();
-    if (out.position() == 0) {
-      return true;
+    for (addCall(); out.position() > 0; addCall()) {
+      int written = channel.write(out.flip());
+      out.compact();
+      if (written == 0) {
+        return false;
+      }
     }
-    out.flip();
-    channel.write(out);
-    out.compact();
-    return out.position() == 0;
+    return true;
   }
 
-  private void fill() throws IOException {
-    while (ready && !waiting.isEmpty() && open.size() < peer.streams()) {
+  private void addCall() throws IOException {
+    if (ready && !waiting.isEmpty() && open.size() < peer.streams()) {
       byte[] request = waiting.getFirst().request();
       int dataBytes = Call.PREFIX_BYTES + request.length;
       if (dataBytes > Math.min(peer.windowBytes(), peer.frameBytes())) {

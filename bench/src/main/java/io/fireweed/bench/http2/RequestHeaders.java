@@ -5,7 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// The head of every request on a connection, compressed as a client library does: the first names
-/// the fields and puts them into the server's table, the others are one byte for each field.
+/// the fields and puts them into the server's table, the others are one byte for each field
+/// but the deadline.
 ///
 /// | bits | means |
 /// |---|---|
@@ -63,7 +64,8 @@ final class RequestHeaders {
             new Field(31, "content-type", "application/grpc"),
             new Field(0, "te", "trailers"),
             new Field(58, "user-agent", "fireweed-bench"),
-            new Field(0, "grpc-accept-encoding", "gzip"));
+            new Field(0, "grpc-accept-encoding", "gzip"),
+            new Field(0, "client-api-version", "3.5"));
     int size = Math.min(tableBytes, TABLE_BYTES);
     boolean fits = fields.stream().mapToInt(Field::tableBytes).sum() <= size;
     ByteArrayOutputStream first = new ByteArrayOutputStream();
@@ -72,7 +74,15 @@ final class RequestHeaders {
     }
     byte[] literals = literals(fields, fits ? INSERT : LITERAL);
     first.writeBytes(literals);
-    return new RequestHeaders(first.toByteArray(), fits ? indices(fields.size()) : literals);
+    ByteArrayOutputStream others = new ByteArrayOutputStream();
+    others.writeBytes(fits ? indices(fields.size()) : literals);
+    // What is left of a deadline differs from call to call, so no table has it.
+    for (ByteArrayOutputStream head : List.of(first, others)) {
+      number(head, LITERAL, 4, 0);
+      string(head, "grpc-timeout");
+      string(head, "59999871u");
+    }
+    return new RequestHeaders(first.toByteArray(), others.toByteArray());
   }
 
   private static byte[] literals(List<Field> fields, int kind) {

@@ -7,14 +7,17 @@ import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
+import javax.net.ssl.SSLContext;
 
 /// Clients that call one method of a server again and again, each with one call in flight, on a few
 /// connections; all on the thread that runs it.
 ///
 /// A round of the loop reads what came on any connection, then writes what became ready, with one
-/// write for each connection. Every failure of a call or a connection ends the run.
+/// write for each call, as Go's client does. Every failure of a call or a connection ends the run.
 public final class UnaryLoop implements AutoCloseable {
   private static final int CONNECTIONS_MAX = 8;
   private static final long ANSWER_LIMIT_MILLIS = 60_000;
@@ -26,6 +29,7 @@ public final class UnaryLoop implements AutoCloseable {
   private final LongConsumer latencyNanos;
   private boolean over;
   private int busy;
+  private long begun;
 
   private UnaryLoop(
       Selector selector, int clients, IntFunction<byte[]> requests, LongConsumer latencyNanos) {
@@ -45,6 +49,7 @@ public final class UnaryLoop implements AutoCloseable {
   /// @param latencyNanos is told what each call waited, the last ones too
   public static UnaryLoop connect(
       List<String> addresses,
+      Optional<SSLContext> tls,
       String method,
       int clients,
       IntFunction<byte[]> requests,
@@ -60,7 +65,7 @@ public final class UnaryLoop implements AutoCloseable {
                 address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
         loop.connections.add(
             Connection.open(
-                loop.selector, at, new Outbound(address, "/" + method), loop::answered));
+                loop.selector, at, tls, new Outbound(address, "/" + method), loop::answered));
       }
       loop.greet();
       return loop;
@@ -77,18 +82,27 @@ public final class UnaryLoop implements AutoCloseable {
     }
   }
 
+  /// Calls until so many calls have begun, and all are answered.
+  public void run(long callCount) throws IOException {
+    run(() -> begun >= callCount);
+  }
+
   /// Calls until the time is over and the last calls are answered.
   ///
   /// @throws IOException for whatever a call or a connection failed of
   public void run(Duration span) throws IOException {
     long start = System.nanoTime();
+    run(() -> System.nanoTime() - start >= span.toNanos());
+  }
+
+  private void run(BooleanSupplier isOver) throws IOException {
     over = false;
     busy = clients.size();
     clients.forEach(this::next);
     flush();
     while (busy > 0) {
       round();
-      over = System.nanoTime() - start >= span.toNanos();
+      over = isOver.getAsBoolean();
     }
   }
 
@@ -126,6 +140,7 @@ public final class UnaryLoop implements AutoCloseable {
 
   private void next(Call call) {
     long start = System.nanoTime();
+    begun++;
     call.begin(requests.apply(call.client()), start);
     connections.get(call.client() % connections.size()).submit(call);
   }

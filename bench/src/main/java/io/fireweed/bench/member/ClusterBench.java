@@ -15,19 +15,23 @@ import java.util.Map;
 
 /// `./dev bench cluster [ROUNDS [SECONDS [ROW...]]]`: three members of ours and three of Go's.
 ///
-/// Rows are the words of [#rows] and `join`; without any, all of them.
+/// Rows are the words of [#rows], `first` and `join`; without any, all of them. All but `join` run
+/// over TLS, unless the word `plain` is among them.
 public final class ClusterBench {
   private static final int MEMBERS = 3;
   private static final String JOIN = "join";
 
-  /// Three compilers share the processor with the load.
-  private static final Duration WARM_UP = Duration.ofSeconds(80);
+  private static final String FIRST = "first";
+  private static final String PLAIN = "plain";
+  private static final int FIRST_PUTS = 20_000;
+  private static final Duration WARM_UP = Duration.ofSeconds(10);
 
   private final Path root;
   private final Path work;
   private final int rounds;
   private final Duration span;
   private final List<String> chosen;
+  private final boolean isPlain;
   private final List<Team> teams = new ArrayList<>();
 
   /// @param rounds of which the median is taken
@@ -38,7 +42,8 @@ public final class ClusterBench {
     this.work = work;
     this.rounds = rounds;
     this.span = span;
-    this.chosen = List.copyOf(chosen);
+    this.chosen = chosen.stream().filter(word -> !word.equals(PLAIN)).toList();
+    this.isPlain = chosen.contains(PLAIN);
   }
 
   private Map<String, Comparison.Job<Team>> rows(Duration span) {
@@ -51,6 +56,7 @@ public final class ClusterBench {
       rows.put("get-leader-" + clients, team -> gets(team.throughLeader()).run(clients, span));
       rows.put("get-follower-" + clients, team -> gets(team.throughFollowers()).run(clients, span));
     }
+    rows.put("kubernetes", team -> new KubernetesLoad(team).run(span));
     rows.keySet().removeIf(row -> !wanted(row));
     return rows;
   }
@@ -71,6 +77,9 @@ public final class ClusterBench {
   public void run() throws IOException {
     clear();
     try {
+      if (wanted(FIRST)) {
+        firstPuts();
+      }
       if (!rows(span).isEmpty()) {
         calls();
         clear();
@@ -92,11 +101,41 @@ public final class ClusterBench {
     }
   }
 
+  private Team start(EtcdPrograms programs) throws IOException {
+    Path folder = Files.createDirectories(work.resolve(programs.version()));
+    teams.add(
+        isPlain
+            ? Team.start(programs, ClusterPlan.of(MEMBERS), folder)
+            : Team.startWithTls(programs, MEMBERS, folder));
+    return teams.getLast();
+  }
+
+  /// Each round has new members, which run alone.
+  private void firstPuts() throws IOException {
+    Map<String, List<Measured>> measured = new LinkedHashMap<>();
+    for (int round = 0; round < rounds; round++) {
+      for (EtcdPrograms programs : Contender.programs(root)) {
+        measured
+            .computeIfAbsent(programs.version(), _ -> new ArrayList<>())
+            .add(puts(start(programs)).run(64, FIRST_PUTS));
+        clear();
+      }
+    }
+    IO.println(
+        "| the first 20,000 puts | per second | p99 µs | server CPU µs |\n|---|---:|---:|---:|");
+    measured.forEach(
+        (name, all) -> {
+          Measured middle = Measured.median(all);
+          IO.println(
+              "| %s | %,.0f | %,.0f | %.1f |"
+                  .formatted(name, middle.perSecond(), middle.p99Micros(), middle.serverMicros()));
+        });
+    IO.println();
+  }
+
   private void calls() throws IOException {
     for (EtcdPrograms programs : Contender.programs(root)) {
-      Path folder = Files.createDirectories(work.resolve(programs.version()));
-      Team team = Team.start(programs, ClusterPlan.of(MEMBERS), folder);
-      teams.add(team);
+      Team team = start(programs);
       int[] keys = {0};
       while (keys[0] < Requests.READ_KEYS) {
         new Load(team, "KV/Put", _ -> Requests.put("read", keys[0]++ % Requests.READ_KEYS))
@@ -107,6 +146,10 @@ public final class ClusterBench {
     Comparison<Team> table = new Comparison<>(teams, rounds, span);
     for (var row : rows(span).entrySet()) {
       table.row(row.getKey(), row.getValue());
+    }
+    for (Team team : teams) {
+      IO.println(
+          "Resident afterwards, %s: %d MiB.".formatted(team.name(), team.residentBytes() >> 20));
     }
   }
 
@@ -131,7 +174,7 @@ public final class ClusterBench {
       }
       Team team = Team.start(programs, plan, folder);
       teams.add(team);
-      puts(team.throughLeader()).run(4, WARM_UP.dividedBy(teams.size() == 1 ? 2 : 20));
+      puts(team.throughLeader()).run(4, WARM_UP);
     }
     IO.println("\n| join | server | seconds | p99 of puts µs | leader MiB | new member MiB |");
     IO.println("|---|---|---:|---:|---:|---:|");

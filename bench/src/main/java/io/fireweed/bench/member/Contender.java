@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 
 /// A server in the contest.
 final class Contender implements Target, AutoCloseable {
@@ -26,11 +28,17 @@ final class Contender implements Target, AutoCloseable {
       List.of("--quota-backend-bytes=8589934592", "--max-txn-ops=1024", "--log-level=warn");
 
   private final RealEtcd server;
+  private final Optional<SSLContext> tls;
   private Driver driver;
 
   Contender(RealEtcd server) {
+    this(server, Optional.empty());
+  }
+
+  private Contender(RealEtcd server, Optional<SSLContext> tls) {
     this.server = server;
-    this.driver = new Driver(server.clientAddress());
+    this.tls = tls;
+    this.driver = connect();
   }
 
   /// {@return ours, then the newest of Go's}
@@ -40,7 +48,10 @@ final class Contender implements Target, AutoCloseable {
     if (Files.isExecutable(ours)) {
       programs.add(new EtcdPrograms("ours", ours, root.resolve("bin/etcdctl"), Optional.empty()));
     }
-    EtcdPrograms.find("3.5").or(() -> EtcdPrograms.find("3.4")).ifPresent(programs::add);
+    Stream.of("3.7", "3.5", "3.4")
+        .flatMap(release -> EtcdPrograms.find(release).stream())
+        .findFirst()
+        .ifPresent(programs::add);
     return programs;
   }
 
@@ -58,11 +69,14 @@ final class Contender implements Target, AutoCloseable {
       ClusterPlan.Member member,
       Path directory,
       String state,
+      Optional<Certified> tls,
       String... more) {
     List<String> flags = new ArrayList<>(FLAGS);
     flags.addAll(List.of(more));
+    tls.map(Certified::flags).ifPresent(flags::addAll);
     flags.add("--initial-cluster-state=" + state);
-    return new Contender(RealEtcd.launch(programs, plan, member, directory, flags));
+    return new Contender(
+        RealEtcd.launch(programs, plan, member, directory, flags), tls.map(Certified::client));
   }
 
   /// Waits until it lets clients in.
@@ -80,6 +94,11 @@ final class Contender implements Target, AutoCloseable {
     return server.programs().version();
   }
 
+  @Override
+  public Optional<SSLContext> tls() {
+    return tls;
+  }
+
   Driver driver() {
     return driver;
   }
@@ -91,7 +110,7 @@ final class Contender implements Target, AutoCloseable {
 
   /// {@return another set of connections, the caller's to close}
   Driver connect() {
-    return new Driver(server.clientAddress());
+    return new Driver(server.clientAddress(), tls);
   }
 
   /// Runs the client of the same release to its end.
@@ -127,7 +146,7 @@ final class Contender implements Target, AutoCloseable {
     long start = System.nanoTime();
     server.restart();
     Duration took = Duration.ofNanos(System.nanoTime() - start);
-    driver = new Driver(server.clientAddress());
+    driver = connect();
     return took;
   }
 

@@ -11,14 +11,21 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 
 /// A few connections to a server, and calls whose messages nobody parses.
 final class Driver implements AutoCloseable {
@@ -47,19 +54,36 @@ final class Driver implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
   private final List<ManagedChannel> channels = new ArrayList<>();
 
-  Driver(String address) {
+  Driver(String address, Optional<SSLContext> tls) {
     for (int i = 0; i < CONNECTIONS; i++) {
+      NettyChannelBuilder builder = NettyChannelBuilder.forTarget("dns:///" + address);
       channels.add(
-          NettyChannelBuilder.forTarget("dns:///" + address)
+          tls.map(context -> builder.sslContext(withHttp2(context)))
+              .orElseGet(builder::usePlaintext)
               .eventLoopGroup(loop)
               .channelType(EpollSocketChannel.class)
-              .usePlaintext()
               .directExecutor()
               .maxInboundMessageSize(Integer.MAX_VALUE)
               .flowControlWindow(4 << 20)
               .disableRetry()
               .build());
     }
+  }
+
+  private static SslContext withHttp2(SSLContext context) {
+    return new JdkSslContext(
+        context,
+        true,
+        null,
+        IdentityCipherSuiteFilter.INSTANCE,
+        new ApplicationProtocolConfig(
+            ApplicationProtocolConfig.Protocol.ALPN,
+            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+            "h2"),
+        ClientAuth.NONE,
+        null,
+        false);
   }
 
   /// {@return a method of a service of etcd's, by its name `Service/Method`}

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.IntFunction;
 
-/// A number of clients, each with one call in flight, until the time is over.
+/// A number of clients, each with one call in flight, for a time or a number of calls.
 final class Load {
   private final Target target;
   private final String method;
@@ -20,11 +20,24 @@ final class Load {
     this.requests = requests;
   }
 
+  private interface Length {
+    void run(UnaryLoop loop) throws IOException;
+  }
+
   Measured run(int clients, Duration span) throws IOException {
+    return measure(clients, loop -> loop.run(span));
+  }
+
+  Measured run(int clients, long callCount) throws IOException {
+    return measure(clients, loop -> loop.run(callCount));
+  }
+
+  private Measured measure(int clients, Length length) throws IOException {
     try (UnaryLoop loop =
-        UnaryLoop.connect(target.addresses(), method, clients, requests, latencies::add)) {
+        UnaryLoop.connect(
+            target.addresses(), target.tls(), method, clients, requests, latencies::add)) {
       Meter meter = Meter.start(target);
-      loop.run(span);
+      length.run(loop);
       return meter.measured(latencies, (double) latencies.count());
     } catch (IOException e) {
       throw new IOException(target.name() + ": " + method + ": " + e.getMessage(), e);

@@ -7,15 +7,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /// A cluster in the contest. As a target it is called through all its members alike.
 final class Team implements Target, AutoCloseable {
   private final EtcdPrograms programs;
   private final ClusterPlan plan;
   private final Path folder;
+  private final Optional<Certified> tls;
   private final List<Contender> members = new ArrayList<>();
 
-  private Team(EtcdPrograms programs, ClusterPlan plan, Path folder) {
+  private Team(EtcdPrograms programs, ClusterPlan plan, Path folder, Optional<Certified> tls) {
+    this.tls = tls;
     this.programs = programs;
     this.plan = plan;
     this.folder = folder;
@@ -23,10 +27,20 @@ final class Team implements Target, AutoCloseable {
 
   /// Starts the members, on the directories of their names in `folder` if those are there.
   static Team start(EtcdPrograms programs, ClusterPlan plan, Path folder, String... flags) {
-    Team team = new Team(programs, plan, folder);
-    for (ClusterPlan.Member member : plan.members()) {
+    return start(new Team(programs, plan, folder, Optional.empty()), flags);
+  }
+
+  /// Starts new members that speak TLS.
+  static Team startWithTls(EtcdPrograms programs, int memberCount, Path folder) throws IOException {
+    return start(
+        new Team(programs, Certified.plan(memberCount), folder, Optional.of(Certified.in(folder))));
+  }
+
+  private static Team start(Team team, String... flags) {
+    for (ClusterPlan.Member member : team.plan.members()) {
       team.members.add(
-          Contender.launch(programs, plan, member, team.directory(member), "new", flags));
+          Contender.launch(
+              team.programs, team.plan, member, team.directory(member), "new", team.tls, flags));
     }
     team.members.forEach(Contender::awaitReady);
     return team;
@@ -37,7 +51,7 @@ final class Team implements Target, AutoCloseable {
     List<ClusterPlan.Member> all = new ArrayList<>(plan.members());
     all.add(added);
     return Contender.launch(
-        programs, new ClusterPlan(plan.token(), all), added, directory(added), "existing");
+        programs, new ClusterPlan(plan.token(), all), added, directory(added), "existing", tls);
   }
 
   Path directory(ClusterPlan.Member member) {
@@ -75,6 +89,11 @@ final class Team implements Target, AutoCloseable {
     }
 
     @Override
+    public Optional<SSLContext> tls() {
+      return team.tls();
+    }
+
+    @Override
     public long cpuMicros() throws IOException {
       return team.cpuMicros();
     }
@@ -83,6 +102,20 @@ final class Team implements Target, AutoCloseable {
   @Override
   public String name() {
     return programs.version();
+  }
+
+  @Override
+  public Optional<SSLContext> tls() {
+    return tls.map(Certified::client);
+  }
+
+  /// {@return what the largest member has resident}
+  long residentBytes() throws IOException {
+    long most = 0;
+    for (Contender member : members) {
+      most = Math.max(most, member.memoryBytes("VmRSS"));
+    }
+    return most;
   }
 
   @Override

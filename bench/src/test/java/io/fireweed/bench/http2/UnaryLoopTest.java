@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
@@ -172,7 +173,12 @@ class UnaryLoopTest {
     AtomicLong answers = new AtomicLong();
     try (UnaryLoop loop =
         UnaryLoop.connect(
-            List.of(address), method, clients, requests, _ -> answers.incrementAndGet())) {
+            List.of(address),
+            Optional.empty(),
+            method,
+            clients,
+            requests,
+            _ -> answers.incrementAndGet())) {
       loop.run(SPAN);
     }
     return answers.get();
