@@ -18,6 +18,7 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.MemberRow;
@@ -115,7 +116,38 @@ public final class Tail implements AutoCloseable {
     }
     // The row of a bump has no key.
     unsaved.remove(Bytes.EMPTY);
-    return unsaved.isEmpty() ? relation : Relation.CONTRADICTS;
+    return unsaved.isEmpty() && pointHadKeys() ? relation : Relation.CONTRADICTS;
+  }
+
+  private boolean pointHadKeys() {
+    try (RowLedger ledger = new RowLedger()) {
+      ledger.addAll(pointTx);
+      return ledger.hadKeysOf(tx, point.revision());
+    }
+  }
+
+  /// {@return whether a compaction has taken rows by which it would be compared with the point}
+  public boolean hasCompactedPoint() {
+    return compactRevision > point.revision();
+  }
+
+  /// {@return the count of its changes of users and roles}
+  public long authRevision() {
+    return authRevisionOf(tx);
+  }
+
+  /// {@return whether the point has more changes of users and roles}
+  public boolean lacksUsers() {
+    return Math.max(1, authRevision()) < authRevisionOf(pointTx);
+  }
+
+  /// {@return the count of a db's changes of users and roles; 0 or 1 if there were none}
+  public static long authRevisionOf(ReadTx db) {
+    return db.findBucket(EtcdBucket.AUTH.bytes())
+        .flatMap(auth -> auth.find(AuthKey.REVISION.bytes()))
+        .filter(value -> value.byteSize() == Long.BYTES)
+        .map(value -> Bytes.of(value).buffer().getLong())
+        .orElse(0L);
   }
 
   /// {@return whether a db has every row of the point that is as old as it is}

@@ -176,6 +176,8 @@ public final class RowLedger implements AutoCloseable {
       Row row = DbRows.current(rows);
       if (row.main() > revision
           && !row.isTombstone()
+          // The row that a bump leaves has no key.
+          && row.value().byteSize() > 0
           && view.parse(row.value(), 0, row.value().byteSize())
           && view.createRevision() <= revision
           && Arrays.binarySearch(lived, Fnv1a64.of(view.key())) < 0) {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -117,18 +118,21 @@ final class PlanReading {
               + switching
               + ", or cancel that plan");
     }
-    return new OtherRepository(
-        plans, lastRevision(call, settings, settings.second().get(), cluster), switching);
+    return list(call, settings, cluster, new OtherRepository(plans, 0, Map.of(), switching));
   }
 
-  private static long lastRevision(
-      Invocation call, Settings settings, String location, String cluster) {
-    FutureTask<Long> listing =
+  /// {@return what is known of the other repository, with its backups if those can be listed}
+  private static OtherRepository list(
+      Invocation call, Settings settings, String cluster, OtherRepository known) {
+    String location = settings.second().orElseThrow();
+    FutureTask<OtherRepository> listing =
         new FutureTask<>(
             () -> {
               try (ObjectStore store = Stores.open(location, settings.environment())) {
-                return OtherRepository.revisionOf(
-                    Catalog.read(new Repository(store, settings.keys()), cluster + "/"));
+                return OtherRepository.of(
+                    known.plans(),
+                    Catalog.read(new Repository(store, settings.keys()), cluster + "/"),
+                    known.switching());
               }
             });
     Thread.ofPlatform().daemon().start(listing);
@@ -141,6 +145,6 @@ final class PlanReading {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return 0;
+    return known;
   }
 }

@@ -2,7 +2,9 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.api.rpc.AuthUserAddRequest;
 import io.fireweed.api.rpc.CompactionRequest;
+import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.BuiltPoint;
@@ -24,9 +26,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -304,6 +308,183 @@ class OtherWritesIT extends Scenarios {
     site.awaitStaleBackup();
     m1.node("recover").ends(0);
     assertThat(m1.keys()).containsAllEntriesOf(site.acknowledged);
+  }
+
+  /// `m1` is forced after it has missed what the others may not have noted as committed.
+  private void forceAfterAPowerCut(Consumer<Box> missed, Consumer<Box> forced) throws IOException {
+    site.begin();
+    m1.kill();
+    missed.accept(m2);
+    site.all().forEach(Box::kill);
+    force(m1);
+    forced.accept(m1);
+    planForAll();
+  }
+
+  @Test
+  void aForcedMemberDoesNotWinByItsTerm() throws IOException {
+    forceAfterAPowerCut(box -> put(box, "paid"), _ -> {});
+    site.onEach(site.all(), "recover", 0);
+    assertThat(m1.keys()).containsKey("paid");
+  }
+
+  @Test
+  void whatAForcedMemberHasWrittenOverIsTold() throws IOException {
+    forceAfterAPowerCut(
+        box -> put(box, "paid"), box -> List.of("a", "b").forEach(key -> put(box, key)));
+    assertThat(site.onEach(site.all(), "recover", 3)).contains("--force-new-cluster");
+  }
+
+  private static void addUser(Box box) {
+    box.ask(
+        client ->
+            client.ask(
+                Rpc.USER_ADD,
+                AuthUserAddRequest.newBuilder().setName("app").setPassword("x").build()));
+  }
+
+  @Test
+  void usersThatAForcedMemberLacksAreTold() throws IOException {
+    forceALaggingMember(OtherWritesIT::addUser);
+    planForAll();
+    assertThat(site.onEach(site.all(), "recover", 3)).contains("changes of users or roles");
+  }
+
+  @Test
+  void anOldCopyDoesNotTakeBackTheUsersOfTheBackups() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    Path image = m1.home.resolve("image");
+    Site.run("cp", "-a", m1.data, image);
+    m1.start();
+    addUser(m1);
+    site.backup();
+    m1.wipe();
+    Site.run("mv", image, m1.data);
+    m1.start();
+    List.of("a", "b").forEach(key -> put(m1, key));
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(3, "contradicts the backups");
+  }
+
+  @Test
+  void aForcedMemberThatHasCompactedDoesNotReplaceTheBackupsUnasked() throws IOException {
+    site.begin();
+    m1.kill();
+    List.of("paid", "too", "and").forEach(key -> put(m2, key));
+    site.backup(m2);
+    site.lose(m2, m3);
+    force(m1);
+    String old = site.acknowledged.keySet().iterator().next();
+    IntStream.range(0, 8).forEach(_ -> put(m1, old));
+    long revision = m1.header().getRevision();
+    m1.ask(
+        client ->
+            client.ask(
+                Rpc.COMPACT,
+                CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build()));
+    put(m1, old);
+    planForAll();
+    List<Call> calls = new ArrayList<>(List.of(m2.node("recover"), m3.node("recover")));
+    m1.node("recover").ends(4, "forced before the last backup");
+    calls.add(m1.node("recover --directory ignore"));
+    site.finish(calls, 0);
+    assertThat(m1.keys()).containsKey("paid");
+  }
+
+  /// Restores the backups into the directories of some machines, and starts them.
+  private void restore(String repository, List<Box> boxes) {
+    Path out = site.folder.resolve("out");
+    String members =
+        boxes.stream().map(box -> box.name + "=" + box.peerUrl).collect(Collectors.joining(","));
+    boxes
+        .getFirst()
+        .fireweed(
+            "restore %s@latest --members %s --format 3.4 --output-dir %s"
+                .formatted(repository, members, out))
+        .ends(0);
+    for (Box box : boxes) {
+      box.wipe();
+      Site.run("mv", out.resolve(box.name), box.data);
+      box.start();
+    }
+  }
+
+  @Test
+  void aSurvivorThatIsBeyondARestoreIsTold() throws IOException {
+    site.begin();
+    site.write("paid");
+    site.all().forEach(Box::kill);
+    restore(site.repository, List.of(m1, m2));
+    put(m1, "later");
+    m1.fireweed("backup").exitCode();
+    m2.kill();
+    planForAll();
+    List<Call> calls =
+        site.all().stream()
+            .map(box -> box.node("recover" + (box.equals(m3) ? " --peer-urls " + m3.peerUrl : "")))
+            .toList();
+    calls.getLast().ends(3, "the cluster was restored from revision");
+  }
+
+  @Test
+  void theWritesOfAClusterThatBridgedAnOutageAreNotDropped() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    restore(site.repository, List.of(m3));
+    List.of("paid", "too").forEach(key -> put(m3, key));
+    m3.kill();
+    List.of(m1, m2).forEach(Box::start);
+    m3.node("join").ends(4, "with writes of its own");
+    List.of(m1, m2).forEach(Box::kill);
+    site.awaitStaleBackup();
+    m1.fireweed("recover").ends(0);
+    List<Call> calls = new ArrayList<>(List.of(m1.node("recover"), m2.node("recover")));
+    m3.node("recover").ends(4, "--directory ignore");
+    calls.add(m3.node("recover --directory ignore"));
+    site.finish(calls, 0);
+  }
+
+  @Test
+  void aDbWithoutItsLogIsComparedBeforeAJoin() {
+    forceALaggingMember(
+        box -> {
+          put(box, "paid");
+          box.ask(client -> client.ask(Rpc.DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
+        });
+    Site.run("rm", "-r", m2.walDir());
+    m2.node("join --peer-urls " + m2.peerUrl).ends(4, "reads differently there");
+  }
+
+  @Test
+  void aQuorumOfOldCopiesDoesNotHideWhatAMachineHasBackedUp() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    Path copy = site.folder.resolve("copy");
+    Site.run("cp", "-a", site.store(), copy);
+    site.all().forEach(box -> Site.run("cp", "-a", box.data, box.home.resolve("image")));
+    site.all().forEach(Box::start);
+    site.write("paid");
+    site.backup(m1);
+    for (Box box : site.all()) {
+      box.wipe();
+      Site.run("mv", box.home.resolve("image"), box.data);
+      box.otherRepository = Optional.of("file:" + copy);
+    }
+    site.awaitStaleBackup();
+    assertThat(site.onEach(site.all(), "recover", 3))
+        .contains("m1: this machine has backed up revision");
+  }
+
+  @Test
+  void aClusterThatWasRestoredFromTheOtherRepositoryMayRunElsewhere() throws IOException {
+    beginAloneWithTwoRepositories();
+    m1.kill();
+    site.awaitStaleBackup();
+    restore(site.second.orElseThrow(), List.of(m2));
+    m1.node("recover").ends(4, "the other repository knows");
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Trace;
+import io.fireweed.recovery.plan.Traits;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.LogPosition;
 import io.fireweed.recovery.salvage.UncommittedTail;
@@ -160,7 +161,7 @@ class VerdictPropertyTest {
         witness.isPresent() ? List.of() : List.of("no log"),
         EtcdRelease.V3_4,
         voter.log.size() + 1,
-        new Trace(cluster, List.of(), digests));
+        new Trace(cluster, List.of(), digests, Traits.NONE));
   }
 
   private static LogPosition end(List<Long> log) {

@@ -23,6 +23,7 @@ import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Trace;
+import io.fireweed.recovery.plan.Traits;
 import io.fireweed.recovery.salvage.DbEvidence;
 import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.LogPosition;
@@ -37,11 +38,13 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /// Salvages a stopped member's directory, and stores what it has beyond the repository.
 final class DiskSalvage {
@@ -73,6 +76,7 @@ final class DiskSalvage {
   private long cluster;
   private long highestRevision;
   private List<Peer> voters = List.of();
+  private Traits traits = Traits.NONE;
   private final Map<Long, String> digests = new HashMap<>();
 
   /// @param point what the repository alone has
@@ -119,7 +123,9 @@ final class DiskSalvage {
             .isPresent()
         && trust != Orders.Directory.USE) {
       String other =
-          "its directory is of another cluster, "
+          "its directory "
+              + Report.STRANGER
+              + ", "
               + new ClusterId(identity.orElseThrow().clusterId());
       if (workshop
           .findRevision(place.orElseThrow(), UncommittedTail.KEEP)
@@ -147,7 +153,7 @@ final class DiskSalvage {
         doubts,
         release,
         AutoBump.of(backups.catalog(), highestRevision, now).revision(),
-        new Trace(cluster, voters, digests));
+        new Trace(cluster, voters, digests, traits));
   }
 
   private void unused(String why) {
@@ -173,6 +179,9 @@ final class DiskSalvage {
             : salvaged(inquest, all, member, committed.revision(), now);
     // Uncommitted entries that contradict the backups are those of a leader that was replaced.
     whole = most.offer().revision() >= committed.revision() ? most.offer() : committed;
+    traits =
+        new Traits(
+            findForce(most.losses(), all).isPresent(), sure.authRevision(), most.authRevision(), 0);
     told =
         "its directory is at revision "
             + sure.revision()
@@ -196,6 +205,15 @@ final class DiskSalvage {
     }
   }
 
+  /// {@return the entry with which a member that is still alone has left the others}
+  private static Optional<Long> findForce(List<Loss> losses, SalvagePlan how) {
+    return losses.stream()
+        .flatMap(
+            loss -> loss instanceof Loss.Forced(long index) ? Stream.of(index) : Stream.empty())
+        .max(Comparator.naturalOrder())
+        .filter(_ -> how.electorate().voters().size() == 1);
+  }
+
   /// Where the db is lost, the log goes on from the base of the backups.
   private Inquest inquest(MemberDir place) throws IOException {
     Inquest alone = salvage.inquest(List.of(place), Optional.empty());
@@ -212,7 +230,9 @@ final class DiskSalvage {
   }
 
   /// @param offer the repository's, where the directory adds nothing
-  private record Found(Tail.Relation relation, long revision, Offer offer, List<Loss> losses) {}
+  /// @param authRevision 0 unless it goes on from the backups
+  private record Found(
+      Tail.Relation relation, long revision, long authRevision, Offer offer, List<Loss> losses) {}
 
   /// @param listedAfter the revision after which writes are told to the operator
   private Found salvaged(
@@ -222,12 +242,20 @@ final class DiskSalvage {
     SalvageReport report = salvage.carryOut(inquest, how, file);
     try (Tail tail = new Tail(disk, point, file)) {
       highestRevision = Math.max(highestRevision, tail.revision());
-      Tail.Relation relation = trusted(tail);
-      Offer offer = saved;
       long savedIndex = point.route().folder().head().map(Head::appliedIndex).orElse(0L);
+      Tail.Relation relation =
+          trusted(
+              tail,
+              point.surroundings().members().size() > 1
+                  && findForce(report.plan().losses(), how)
+                      .filter(index -> index <= savedIndex)
+                      .isPresent());
+      Offer offer = saved;
+      long authRevision = 0;
       if (relation == Tail.Relation.CONTINUES) {
         // At one revision, a member that is behind has older leases and users than the backups.
-        boolean isNewer = tail.revision() > point.revision() || how.limit() >= savedIndex;
+        boolean isNewer =
+            tail.revision() > point.revision() || (how.limit() >= savedIndex && !tail.lacksUsers());
         Optional<ObjectName> stored =
             isNewer
                 ? tail.store(
@@ -255,6 +283,7 @@ final class DiskSalvage {
               tail.digests(keys, Math.max(point.revision() + 1, first - MAX_COMPARED), first));
         }
         if (isNewer) {
+          authRevision = Math.max(1, tail.authRevision());
           // A restore by 3.4 leaves the rows of the members before it; a whole log knows better.
           List<Long> voting =
               inquest.survivors().getFirst().isWitness() ? how.electorate().voters() : List.of();
@@ -269,13 +298,14 @@ final class DiskSalvage {
           list(tail, listedAfter);
         }
       }
-      return new Found(relation, tail.revision(), offer, report.plan().losses());
+      return new Found(relation, tail.revision(), authRevision, offer, report.plan().losses());
     } finally {
       disk.delete(file);
     }
   }
 
-  private Tail.Relation trusted(Tail tail) {
+  /// @param hasLeftEarly whether its member was forced, and the backups saw the others go on
+  private Tail.Relation trusted(Tail tail, boolean hasLeftEarly) {
     if (rewound.equals(Optional.of(cluster)) && tail.revision() > point.revision()) {
       return Tail.Relation.CONTINUES;
     }
@@ -285,13 +315,25 @@ final class DiskSalvage {
         && !tail.leadsToPoint()) {
       return Tail.Relation.CONTRADICTS;
     }
-    if (relation == Tail.Relation.UNCOMPARED && trust != Orders.Directory.USE) {
+    if (relation != Tail.Relation.BEHIND
+        && tail.revision() > point.revision()
+        && isOfOneLife(point.revision(), tail.revision())
+        && tail.lacksUsers()) {
+      return Tail.Relation.CONTRADICTS;
+    }
+    // The rows that a compaction has left are those from before the member was forced.
+    boolean isOpen =
+        relation == Tail.Relation.UNCOMPARED
+            || (relation == Tail.Relation.CONTINUES && hasLeftEarly && tail.hasCompactedPoint());
+    if (isOpen && trust != Orders.Directory.USE) {
       throw new RefusedException(
           "the data directory is at revision "
               + tail.revision()
               + ", the backups at "
               + point.revision()
-              + "; expected a row that both have, found all compacted",
+              + (hasLeftEarly
+                  ? "; expected their last writes in it, found it forced before the last backup, and compacted since"
+                  : "; expected a row that both have, found all compacted"),
           "look at it: fireweed ls "
               + ShellWord.of(examined)
               + ". If it is the cluster that you want, run the command again with --directory use; else with --directory ignore, which leaves its writes out");

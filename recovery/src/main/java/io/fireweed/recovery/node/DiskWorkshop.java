@@ -17,7 +17,6 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
-import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.EtcdRelease;
@@ -157,15 +156,7 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
                 .build());
       }
     }
-    return new Ending(
-        HashKv.currentRevision(tx),
-        puts,
-        deletes,
-        tx.findBucket(EtcdBucket.AUTH.bytes())
-            .flatMap(auth -> auth.find(AuthKey.REVISION.bytes()))
-            .filter(value -> value.byteSize() == Long.BYTES)
-            .map(value -> Bytes.of(value).buffer().getLong())
-            .orElse(0L));
+    return new Ending(HashKv.currentRevision(tx), puts, deletes, Tail.authRevisionOf(tx));
   }
 
   @Override

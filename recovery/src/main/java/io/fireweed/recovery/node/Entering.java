@@ -67,7 +67,8 @@ record Entering(Node node) {
           "expected a cluster to join, found only the one that plan "
               + passedOver.get().id()
               + " has replaced",
-          "stop its members, and start the new ones; or, " + passedOver.get().howToAbandon());
+          "stop its members, and start the new ones, or if those are lost, run on each machine: fireweed node recover. Or, "
+              + passedOver.get().howToAbandon());
     }
     return serving;
   }

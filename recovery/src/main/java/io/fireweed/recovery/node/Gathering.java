@@ -232,7 +232,7 @@ final class Gathering {
     long backedUp = node.files().findLastHead().map(Head::revision).orElse(0L);
     if (unsaved.isPresent()
         && (report.witness().isEmpty() || report.whole().revision() < backedUp)) {
-      report = report.told(report.disk(), List.of(unsaved.get()));
+      report = report.withUnsaved(backedUp, unsaved.get());
     }
     node.patience()
         .say(

@@ -5,14 +5,17 @@ import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.AuthStatusRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.mvcc.KeyValue;
-import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.List;
@@ -33,11 +36,17 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
 
   void require() throws IOException {
     Optional<WalMetadata> own = node.directories().findWholeIdentity();
-    if (own.isEmpty() || node.orders().directory() == Orders.Directory.IGNORE) {
+    if (node.orders().directory() == Orders.Directory.IGNORE) {
       return;
     }
-    if (own.get().clusterId() != serving.clusterId()) {
-      requireNotBeyondRestore(own.get());
+    if (own.isEmpty()) {
+      // A db without its log names no cluster.
+      if (node.directories().findIdentity().isEmpty()
+          && node.directories().findRemains().isPresent()) {
+        requireContained(Standing.LISTED);
+      }
+    } else if (own.get().clusterId() != serving.clusterId()) {
+      requireNothingOwn(own.get().clusterId());
     } else if (serving.members().stream()
         .noneMatch(member -> member.getID() == own.get().nodeId())) {
       requireContained(Standing.REMOVED);
@@ -198,27 +207,43 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
     return differing;
   }
 
-  /// `fireweed restore` knows no disks. A plan has its own way to tell of one that came too late.
-  private void requireNotBeyondRestore(WalMetadata own) throws IOException {
-    Catalog catalog = node.backups().catalog();
+  /// Refuses a directory of another cluster that has writes of its own.
+  private void requireNothingOwn(long cluster) throws IOException {
+    for (Plan plan : node.plans().all()) {
+      if (plan.has(Step.ABANDONED, "")
+          ? plan.findClusterId().equals(Optional.of(cluster))
+          : plan.hasReplaced() && plan.opening().oldClusters().contains(cluster)) {
+        return;
+      }
+    }
+    long here = findEnding().map(Workshop.Ending::revision).orElse(0L);
     Optional<RestoreRecord> restore =
-        catalog.restores().values().stream()
-            .filter(
-                record ->
-                    record.clusterId() == serving.clusterId()
-                        && catalog.folders().stream()
-                            .anyMatch(
-                                folder ->
-                                    folder.id().equals(record.history())
-                                        && folder
-                                            .findClusterId()
-                                            .equals(Optional.of(own.clusterId()))))
+        node.restoresFrom(cluster).stream()
+            .filter(record -> record.clusterId() == serving.clusterId())
             .findFirst();
-    if (restore.isPresent() && !node.plans().replaced().containsKey(own.clusterId())) {
-      long here = findEnding().map(Workshop.Ending::revision).orElse(0L);
+    if (restore.isPresent()) {
       if (here > restore.get().revision()) {
         throw lacking(here, "that it was restored from revision " + restore.get().revision());
       }
+      return;
+    }
+    long start =
+        node.backups().catalog().restores().values().stream()
+            .filter(record -> record.clusterId() == cluster)
+            .mapToLong(RestoreRecord::startRevision)
+            .max()
+            .orElse(1);
+    if (here > start) {
+      throw new RefusedException(
+          "%s: expected a member of cluster %s, found one of %s with writes of its own, up to revision %d"
+              .formatted(
+                  node.machine().place().dataDir(),
+                  new ClusterId(serving.clusterId()),
+                  new ClusterId(cluster),
+                  here),
+          "look at them: fireweed ls "
+              + ShellWord.of(node.machine().place().dataDir())
+              + ". To join, and leave them out: fireweed node join --directory ignore");
     }
   }
 

@@ -1,6 +1,8 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.UnavailableException;
@@ -110,6 +112,20 @@ record Node(
                     .filter(folder -> folder.findNewest().isPresent())
                     .flatMap(folder -> folder.findClusterId().stream())
                     .allMatch(plan.opening().oldClusters()::contains));
+  }
+
+  /// {@return the restores from a cluster's backups}
+  List<RestoreRecord> restoresFrom(long cluster) throws IOException {
+    Catalog catalog = backups.catalog();
+    return catalog.restores().values().stream()
+        .filter(
+            record ->
+                catalog.folders().stream()
+                    .anyMatch(
+                        folder ->
+                            folder.id().equals(record.history())
+                                && folder.findClusterId().equals(Optional.of(cluster))))
+        .toList();
   }
 
   /// @param urls beside the configured endpoints

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
@@ -14,6 +15,7 @@ import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,8 +57,8 @@ record OldDirectory(Node node, Plan plan, String seat) {
         : revision.equals(earlier.findVerdict().map(Verdict::startRevision));
   }
 
-  /// Refuses the directory of a new cluster without backups, if the cluster that it has replaced was
-  /// backed up since: its higher revisions do not make it the later one.
+  /// Refuses the directory of a new cluster without backups, if the cluster that it has replaced
+  /// was backed up since: its higher revisions do not make it the later one.
   void requireNotOutlived() throws IOException {
     Optional<Plan> maker = node.findUnsaved();
     if (maker.isEmpty()
@@ -246,9 +248,40 @@ record OldDirectory(Node node, Plan plan, String seat) {
             "the old directory has committed other writes than the point has, as after --force-new-cluster; "
                 + howToSalvage(place.orElseThrow()));
       }
+      if (missing.isEmpty() && counts(place) && successor(place).id().equals(plan.id())) {
+        findBeyondRestore(place.orElseThrow(), verdict.get()).ifPresent(missing::add);
+      }
       new Successors(node).findMissing(plan, verdict.get()).ifPresent(missing::add);
     }
     return missing;
+  }
+
+  /// {@return what a directory has beyond the newest backup, from which the point's cluster was
+  /// made}
+  ///
+  /// `fireweed restore` knows no disks.
+  private Optional<String> findBeyondRestore(MemberDir old, Verdict verdict) throws IOException {
+    long cluster = findCluster(Optional.of(old)).orElseThrow();
+    Optional<RestoreRecord> restore =
+        node.restoresFrom(cluster).stream()
+            .filter(
+                record ->
+                    record.revision() < record.startRevision()
+                        && record.startRevision() <= verdict.offer().revision()
+                        && record.revision() >= record.reached()
+                        && record.clusterId() != cluster)
+            .max(Comparator.comparingLong(RestoreRecord::revision));
+    return restore.isEmpty()
+        ? Optional.empty()
+        : node.workshop()
+            .findRevision(old, UncommittedTail.KEEP)
+            .filter(
+                revision ->
+                    revision > restore.get().revision() && revision < restore.get().startRevision())
+            .map(
+                revision ->
+                    "the old directory is at revision %d, and the cluster was restored from revision %d; %s"
+                        .formatted(revision, restore.get().revision(), howToSalvage(old)));
   }
 
   /// {@return whether the reports could not show that the point goes on from this machine's disk}

@@ -9,10 +9,13 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Verdict;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,6 +36,13 @@ record Successors(Node node) {
     }
     Optional<Long> own = node.directories().findWholeIdentity().map(WalMetadata::clusterId);
     own.ifPresent(known::add);
+    Duration age = Duration.between(lastBackup(catalog), node.now());
+    if (age.toDays() > 0) {
+      node.patience()
+          .say(
+              "warning: the last backup is %d days old; if there are later ones, stop this command, and correct repository and cluster.name"
+                  .formatted(age.toDays()));
+    }
     OtherRepository other = node.backups().other();
     for (Plan plan : other.plans()) {
       if (plan.hasReplaced() && plan.findClusterId().filter(known::contains).isEmpty()) {
@@ -47,18 +57,20 @@ record Successors(Node node) {
                 + ALL_THE_SAME);
       }
     }
-    Instant saved =
-        catalog.folders().stream()
-            .map(Folder::reached)
-            .max(Comparator.naturalOrder())
-            .orElse(Instant.EPOCH);
-    for (RestoreRecord restore : catalog.restores().values()) {
-      // A backup's clock may be ahead, so only a later revision shows that it came afterwards.
-      long revision =
-          catalog.origins(restore).stream().mapToLong(Folder::knownRevision).max().orElse(0);
-      if (!known.contains(restore.clusterId())
-          && restore.clusterId() != 0
-          && (restore.time().isAfter(saved) || revision == restore.reached())) {
+    for (Map.Entry<Long, Long> there : other.clusters().entrySet()) {
+      if (!known.contains(there.getKey())
+          && there.getValue() >= OtherRepository.revisionOf(catalog)) {
+        throw new RefusedException(
+            "expected no cluster in place of this one, found that the other repository knows %s at revision %d, which may run elsewhere%s"
+                .formatted(new ClusterId(there.getKey()), there.getValue(), OldQuorum.UNTOUCHED),
+            "join that cluster, or recover it: run the command "
+                + other.switching()
+                + ". If it was a trial, or is gone, "
+                + ALL_THE_SAME);
+      }
+    }
+    for (RestoreRecord restore : restoredLast(catalog)) {
+      if (!known.contains(restore.clusterId())) {
         throw new RefusedException(
             "expected no cluster in place of this one, found that %s was restored at %s, after the last write that was backed up, and may run elsewhere%s"
                 .formatted(
@@ -79,6 +91,30 @@ record Successors(Node node) {
               + ". To go on with this one, "
               + ALL_THE_SAME);
     }
+  }
+
+  /// {@return the restores after which no write of their source was backed up}
+  static List<RestoreRecord> restoredLast(Catalog catalog) throws IOException {
+    Instant saved = lastBackup(catalog);
+    return catalog.restores().values().stream()
+        .filter(restore -> restore.clusterId() != 0)
+        // A backup's clock may be ahead, so only a later revision shows that it came afterwards.
+        .filter(
+            restore ->
+                restore.time().isAfter(saved)
+                    || restore.reached()
+                        == catalog.origins(restore).stream()
+                            .mapToLong(Folder::knownRevision)
+                            .max()
+                            .orElse(0))
+        .toList();
+  }
+
+  private static Instant lastBackup(Catalog catalog) {
+    return catalog.folders().stream()
+        .map(Folder::reached)
+        .max(Comparator.naturalOrder())
+        .orElse(Instant.EPOCH);
   }
 
   /// {@return what only the other repository has, now that the point is fixed}

@@ -34,6 +34,9 @@ public record Report(
   /// them.
   public static final String CONTRADICTION = "contradicts the backups";
 
+  /// The same for a disk that holds the writes of another cluster.
+  public static final String STRANGER = "is of another cluster";
+
   public Report {
     doubts = List.copyOf(doubts);
   }
@@ -75,6 +78,38 @@ public record Report(
         release,
         startRevision,
         trace);
+  }
+
+  /// {@return this with the doubt that its machine has backed up more than the repository holds}
+  public Report withUnsaved(long revision, String doubt) {
+    Traits own = trace.traits();
+    return new Report(
+            stopped,
+            disk,
+            logEnd,
+            committed,
+            whole,
+            witness,
+            doubts,
+            release,
+            startRevision,
+            new Trace(
+                trace.cluster(),
+                trace.voters(),
+                trace.digests(),
+                new Traits(own.isForced(), own.authRevision(), own.loggedAuthRevision(), revision)))
+        .told(disk, List.of(doubt));
+  }
+
+  /// {@return the doubts that remain when a quorum's whole logs have given that revision}
+  List<String> doubtsBeyondLogs(long revision) {
+    return doubts.stream()
+        .filter(
+            doubt ->
+                doubt.contains(CONTRADICTION)
+                    || doubt.contains(STRANGER)
+                    || trace.traits().backedUpRevision() > revision)
+        .toList();
   }
 
   public Label label() {

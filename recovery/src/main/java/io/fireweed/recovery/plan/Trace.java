@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /// @param cluster whose directory it is; 0 if that is not known
 /// @param voters as it knows them; none if it is behind the backups
 /// @param digests of the changes of the first and the last revisions that it adds to the backups
-public record Trace(long cluster, List<Peer> voters, Map<Long, String> digests) {
+public record Trace(long cluster, List<Peer> voters, Map<Long, String> digests, Traits traits) {
   public Trace {
     voters = List.copyOf(voters);
     digests = Map.copyOf(digests);
@@ -31,11 +31,15 @@ public record Trace(long cluster, List<Peer> voters, Map<Long, String> digests) 
       digests.put(Long.parseLong(line.split(" ")[0]), line.split(" ")[1]);
     }
     return new Trace(
-        label.number("cluster-id"), label.all("old").stream().map(Peer::parse).toList(), digests);
+        label.number("cluster-id"),
+        label.all("old").stream().map(Peer::parse).toList(),
+        digests,
+        Traits.of(label));
   }
 
   Label into(Label label) {
-    return label
+    return traits
+        .into(label)
         .with("cluster-id", cluster)
         .withAll("old", voters.stream().map(Peer::text).toList())
         .withAll(

@@ -11,7 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// The fixed point of a plan. It follows from the reports alone, so every machine finds the same.
@@ -55,38 +57,13 @@ public record Verdict(
     List<String> losses = new ArrayList<>(offer.losses());
     reports.forEach(
         (name, report) ->
-            report.doubts().stream()
-                .filter(doubt -> !hasQuorum || doubt.contains(Report.CONTRADICTION))
+            (hasQuorum ? report.doubtsBeyondLogs(offer.revision()) : report.doubts())
                 .forEach(doubt -> losses.add(name + ": " + doubt)));
     Report source = Objects.requireNonNull(reports.get(taken.getKey()));
-    long cluster = source.trace().cluster();
     reports.forEach(
-        (name, report) -> {
-          long other = report.trace().cluster();
-          if (report.whole().tail().isPresent() && cluster != 0 && other != 0 && other != cluster) {
-            losses.add(
-                name
-                    + ": what another cluster wrote up to revision "
-                    + report.whole().revision()
-                    + " is only in its old directory");
-          } else {
-            report
-                .trace()
-                .findParting(
-                    source.trace(), Math.min(report.committed().revision(), offer.revision()))
-                .ifPresent(
-                    revision ->
-                        losses.add(
-                            name
-                                + ": it has committed other writes than "
-                                + taken.getKey()
-                                + " from revision "
-                                + revision
-                                + " to "
-                                + report.committed().revision()
-                                + ", as after --force-new-cluster; they are only in its old directory"));
-          }
-        });
+        (name, report) ->
+            findLeftOut(report, taken.getKey(), source.trace(), offer.revision(), drops)
+                .ifPresent(loss -> losses.add(name + ": " + loss)));
     return new Verdict(
         new Offer(offer.revision(), offer.base(), offer.last(), offer.tail(), offer.end(), losses),
         taken.getKey(),
@@ -97,7 +74,73 @@ public record Verdict(
         all.stream().map(Report::release).min(Comparator.naturalOrder()).orElseThrow());
   }
 
+  /// {@return what a disk has, and the log of the source up to a revision lacks}
+  private static Optional<String> findLeftOut(
+      Report report, String name, Trace source, long revision, boolean drops) {
+    Trace own = report.trace();
+    if (report.whole().tail().isPresent()
+        && source.cluster() != 0
+        && own.cluster() != 0
+        && own.cluster() != source.cluster()) {
+      return Optional.of(
+          "what another cluster wrote up to revision "
+              + report.whole().revision()
+              + " is only in its old directory");
+    }
+    Optional<Long> parting =
+        own.findParting(source, Math.min(report.committed().revision(), revision));
+    if (parting.isPresent()) {
+      return Optional.of(
+          "it has committed other writes than %s from revision %d to %d, as after --force-new-cluster; they are only in its old directory"
+              .formatted(name, parting.get(), report.committed().revision()));
+    }
+    // Beside a forced member, what a log has not noted as committed was not replaced by an
+    // election.
+    boolean countsLog = source.traits().isForced() && !own.traits().isForced() && !drops;
+    if (countsLog
+        && (report.whole().revision() > revision
+            || own.findParting(source, revision).isPresent())) {
+      return Optional.of(
+          "its log ends with writes that %s lacks since --force-new-cluster; they may have been acknowledged, and are only in its old directory"
+              .formatted(name));
+    }
+    long auth = countsLog ? own.traits().loggedAuthRevision() : own.traits().authRevision();
+    long there = source.traits().loggedAuthRevision();
+    return Optional.of(
+            "it has changes of users or roles that %s lacks, as after --force-new-cluster; they are only in its old directory"
+                .formatted(name))
+        .filter(_ -> own.cluster() == source.cluster() && there > 0 && auth > there);
+  }
+
+  /// A forced member raises its term by itself. It gives way to a log that has all of it, and more.
   private static Map.Entry<String, Offer> best(
+      SortedMap<String, Report> reports, Function<Report, Offer> part, long committed) {
+    Map.Entry<String, Offer> elected = elect(reports, part, committed).orElseThrow();
+    Report first = Objects.requireNonNull(reports.get(elected.getKey()));
+    if (!first.trace().traits().isForced()) {
+      return elected;
+    }
+    SortedMap<String, Report> others = new TreeMap<>(reports);
+    others.values().removeIf(report -> report.trace().traits().isForced());
+    return elect(others, part, committed)
+        .filter(
+            rival -> goesOnFrom(Objects.requireNonNull(others.get(rival.getKey())), first, part))
+        .orElse(elected);
+  }
+
+  private static boolean goesOnFrom(Report later, Report forced, Function<Report, Offer> part) {
+    long end = part.apply(forced).revision();
+    long moreRevisions = part.apply(later).revision() - end;
+    long moreAuth =
+        later.trace().traits().loggedAuthRevision() - forced.trace().traits().loggedAuthRevision();
+    return later.trace().cluster() == forced.trace().cluster()
+        && moreRevisions >= 0
+        && moreAuth >= 0
+        && moreRevisions + moreAuth > 0
+        && later.trace().findParting(forced.trace(), end).isEmpty();
+  }
+
+  private static Optional<Map.Entry<String, Offer>> elect(
       SortedMap<String, Report> reports, Function<Report, Offer> part, long committed) {
     // A db without its log may not know its term. Its changes still tell a replaced leader's tail.
     List<Trace> certain =
@@ -116,8 +159,7 @@ public record Verdict(
         .filter(offer -> offer.getValue().revision() >= committed)
         .max(
             Map.Entry.comparingByValue(
-                Comparator.comparing(Offer::end).thenComparingLong(Offer::revision)))
-        .orElseThrow();
+                Comparator.comparing(Offer::end).thenComparingLong(Offer::revision)));
   }
 
   static Verdict of(Label label) {

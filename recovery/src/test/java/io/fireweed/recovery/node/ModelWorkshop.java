@@ -13,6 +13,7 @@ import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Trace;
+import io.fireweed.recovery.plan.Traits;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
@@ -59,7 +60,7 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
         isUnused ? List.of("not used") : List.of(),
         EtcdRelease.V3_5,
         AutoBump.of(backups().catalog(), disk.revision(), node.now()).revision(),
-        new Trace(cluster, isNewer ? disk.voters() : List.of(), Map.of()));
+        new Trace(cluster, isNewer ? disk.voters() : List.of(), Map.of(), Traits.NONE));
   }
 
   @Override

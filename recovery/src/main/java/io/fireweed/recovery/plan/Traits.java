@@ -1,0 +1,34 @@
+package io.fireweed.recovery.plan;
+
+import io.fireweed.archive.object.Label;
+
+/// What a machine knows beside the revisions of its disk. A report of an earlier release has none.
+///
+/// @param isForced whether its member was made a cluster of one, so that its term says nothing
+/// @param authRevision of what is certainly committed; 0 if the disk is behind the backups
+/// @param loggedAuthRevision the same with every entry of its log
+/// @param backedUpRevision how far the machine has backed up, where the repository lacks that
+public record Traits(
+    boolean isForced, long authRevision, long loggedAuthRevision, long backedUpRevision) {
+  public static final Traits NONE = new Traits(false, 0, 0, 0);
+
+  static Traits of(Label label) {
+    return new Traits(
+        number(label, "forced") != 0,
+        number(label, "committed-auth"),
+        number(label, "auth"),
+        number(label, "backed-up"));
+  }
+
+  private static long number(Label label, String field) {
+    return label.find(field).isPresent() ? label.number(field) : 0;
+  }
+
+  Label into(Label label) {
+    return label
+        .with("forced", isForced ? 1 : 0)
+        .with("committed-auth", authRevision)
+        .with("auth", loggedAuthRevision)
+        .with("backed-up", backedUpRevision);
+  }
+}
