@@ -221,7 +221,12 @@ class KubeadmIT {
             Eventually.within(
                 Namespaces.PATIENCE,
                 plane::lastWords,
-                () -> last(one, "started", "kube-scheduler") > since));
+                () ->
+                    Component.CLIENTS.stream()
+                        .allMatch(
+                            client ->
+                                last(one, "started", client.podName())
+                                    > Math.max(since, last(one, "ended", client.podName())))));
     LongSummaryStatistics members =
         plane.machines.stream().mapToLong(one -> last(one, "started", "etcd")).summaryStatistics();
     for (Machine machine : plane.machines) {
