@@ -233,7 +233,7 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
             .mapToLong(RestoreRecord::startRevision)
             .max()
             .orElse(1);
-    if (here > start) {
+    if (here > start && node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
       throw new RefusedException(
           "%s: expected a member of cluster %s, found one of %s with writes of its own, up to revision %d"
               .formatted(
