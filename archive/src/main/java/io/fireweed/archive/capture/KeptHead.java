@@ -12,22 +12,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The last head that a machine wrote to some repository, as its work directory has it.
+/// The last head that a machine wrote to some repository or its spool, as its work directory has
+/// it.
 ///
 /// @param job the name of its folder there: the cluster's name and the machine's id come first
 public record KeptHead(String job, Head head) {
   /// {@return those of all clusters and repositories, as far as they can be read}
   public static List<KeptHead> all(Path workDir) {
     try (Stream<Path> jobs = Files.list(workDir)) {
-      return jobs.flatMap(job -> find(job).stream()).toList();
+      return jobs.flatMap(
+              job ->
+                  Stream.concat(Stream.of(job.resolve(Head.NAME)), Spool.heads(job).stream())
+                      .flatMap(file -> find(job, file).stream()))
+          .toList();
     } catch (IOException | UncheckedIOException hidden) {
       return List.of();
     }
   }
 
-  private static Optional<KeptHead> find(Path job) {
+  private static Optional<KeptHead> find(Path job, Path file) {
     try {
-      return Workspace.find(job.resolve(Head.NAME))
+      return Workspace.find(file)
           .map(bytes -> Head.of(Label.decode(bytes, Head.NAME, Keys.NONE, Head.NAME)))
           .map(head -> new KeptHead(String.valueOf(job.getFileName()), head));
     } catch (Fault | IOException unread) {

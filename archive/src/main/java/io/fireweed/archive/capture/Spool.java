@@ -14,6 +14,8 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -22,12 +24,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Where objects wait on this machine while the store is away: a `file:` repository in the work
 /// directory, with the same names and keys. Nothing in it counts as archived.
 public final class Spool {
   private static final String NAME = "spool";
   private static final String ASIDE = "spool-aside-";
+
+  /// Below the folders of the cluster and the machine.
+  private static final int HEAD_DEPTH = 3;
 
   private final Path root;
   private final String machinePath;
@@ -48,6 +54,43 @@ public final class Spool {
         BackupJob.workspace(workDir, cluster, machine, target),
         cluster + "/" + machine + "/",
         target);
+  }
+
+  /// {@return the files of heads in the spool of a job's folder}
+  static List<Path> heads(Path workspace) {
+    try (Stream<Path> files = Files.walk(workspace.resolve(NAME), HEAD_DEPTH)) {
+      return files.filter(file -> file.endsWith(Head.NAME)).toList();
+    } catch (IOException | UncheckedIOException none) {
+      return List.of();
+    }
+  }
+
+  /// Copies a machine's spools into the store, without a head. An agent may be at work meanwhile.
+  ///
+  /// A store may have come back under another address, so each spool counts whose history is there.
+  ///
+  /// @return how many objects they had
+  public static int copyAll(Path workDir, String cluster, String machine, Repository target)
+      throws IOException {
+    Spool own = of(workDir, cluster, machine, target);
+    int count = own.copy();
+    for (String job :
+        KeptHead.all(workDir).stream()
+            .filter(kept -> kept.isOf(cluster, machine))
+            .map(KeptHead::job)
+            .distinct()
+            .toList()) {
+      if (!own.root.startsWith(workDir.resolve(job).toAbsolutePath())
+          && !heads(workDir.resolve(job)).isEmpty()) {
+        Spool other = new Spool(workDir.resolve(job), own.machinePath, target);
+        Optional<Head> head = other.findHead();
+        if (head.isPresent()
+            && !target.store().list(own.machinePath + head.get().history() + "/").isEmpty()) {
+          count += other.copy();
+        }
+      }
+    }
+    return count;
   }
 
   Repository repository() {
@@ -81,10 +124,7 @@ public final class Spool {
     return objects;
   }
 
-  /// Copies its objects into the store, without a head. An agent may be at work in it meanwhile.
-  ///
-  /// @return how many they were
-  public int copy() throws IOException {
+  private int copy() throws IOException {
     int count = 0;
     for (Map.Entry<String, ObjectName> object : objects().entrySet()) {
       count += upload(object.getKey(), object.getValue()) ? 1 : 0;

@@ -158,6 +158,63 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  void aSpoolFindsItsStoreUnderAnotherAddress() throws IOException {
+    spoolWhileAway(m2);
+    site.all()
+        .forEach(box -> box.otherRepository = Optional.of("file:" + site.folder.resolve("disk")));
+    assertThat(site.recover()).contains("that waited in this machine's spool");
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
+  void aSpoolThatComesWhileThePlanWaitsIsNotPassedOver() throws IOException {
+    spoolWhileAway(m3);
+    Call first = m1.node("recover --lost m3").says("waiting for");
+    Call second = m2.node("recover").says("waiting for the reports of [m3]");
+    first.says("the backups reach");
+    List.of(first, second).forEach(Call::abandon);
+    long reported = site.catalog().folders().getFirst().lastRevision();
+    start(m3);
+    Eventually.within(
+        Site.PATIENCE,
+        agents.getFirst()::log,
+        () ->
+            agents.getFirst().log().contains("saved up to revision")
+                && site.catalog().folders().getFirst().lastRevision() > reported);
+    m1.node("recover --without m3").ends(4, "found that they reach");
+    m1.fireweed("recover cancel").ends(0);
+    site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
+  void oldCopiesThatAreBehindTheTicksAreNotJoined() throws IOException {
+    site.every = "1h";
+    site.all().forEach(Box::start);
+    long first = site.write("base");
+    List<Box> copied = List.of(m2, m3);
+    try (LoggedProcess killed = RunningAgent.process(m1.configure(), Map.of())) {
+      killed.awaitLog("revision " + first);
+      for (Box box : copied) {
+        box.signal("STOP");
+        Site.run("cp", "-a", box.data, box.home.resolve("image"));
+        box.signal("CONT");
+      }
+      long ticked = site.write("ticked");
+      killed.await(
+          Site.PATIENCE,
+          "a tick",
+          () -> site.catalog().folders().getFirst().lastRevision() == ticked);
+    }
+    site.lose(m1, m2, m3);
+    for (Box box : copied) {
+      Site.run("mv", box.home.resolve("image"), box.data);
+      box.start();
+    }
+    m1.node("join").ends(4, "they reach revision");
+  }
+
+  @Test
   void aSpoolThatComesAfterThePointIsKeptAside() throws IOException {
     spoolWhileAway(m3);
     site.acknowledged.remove("spooled");

@@ -19,11 +19,13 @@ import java.util.Optional;
 public interface BackupView {
   /// What a point that restores holds.
   ///
+  /// @param membersRevision at which the members were seen; ticks go on without them
   /// @param history of the folder that it is built from
   /// @param line the ids of all folders with that history
   /// @param losses what it is known to lack
   record Saved(
       long revision,
+      long membersRevision,
       long dbBytes,
       String history,
       List<String> line,

@@ -90,6 +90,7 @@ public final class Backups implements BackupView {
   private static Saved saved(BuiltPoint point) {
     return new Saved(
         point.revision(),
+        point.route().revision(),
         point.contents().status().sizeBytes(),
         point.route().folder().id(),
         point.line().folders().stream().map(Folder::id).toList(),

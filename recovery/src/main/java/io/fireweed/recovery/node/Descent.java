@@ -23,7 +23,9 @@ import java.util.function.LongPredicate;
 /// Ids do not tell: members that start empty take theirs from their flags, as on their first day.
 ///
 /// @param history the operator's choice, where the backups have several
-record Descent(Catalog catalog, List<Plan> plans, Optional<String> history) {
+/// @param remembered the last head that this machine wrote, to whatever place
+record Descent(
+    Catalog catalog, List<Plan> plans, Optional<String> history, Optional<Head> remembered) {
   /// What a look has found.
   sealed interface Finding {
     /// @param doubt why no row could show it
@@ -165,8 +167,13 @@ record Descent(Catalog catalog, List<Plan> plans, Optional<String> history) {
     Optional<String> why;
     if (!isOf(line, id)) {
       why = Optional.of("they are of another cluster id");
-    } else if (revision < line.knownRevision()) {
-      why = Optional.of("they reach revision " + line.knownRevision());
+    } else if (revision < line.lastRevision()) {
+      why = Optional.of("they reach revision " + line.lastRevision());
+    } else if (isBehindRemembered(id, revision)) {
+      why =
+          Optional.of(
+              "this machine has saved revision %d, to its spool or another repository"
+                  .formatted(remembered.orElseThrow().revision()));
     } else if (head.isPresent()) {
       why = serving.line().findContradiction(head.get(), catalog.repository().keys());
     } else {
@@ -176,6 +183,15 @@ record Descent(Catalog catalog, List<Plan> plans, Optional<String> history) {
               .filter(_ -> all.size() > 1);
     }
     return why.map(text -> text + "; it has started empty, or from old copies");
+  }
+
+  private boolean isBehindRemembered(long cluster, long revision) throws IOException {
+    return history.isEmpty()
+        && remembered
+            .filter(head -> head.clusterId() == cluster && head.rivals().isEmpty())
+            .filter(head -> head.revision() > revision)
+            .isPresent()
+        && !isRestored(cluster, revision);
   }
 
   /// A copy without its records may not tell its cluster.

@@ -62,8 +62,8 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   public void uploadSpool() throws IOException {
     Machine machine = node.machine();
     int count =
-        Spool.of(machine.workDir(), machine.cluster().name(), machine.id(), backups.repository())
-            .copy();
+        Spool.copyAll(
+            machine.workDir(), machine.cluster().name(), machine.id(), backups.repository());
     if (count > 0) {
       node.patience().say("stored " + count + " objects that waited in this machine's spool");
     }

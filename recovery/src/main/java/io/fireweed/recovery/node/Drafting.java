@@ -73,7 +73,7 @@ public record Drafting(BackupView backups, Plans plans) {
         old = later.orElse(old);
         usual = later.orElse(usual);
       } else if (saved.contains(made.orElseThrow())
-          ? hasJoinedSince(earlier, newest.revision(), old)
+          ? hasJoinedSince(earlier, newest.membersRevision(), old)
           : isOfThisLine) {
         old = votersOf(earlier);
         learners = List.of();

@@ -332,9 +332,21 @@ final class Gathering {
             plan.has(Step.DROP, "") ? UncommittedTail.DROP : UncommittedTail.KEEP);
     node.backups().refresh();
     requireNotUndone(verdict.offer());
+    requireAllSaved(verdict.offer());
     plan.fix(
         verdict,
         node.backups().objects(verdict.offer()).stream().limit(MAX_NAMED_OBJECTS).toList());
+  }
+
+  /// An agent elsewhere may store its spool while the plan waits.
+  private void requireAllSaved(Offer offer) throws IOException {
+    long saved = node.backups().read(plan.opening()).revision();
+    if (saved > offer.revision()) {
+      throw new RefusedException(
+          "plan %s expected the backups as they were reported, up to revision %d, found that they reach %d now"
+              .formatted(plan.id(), offer.revision(), saved),
+          "the next plan has those writes: fireweed recover cancel REPO; then this command on each machine");
+    }
   }
 
   /// Until a cluster that went back in time has backups, their newest point is what it has undone.

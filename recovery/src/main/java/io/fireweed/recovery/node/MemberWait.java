@@ -119,7 +119,9 @@ public final class MemberWait {
           open.isEmpty() && wish.kin() == Orders.Kin.OF_THE_BACKUPS && !call.voices().isEmpty();
       boolean hasBackups = false;
       if (isChecked && plans.isPresent()) {
-        Descent descent = new Descent(catalog(plans.get()), plans.get().all(), wish.history());
+        Descent descent =
+            new Descent(
+                catalog(plans.get()), plans.get().all(), wish.history(), recollection.saved());
         hasBackups = !descent.catalog().folders().isEmpty();
         if (!hasBackups && !hasWarned) {
           hasWarned = true;

@@ -72,7 +72,7 @@ record Node(
   }
 
   Descent descent() {
-    return new Descent(backups.catalog(), plans.all(), orders.history());
+    return new Descent(backups.catalog(), plans.all(), orders.history(), files.findLastHead());
   }
 
   /// Lets the guard know what the plans say now, for a start without the store.

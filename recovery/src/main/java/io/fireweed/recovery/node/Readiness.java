@@ -210,7 +210,12 @@ public final class Readiness {
         }
       }
       switch (catalog.isPresent()
-          ? new Descent(catalog.get(), plans(catalog.get()), history).of(serving)
+          ? new Descent(
+                  catalog.get(),
+                  plans(catalog.get()),
+                  history,
+                  new WorkFiles.OnDisk(new LocalDisk(), machine).findLastHead())
+              .of(serving)
           : new Descent.Finding.Unknown()) {
         case Descent.Finding.Breaks(String found, String hint) ->
             add(

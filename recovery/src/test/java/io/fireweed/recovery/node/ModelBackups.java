@@ -142,6 +142,7 @@ final class ModelBackups implements BackupView {
   public Saved read(Moment moment, Optional<String> named) {
     return new Saved(
         saved.revision(),
+        saved.revision(),
         0,
         history,
         catalog.folders().stream().map(Folder::id).toList(),
