@@ -77,6 +77,8 @@ class WrongClusterIT extends Scenarios {
     members.forEach(box -> box.listed = Optional.of(members));
     m4.node("join --peer-urls " + m4.peerUrl).ends(0);
     site.write("newer");
+    // A member writes its db, from which the voters are read, only every 100 ms.
+    m2.ask(client -> client.ask(Rpc.DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
     m2.kill();
     site.lose(m1, m4);
     site.awaitStaleBackup();
