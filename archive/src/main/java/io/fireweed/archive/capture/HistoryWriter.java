@@ -39,6 +39,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -52,6 +53,8 @@ import java.util.function.UnaryOperator;
 /// Writes one machine's folder in the order of `docs/repository.md`, and keeps its head.
 final class HistoryWriter {
   private static final long SEGMENT_BYTES = 64L << 20;
+  private static final String CLONE =
+      "the head in the store is of another history; a clone of this machine may have its id";
 
   private final Repository repository;
   private final OwnTicks ticks;
@@ -76,6 +79,12 @@ final class HistoryWriter {
 
   /// Whether the store has answered that there is no head to go on from.
   private boolean isFirst;
+
+  /// Told if a head that it replaces is not of [#knownHistories]; nothing if it does not look.
+  private Optional<Consumer<String>> cloneNotes = Optional.empty();
+
+  /// Those of the heads that it has read from the store, or written there.
+  private final Set<String> knownHistories = new HashSet<>();
 
   /// How far segments are to go, and what stands beside them.
   ///
@@ -149,14 +158,14 @@ final class HistoryWriter {
     } catch (CorruptException damaged) {
       notes.accept(damaged.getMessage() + "; it is written anew");
     }
+    heads.forEach(one -> knownHistories.add(one.history()));
     if (heads.size() == 2 && heads.getFirst().history().equals(heads.getLast().history())) {
       heads.remove(
           ObjectName.ORDER.compare(heads.getFirst().newest(), heads.getLast().newest()) < 0
               ? 0
               : 1);
     } else if (heads.size() == 2) {
-      notes.accept(
-          "the head in the store is of another history; a clone of this machine may have its id");
+      notes.accept(CLONE);
     }
     ObjectStore store = repository.store();
     for (Head one : heads) {
@@ -175,6 +184,29 @@ final class HistoryWriter {
       removed = removed.or(() -> Optional.of(one));
     }
     isFirst = true;
+  }
+
+  /// Has the store's head read again before it is replaced, since a clone may write it amid a step.
+  ///
+  /// No store replaces on a condition, so one that writes between the two shows only in a list.
+  void watchForClones(Consumer<String> notes) {
+    cloneNotes = Optional.of(notes);
+  }
+
+  private void lookForClone() {
+    knownHistories.add(head().history());
+    try {
+      if (cloneNotes.isPresent()
+          && repository
+              .findLabel(machinePath + Head.NAME, Head.NAME)
+              .map(Head::of)
+              .filter(other -> knownHistories.add(other.history()))
+              .isPresent()) {
+        cloneNotes.get().accept(CLONE);
+      }
+    } catch (Fault | IOException unread) {
+      // The head matters more, and its write shows a store that fails.
+    }
   }
 
   /// Goes on from a head without asking the store.
@@ -248,6 +280,7 @@ final class HistoryWriter {
           workspace.keep(Head.NAME, bytes);
         }
       } finally {
+        lookForClone();
         repository.store().put(machinePath + Head.NAME, bytes);
       }
       isPublished = true;

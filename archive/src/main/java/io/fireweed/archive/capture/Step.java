@@ -71,6 +71,7 @@ final class Step implements SlowWork {
       spooled.forget();
     }
     run.writer().resume(run::note);
+    run.findLasting().ifPresent(_ -> run.writer().watchForClones(run::note));
     findTicks();
     try {
       attempts();

@@ -7,8 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.agent.status.Trouble.Kind;
 import io.fireweed.api.rpc.KVGrpc;
+import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.archive.capture.LastingCapture;
+import io.fireweed.archive.capture.SharedWatch;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
@@ -25,9 +31,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -338,14 +346,50 @@ class AgentIT {
     try (Site site = new Site(folder, GO, 1);
         Site clone = new Site(Files.createDirectory(folder.resolve("clone")), GO, 1)) {
       Saver saver = saver(site);
-      saver.backupSettings = ", every: 1s, witness: 2h";
       try (RunningAgent agent = saver.agent().awaitWatching(1)) {
         agent.await(stored(site.client().put("a", "1")).and(raising()));
+        saver.command().requireSuccess();
         Saver other = new Saver(folder.resolve("clone"), clone.urls());
         other.location = saver.location;
         clone.client().put("b", "1");
         other.command();
+        saver.command();
+        agent.awaitLog("a clone of this machine");
         agent.await(coverage -> !coverage.troubles().isEmpty());
+      }
+    }
+  }
+
+  /// A note has the agent list the repository.
+  @Test
+  @Slow
+  void aCloneThatWritesTheHeadAmidAStepIsNoticedInThatStep() throws IOException {
+    try (Site site = new Site(folder, GO, 1);
+        Site clone = new Site(Files.createDirectory(folder.resolve("clone")), GO, 1)) {
+      Saver saver = saver(site);
+      Saver other = new Saver(folder, clone.urls());
+      AtomicBoolean isDue = new AtomicBoolean();
+      saver.store =
+          HookedStore.calling(
+              name -> {
+                if (name.contains("/segment-") && isDue.getAndSet(false)) {
+                  other.backup();
+                }
+              });
+      InstantSource clock = InstantSource.system();
+      try (ObjectStore store = Stores.open(saver.location, Map.of());
+          LastingCapture capture =
+              new LastingCapture(
+                  saver.job(store), AgentSettings.USUAL, new SharedWatch(clock, _ -> {}), clock)) {
+        assertThat(capture.step(BackupJob.Scope.WHAT_IS_DUE).notes())
+            .noneMatch(note -> note.contains("clone"));
+        site.client().put("a", "1");
+        isDue.set(true);
+        assertThat(capture.step(BackupJob.Scope.WHAT_IS_DUE).notes())
+            .singleElement()
+            .asString()
+            .contains("a clone of this machine");
+        assertThat(capture.step(BackupJob.Scope.WHAT_IS_DUE).notes()).isEmpty();
       }
     }
   }
