@@ -44,7 +44,10 @@ class SpoolIT {
     site.close();
   }
 
+  /// An agent tells of its first base before it has written the head.
   private void unmount() throws IOException {
+    Path head = folder.resolve("disk/prod/one/head");
+    Eventually.within(Member.PATIENCE, head::toString, () -> Files.exists(head));
     Files.move(folder.resolve("disk"), folder.resolve("away"));
   }
 
