@@ -206,9 +206,8 @@ final class Snapshotting {
   /// @param isLinked whether segments lead up to it
   private void base(TakenSnapshot taken, Optional<Hearing> hearing, boolean isLinked)
       throws IOException {
-    boolean haveAccountsMoved =
-        Accounts.isOfLists(present.staleness().accounts())
-            && !present.accountsNow().equals(present.staleness().accounts());
+    Staleness staleness = present.staleness();
+    boolean haveAccountsMoved = !present.accountsNow().equals(staleness.accounts());
     Optional<HistoryRecord> begun = Optional.empty();
     if (!present.goesOn()) {
       Ends others =
@@ -220,7 +219,7 @@ final class Snapshotting {
               others,
               new Continuity(run.keys(), Reading.take(now.member(), run.clock())),
               taken,
-              Accounts.findRevision(present.staleness().accounts(), now.member()),
+              Accounts.findRevision(staleness.accounts(), now.member()),
               writer.isHeadAdopted());
       begun =
           Optional.of(
@@ -245,8 +244,7 @@ final class Snapshotting {
     failed.tried(run.clock().instant());
     writer.saveBase(
         new HistoryWriter.Base(
-            present
-                .staleness()
+            (haveAccountsMoved ? staleness.withoutRoster() : staleness)
                 .into(taken.label(position))
                 .with("member", now.member().id())
                 .with("version", now.status().getVersion()),
@@ -259,7 +257,7 @@ final class Snapshotting {
                     .withRivals(rivals)),
         slow);
     failed.stored();
-    if (haveAccountsMoved) {
+    if (haveAccountsMoved && Accounts.isOfLists(staleness.accounts())) {
       writer.change(
           head -> head.wantingBase("users or roles changed while the last one was taken"));
     }

@@ -31,6 +31,11 @@ record Staleness(
             .orElse(""));
   }
 
+  /// {@return this for a base amid changes of users, of which the roster may have seen some}
+  Staleness withoutRoster() {
+    return new Staleness(accounts, Optional.empty(), recipients, release);
+  }
+
   /// {@return the label of a base that is taken now}
   Label into(Label base) {
     return base.with("accounts", accounts)

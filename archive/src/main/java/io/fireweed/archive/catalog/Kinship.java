@@ -134,6 +134,7 @@ final class Kinship {
       verdict =
           isToldApart(one, other)
                   || haveOtherKeys(one, other)
+                  || haveOtherUsers(one, other)
                   || hasOlderUsers(one, other)
                   || hasOlderUsers(other, one)
               ? Verdict.CONTRADICTING
@@ -169,6 +170,17 @@ final class Kinship {
             .flatMap(
                 print -> other.head().flatMap(Head::findFingerprint).filter(print::contradicts))
             .isPresent();
+  }
+
+  /// Every change of users or roles raises the auth revision, so one cluster has one digest for
+  /// each.
+  private static boolean haveOtherUsers(Folder one, Folder other) {
+    return one.head().map(Head::accounts).equals(other.head().map(Head::accounts))
+        && Stream.of(one, other)
+                .flatMap(folder -> folder.head().flatMap(Head::findRoster).stream())
+                .distinct()
+                .count()
+            > 1;
   }
 
   /// The auth revision only rises. A clone may differ in nothing else.

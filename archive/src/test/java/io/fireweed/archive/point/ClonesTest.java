@@ -251,6 +251,36 @@ class ClonesTest extends ModelScene {
     }
   }
 
+  private void changeUsers(ModelMachine machine, int authRevision, String digest)
+      throws IOException {
+    machine.cluster.accounts = "revision:" + authRevision + ":on";
+    machine.cluster.roster = Optional.of(digest);
+    machine.save();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aCloneWithOtherUsersAtTheSameAuthRevisionIsAnotherLine(Secrecy secrecy) throws IOException {
+    begin(secrecy);
+    ModelMachine clone = site.machine("clone", prod.cloned());
+    changeUsers(a, 5, "aa");
+    changeUsers(clone, 5, "bb");
+
+    assertThat(refusal(site.latest())).contains(clone.history());
+    assertThat(site.monitor().problems()).singleElement().asString().contains("a copy of it");
+  }
+
+  @Test
+  void aMachineThatHasNotSeenAChangeOfUsersYetIsNoClone() throws IOException {
+    ModelMachine b = site.machine("b", prod);
+    changeUsers(a, 5, "aa");
+    requireSound(b.save());
+    prod.index++;
+    changeUsers(a, 6, "bb");
+    requireSound(a);
+    requireSound(b.save());
+  }
+
   @Test
   void aCloneThatDiffersOnlyInItsUsersIsAnotherLine() throws IOException {
     prod.accounts = "revision:5:on";

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// A cluster as a backup sees it. Each revision has one row, which no other write has.
@@ -26,6 +27,9 @@ final class ModelCluster implements RowSource {
   long compactRevision;
   long index = 1;
   String accounts = "none";
+
+  /// The digest of its users and roles.
+  Optional<String> roster = Optional.empty();
 
   /// What its backups warn of.
   List<String> splits = List.of();
@@ -49,6 +53,7 @@ final class ModelCluster implements RowSource {
     made.revision = start;
     made.compactRevision = start > point ? start : 0;
     made.accounts = accounts;
+    made.roster = roster;
     return made;
   }
 

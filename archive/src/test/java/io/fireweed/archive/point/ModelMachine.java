@@ -273,7 +273,13 @@ final class ModelMachine {
         Label.of(
             ObjectKind.BASE, Math.max(1, cluster.compactRevision), cluster.revision, serial, now());
     store(
-        position.into(label).with("history", history()).with("accounts", cluster.accounts),
+        position
+            .into(label)
+            .with("history", history())
+            .with("accounts", cluster.accounts)
+            .withAll(
+                "roster",
+                cluster.roster.map(digest -> cluster.accounts + " " + digest).stream().toList()),
         InputStream.nullInputStream());
   }
 

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -110,6 +111,30 @@ class StaleIT {
       saver.restore("@latest").requireSuccess();
       assertThat(saver.backup().stored()).isEmpty();
       assertThat(saver.head().history()).isEqualTo(history);
+    }
+  }
+
+  /// Its digest may be of the later users, which would make another machine's look like a clone's.
+  @Test
+  @Slow
+  void baseAmidAChangeOfUsersTellsNoRoster() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      saver.backup();
+      site.etcdctl("role add first");
+      AtomicBoolean isDue = new AtomicBoolean(true);
+      saver.store =
+          HookedStore.calling(
+              _ -> {
+                if (isDue.getAndSet(false)) {
+                  site.etcdctl("role add second");
+                }
+              });
+
+      assertThat(saver.backup().base()).isPresent();
+      assertThat(saver.head().findRoster()).isEmpty();
+      assertThat(saver.backup().base()).isPresent();
+      assertThat(saver.head().findRoster()).isPresent();
     }
   }
 
