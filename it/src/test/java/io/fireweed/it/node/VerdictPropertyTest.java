@@ -110,6 +110,23 @@ class VerdictPropertyTest {
     assertThat(verdict.offer().losses()).singleElement().asString().startsWith("a: ");
   }
 
+  @Test
+  void aQuorumOfLogsMakesUpForADamagedDiskButNotForOneOfAnotherCluster() {
+    assertThat(lossesBesideAQuorum("its directory is too damaged to be read alone")).isEmpty();
+    assertThat(lossesBesideAQuorum("its directory " + Report.STRANGER + ", 7"))
+        .containsExactly("c: its directory is of another cluster, 7");
+  }
+
+  private static List<String> lossesBesideAQuorum(String doubt) {
+    Voter voter = new Voter();
+    voter.log = List.of(1L, 1L);
+    voter.commit = 2;
+    SortedMap<String, Report> reports = new TreeMap<>();
+    List.of("a", "b").forEach(name -> reports.put(name, report(voter, Optional.of(name), 1)));
+    reports.put("c", report(voter, Optional.empty(), 1).told("", List.of(doubt)));
+    return Verdict.of(reports, 3, List.of("a", "b", "c"), UncommittedTail.KEEP).offer().losses();
+  }
+
   /// Each leader commits its first entry, and reaches fewer voters from then on. {@return the
   /// committed log}
   private static List<Long> live(List<Voter> voters, Random random) {
