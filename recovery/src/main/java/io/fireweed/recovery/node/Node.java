@@ -120,11 +120,8 @@ record Node(
     return catalog.restores().values().stream()
         .filter(
             record ->
-                catalog.folders().stream()
-                    .anyMatch(
-                        folder ->
-                            folder.id().equals(record.history())
-                                && folder.findClusterId().equals(Optional.of(cluster))))
+                catalog.origins(record).stream()
+                    .anyMatch(folder -> folder.findClusterId().equals(Optional.of(cluster))))
         .toList();
   }
 
