@@ -35,6 +35,21 @@ public final class HeadCheck {
     }
   }
 
+  /// {@return whether its cluster has other rows than the ticks}
+  ///
+  /// @throws Fault if the member does not answer
+  public static boolean contradicts(
+      EtcdClient client, Endpoint endpoint, StatusResponse status, LastTick tick, Keys keys)
+      throws IOException {
+    try {
+      Reading now =
+          Reading.take(new AnsweringMember(client, endpoint, status), InstantSource.system());
+      return tick.isContradictedBy(now, keys);
+    } catch (MemberFailure failure) {
+      throw failure.fault();
+    }
+  }
+
   private static boolean readsDifferently(Continuity continuity, Head head) throws IOException {
     Reading now = continuity.now();
     if (now.compactRevision() > head.revision()

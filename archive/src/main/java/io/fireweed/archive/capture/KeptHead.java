@@ -22,10 +22,19 @@ public record KeptHead(String job, Head head) {
     try (Stream<Path> jobs = Files.list(workDir)) {
       return jobs.flatMap(
               job ->
-                  Stream.concat(Stream.of(job.resolve(Head.NAME)), Spool.heads(job).stream())
+                  Stream.concat(Stream.of(job.resolve(Head.NAME)), spooled(job).stream())
                       .flatMap(file -> find(job, file).stream()))
           .toList();
     } catch (IOException | UncheckedIOException hidden) {
+      return List.of();
+    }
+  }
+
+  /// Whoever must not miss one asks [Spool#requireReadable].
+  private static List<Path> spooled(Path job) {
+    try {
+      return Spool.heads(job);
+    } catch (IOException unread) {
       return List.of();
     }
   }

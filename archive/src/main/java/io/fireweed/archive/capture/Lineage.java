@@ -132,11 +132,13 @@ final class Lineage {
 
   private void judge(Folder folder) throws IOException {
     Reading now = continuity.now();
+    Optional<LastTick> tick = LastTick.find(folder);
     boolean isOther =
         contradicts.containsKey(folder.id())
             || folder.lastRevision() > now.revision()
             || Rivals.hasNewerUsers(folder, authRevision)
-            || folder.findClusterId().filter(id -> id != now.member().clusterId()).isPresent();
+            || folder.findClusterId().filter(id -> id != now.member().clusterId()).isPresent()
+            || (tick.isPresent() && tick.get().isContradictedBy(now, continuity.keys(), taken));
     Optional<Head> head = ends.findHead(folder);
     Optional<Boolean> isSame =
         isOther

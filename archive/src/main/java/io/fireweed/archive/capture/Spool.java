@@ -17,7 +17,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,11 +59,50 @@ public final class Spool {
   }
 
   /// {@return the files of heads in the spool of a job's folder}
-  static List<Path> heads(Path workspace) {
-    try (Stream<Path> files = Files.walk(workspace.resolve(NAME), HEAD_DEPTH)) {
-      return files.filter(file -> file.endsWith(Head.NAME)).toList();
-    } catch (IOException | UncheckedIOException none) {
+  static List<Path> heads(Path workspace) throws IOException {
+    List<Path> files = List.of(workspace.resolve(NAME));
+    for (int depth = 0; depth < HEAD_DEPTH; depth++) {
+      List<Path> below = new ArrayList<>();
+      for (Path folder : files) {
+        below.addAll(list(folder));
+      }
+      files = below;
+    }
+    return files.stream().filter(file -> file.endsWith(Head.NAME)).toList();
+  }
+
+  /// {@return nothing for a file, and for what an agent has just removed}
+  private static List<Path> list(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.toList();
+    } catch (NoSuchFileException | NotDirectoryException none) {
       return List.of();
+    } catch (UncheckedIOException unread) {
+      throw unread.getCause();
+    }
+  }
+
+  /// {@return the folders of a machine's jobs for one cluster, whatever their repository}
+  private static List<Path> workspaces(Path workDir, String cluster, String machine)
+      throws IOException {
+    String prefix = BackupJob.workspacePrefix(cluster, machine);
+    return list(workDir).stream()
+        .filter(job -> String.valueOf(job.getFileName()).startsWith(prefix))
+        .toList();
+  }
+
+  /// Refuses a work directory in which a spool may hold writes that cannot be seen.
+  public static void requireReadable(Path workDir, String cluster, String machine) {
+    Path place = workDir;
+    try {
+      for (Path job : workspaces(workDir, cluster, machine)) {
+        place = job.resolve(NAME);
+        List<Path> _ = heads(job);
+      }
+    } catch (IOException unread) {
+      throw new RefusedException(
+          place + ": expected a spool that can be read, or none, found " + unread,
+          "it may hold writes that the repository lacks; run the command as a user who can read it. To go on without them, move it out of the way, and run the command again");
     }
   }
 
@@ -70,27 +111,33 @@ public final class Spool {
   /// A store may have come back under another address, so each spool counts whose history is there.
   ///
   /// @return how many objects they had
+  /// @throws RefusedException if one cannot be read
   public static int copyAll(Path workDir, String cluster, String machine, Repository target)
       throws IOException {
+    requireReadable(workDir, cluster, machine);
     Spool own = of(workDir, cluster, machine, target);
     int count = own.copy();
-    for (String job :
-        KeptHead.all(workDir).stream()
-            .filter(kept -> kept.isOf(cluster, machine))
-            .map(KeptHead::job)
-            .distinct()
-            .toList()) {
-      if (!own.root.startsWith(workDir.resolve(job).toAbsolutePath())
-          && !heads(workDir.resolve(job)).isEmpty()) {
-        Spool other = new Spool(workDir.resolve(job), own.machinePath, target);
-        Optional<Head> head = other.findHead();
-        if (head.isPresent()
-            && !target.store().list(own.machinePath + head.get().history() + "/").isEmpty()) {
-          count += other.copy();
-        }
+    for (Path job : workspaces(workDir, cluster, machine)) {
+      if (!own.root.startsWith(job.toAbsolutePath()) && !list(job.resolve(NAME)).isEmpty()) {
+        Spool other = new Spool(job, own.machinePath, target);
+        count += other.isOfTarget() ? other.copy() : 0;
       }
     }
     return count;
+  }
+
+  /// By its objects, since a spool of ticks alone has no head.
+  private boolean isOfTarget() throws IOException {
+    for (String history :
+        objects().keySet().stream()
+            .map(path -> path.substring(0, path.lastIndexOf('/') + 1))
+            .distinct()
+            .toList()) {
+      if (!target.store().list(history).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   Repository repository() {

@@ -13,6 +13,7 @@ import io.fireweed.archive.catalog.Shortfall;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.catalog.TickRun;
+import io.fireweed.archive.catalog.Undoing;
 import io.fireweed.archive.catalog.Windows;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -525,8 +526,17 @@ final class Choice {
     return Optional.empty();
   }
 
-  /// {@return why the cluster may have been well past a revision at the time that was asked for}
+  /// {@return why a revision may not be the one that was meant}
   Optional<String> findVagueness(long revision) throws IOException {
+    Optional<String> undoing =
+        moment instanceof Moment.Latest || moment instanceof Moment.Proven
+            ? Undoing.find(catalog, line, revision)
+            : Optional.empty();
+    return undoing.isPresent() ? undoing : findVagueTime(revision);
+  }
+
+  /// {@return why the cluster may have been well past a revision at the time that was asked for}
+  private Optional<String> findVagueTime(long revision) throws IOException {
     if (!(asked instanceof Moment.AtTime(Instant time))) {
       return Optional.empty();
     }

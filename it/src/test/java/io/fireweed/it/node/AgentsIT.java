@@ -59,6 +59,14 @@ class AgentsIT extends Scenarios {
     return revision;
   }
 
+  private void tick(LoggedProcess agent) {
+    long ticked = site.write("ticked");
+    agent.await(
+        Site.PATIENCE,
+        "a tick",
+        () -> site.catalog().folders().getFirst().lastRevision() == ticked);
+  }
+
   private void requireAgentsGoOn() throws IOException {
 
     for (Box box : site.all()) {
@@ -102,11 +110,7 @@ class AgentsIT extends Scenarios {
     try (LoggedProcess killed = RunningAgent.process(m1.configure(), Map.of())) {
       killed.awaitLog("revision " + first);
       m3.kill();
-      long ticked = site.write("ticked");
-      killed.await(
-          Site.PATIENCE,
-          "a tick",
-          () -> site.catalog().folders().getFirst().lastRevision() == ticked);
+      tick(killed);
     }
     site.write("on-disk");
     m1.kill();
@@ -167,6 +171,26 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  void aSpoolIsNotPassedOverBecauseItOrItsHeadCannotBeRead() throws IOException {
+    spoolWhileAway(m2);
+    site.all()
+        .forEach(box -> box.otherRepository = Optional.of("file:" + site.folder.resolve("disk")));
+    Path spool = Path.of(Site.run("find", m2.home.resolve("work"), "-name", "spool").strip());
+    Path kept = Files.move(spool, site.folder.resolve("spool"));
+    // Not even root reads a link to itself.
+    Files.createSymbolicLink(spool, spool);
+    List<Call> calls = new ArrayList<>(List.of(m1.node("recover"), m3.node("recover")));
+    m2.node("recover").ends(4, "expected a spool that can be read");
+
+    Files.delete(spool);
+    Files.move(kept, spool);
+    Site.run("find", spool, "-name", "head", "-delete");
+    calls.add(m2.node("recover"));
+    site.finish(calls, 0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
   void aSpoolThatComesWhileThePlanWaitsIsNotPassedOver() throws IOException {
     spoolWhileAway(m3);
     Call first = m1.node("recover --lost m3").says("waiting for");
@@ -187,8 +211,7 @@ class AgentsIT extends Scenarios {
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
 
-  @Test
-  void oldCopiesThatAreBehindTheTicksAreNotJoined() throws IOException {
+  private void startCopiesThatAreBehindTheTicks() throws IOException {
     site.every = "1h";
     site.all().forEach(Box::start);
     long first = site.write("base");
@@ -200,18 +223,47 @@ class AgentsIT extends Scenarios {
         Site.run("cp", "-a", box.data, box.home.resolve("image"));
         box.signal("CONT");
       }
-      long ticked = site.write("ticked");
-      killed.await(
-          Site.PATIENCE,
-          "a tick",
-          () -> site.catalog().folders().getFirst().lastRevision() == ticked);
+      tick(killed);
     }
     site.lose(m1, m2, m3);
     for (Box box : copied) {
       Site.run("mv", box.home.resolve("image"), box.data);
       box.start();
     }
+  }
+
+  @Test
+  void oldCopiesThatAreBehindTheTicksAreNotJoined() throws IOException {
+    startCopiesThatAreBehindTheTicks();
     m1.node("join").ends(4, "they reach revision");
+    site.write("other");
+    site.write("more");
+    m1.node("join").ends(4, "reads differently");
+  }
+
+  @Test
+  void theFirstBackupOfOldCopiesThatHavePassedTheTicksContradictsThem() throws IOException {
+    startCopiesThatAreBehindTheTicks();
+    site.write("other");
+    site.write("more");
+    m2.fireweed("backup").ends(3, "found another at revision");
+    m2.fireweed("get " + site.repository + "@latest last").ends(4, "contradict each other");
+  }
+
+  @Test
+  void aClusterThatHasGoneOnFromTheTicksIsTaken() throws IOException {
+    site.every = "1h";
+    site.all().forEach(Box::start);
+    long first = site.write("base");
+    try (LoggedProcess killed = RunningAgent.process(m1.configure(), Map.of())) {
+      killed.awaitLog("revision " + first);
+      tick(killed);
+    }
+    m2.node("wait --timeout 60s").ends(0);
+    site.write("more");
+    m2.node("wait --timeout 60s").ends(0);
+    site.backup(m2);
+    m2.fireweed("get " + site.repository + "@latest last").ends(0, "more");
   }
 
   @Test

@@ -1,11 +1,14 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
@@ -175,7 +178,7 @@ record Descent(
               "this machine has saved revision %d, to its spool or another repository"
                   .formatted(remembered.orElseThrow().revision()));
     } else if (head.isPresent()) {
-      why = serving.line().findContradiction(head.get(), catalog.repository().keys());
+      why = findContradiction(serving, line, head.get());
     } else {
       // Every machine has left that history for another.
       why =
@@ -183,6 +186,22 @@ record Descent(
               .filter(_ -> all.size() > 1);
     }
     return why.map(text -> text + "; it has started empty, or from old copies");
+  }
+
+  /// Copies that were made after the last segment agree with the head, and only ticks tell them.
+  private Optional<String> findContradiction(RollCall.Voice serving, Line line, Head head)
+      throws IOException {
+    Keys keys = catalog.repository().keys();
+    Optional<String> why = serving.line().findContradiction(head, keys);
+    Optional<LastTick> tick =
+        line.folders().stream()
+            .flatMap(folder -> LastTick.find(folder).stream())
+            .max(Comparator.comparing(LastTick::name, ObjectName.ORDER))
+            .filter(last -> last.name().to() > head.revision());
+    return why.isEmpty() && tick.isPresent() && serving.line().contradicts(tick.get(), keys)
+        ? Optional.of(
+            "it reads differently than their ticks, up to revision " + tick.get().name().to())
+        : why;
   }
 
   private boolean isBehindRemembered(long cluster, long revision) throws IOException {

@@ -81,6 +81,7 @@ record Entering(Node node) {
       throw new Flaw("expected one cluster, found " + split.get(), RollCall.AFTER_SPLIT).refusal();
     }
     if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
+      node.files().requireReadableSpools();
       switch (node.descent().of(serving)) {
         case Descent.Finding.Continues(Optional<String> doubt) ->
             doubt.ifPresent(text -> node.patience().say("warning: " + text));

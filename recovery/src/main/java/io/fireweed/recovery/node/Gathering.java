@@ -226,9 +226,7 @@ final class Gathering {
     node.stopClients();
     node.directories().keepStopped(plan.id());
     node.process().stop();
-    Report report =
-        new OldDirectory(node, plan, seat.name())
-            .report(seat.voter().map(Peer::name), saved.revision());
+    Report report = old.as(seat.name()).report(seat.voter().map(Peer::name), saved.revision());
     long backedUp = node.files().findLastHead().map(Head::revision).orElse(0L);
     if (unsaved.isPresent()
         && (report.witness().isEmpty() || report.whole().revision() < backedUp)) {

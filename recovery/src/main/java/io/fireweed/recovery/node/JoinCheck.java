@@ -8,6 +8,7 @@ import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
@@ -18,6 +19,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 
@@ -209,18 +211,17 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
 
   /// Refuses a directory of another cluster that has writes of its own.
   private void requireNothingOwn(long cluster) throws IOException {
-    for (Plan plan : node.plans().all()) {
-      if (plan.has(Step.ABANDONED, "")
-          ? plan.findClusterId().equals(Optional.of(cluster))
-          : plan.hasReplaced() && plan.opening().oldClusters().contains(cluster)) {
-        return;
-      }
+    if (node.plans().replaced().containsKey(cluster) || isAbandoned(cluster)) {
+      return;
     }
-    long here = findEnding().map(Workshop.Ending::revision).orElse(0L);
     Optional<RestoreRecord> restore =
         node.restoresFrom(cluster).stream()
             .filter(record -> record.clusterId() == serving.clusterId())
             .findFirst();
+    if (restore.isEmpty() && node.orders().kin() != Orders.Kin.OF_THE_BACKUPS) {
+      return;
+    }
+    long here = requireRevision(cluster);
     if (restore.isPresent()) {
       if (here > restore.get().revision()) {
         throw lacking(here, "that it was restored from revision " + restore.get().revision());
@@ -233,7 +234,7 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
             .mapToLong(RestoreRecord::startRevision)
             .max()
             .orElse(1);
-    if (here > start && node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
+    if (here > start) {
       throw new RefusedException(
           "%s: expected a member of cluster %s, found one of %s with writes of its own, up to revision %d"
               .formatted(
@@ -245,6 +246,32 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
               + ShellWord.of(node.machine().place().dataDir())
               + ". To join, and leave them out: fireweed node join --directory ignore");
     }
+  }
+
+  private boolean isAbandoned(long cluster) throws IOException {
+    for (Plan plan : node.plans().all()) {
+      if (plan.has(Step.ABANDONED, "") && plan.findClusterId().equals(Optional.of(cluster))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// {@return how far the directory of another cluster is}
+  private long requireRevision(long cluster) throws IOException {
+    MemberDir place = node.machine().place();
+    Optional<Workshop.Ending> ending = findEnding();
+    // A join leaves nothing but ids until its member has started.
+    if (ending.isEmpty() && !(Files.notExists(place.db()) && node.directories().logEnd() == 0)) {
+      throw new RefusedException(
+          "%s: expected a member of cluster %s, found one of %s that cannot be read, and may have writes of its own"
+              .formatted(
+                  place.dataDir(), new ClusterId(serving.clusterId()), new ClusterId(cluster)),
+          "see what is left: fireweed doctor "
+              + ShellWord.of(place.dataDir())
+              + ". To join, and leave it out: fireweed node join --directory ignore");
+    }
+    return ending.map(Workshop.Ending::revision).orElse(0L);
   }
 
   /// A member that was forced keeps its ids, and would start as a cluster of one again.

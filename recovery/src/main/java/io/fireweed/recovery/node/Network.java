@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.client.ClientOptions;
@@ -33,6 +34,9 @@ interface Network {
 
     /// {@return why its cluster is not the one that the head has saved}
     Optional<String> findContradiction(Head head, Keys keys) throws IOException;
+
+    /// {@return whether its cluster has other rows than the ticks}
+    boolean contradicts(LastTick tick, Keys keys) throws IOException;
   }
 
   /// Connections that are new, so that none waits out an earlier failure.

@@ -16,13 +16,40 @@ import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Sees to it that no write in this machine's old directory is passed over in silence.
-record OldDirectory(Node node, Plan plan, String seat) {
+final class OldDirectory {
+  private final Node node;
+  private final Plan plan;
+  private final String seat;
+
+  /// Each takes a salvage.
+  private final Map<Stopped, Optional<Long>> revisions;
+
+  /// A directory as it was left. A member that runs on it lengthens its log.
+  private record Stopped(MemberDir place, Optional<Long> cluster, long logEnd) {}
+
+  OldDirectory(Node node, Plan plan, String seat) {
+    this(node, plan, seat, new HashMap<>());
+  }
+
+  private OldDirectory(Node node, Plan plan, String seat, Map<Stopped, Optional<Long>> revisions) {
+    this.node = node;
+    this.plan = plan;
+    this.seat = seat;
+    this.revisions = revisions;
+  }
+
+  /// {@return this for another seat, with what it has read}
+  OldDirectory as(String other) {
+    return new OldDirectory(node, plan, other, revisions);
+  }
+
   /// {@return the directory that a report is about}
   ///
   /// What an earlier plan built in vain is far ahead by its revision, and holds nothing of its own.
@@ -51,7 +78,7 @@ record OldDirectory(Node node, Plan plan, String seat) {
       return false;
     }
     // A member without a quorum takes writes too, once it is forced.
-    Optional<Long> revision = node.workshop().findRevision(built, UncommittedTail.KEEP);
+    Optional<Long> revision = findRevision(built);
     return revision.isEmpty()
         ? !earlier.hasReplaced()
         : revision.equals(earlier.findVerdict().map(Verdict::startRevision));
@@ -107,7 +134,7 @@ record OldDirectory(Node node, Plan plan, String seat) {
     if (node.orders().directory() != Orders.Directory.ASK) {
       return;
     }
-    long revision = node.workshop().findRevision(other, UncommittedTail.KEEP).orElse(0L);
+    long revision = findRevision(other).orElse(0L);
     if (revision > reached) {
       throw new RefusedException(
           "member.data-dir expected the newest directory of "
@@ -138,7 +165,7 @@ record OldDirectory(Node node, Plan plan, String seat) {
       long reached = best.whole().revision();
       if (!isOfJoin(other)) {
         requireNotFurther(other, reached);
-      } else if (node.workshop().findRevision(other, UncommittedTail.KEEP).orElse(0L) > reached) {
+      } else if (findRevision(other).orElse(0L) > reached) {
         Report kept = node.workshop().report(plan, Optional.of(other), stopped);
         best =
             kept.whole().revision() > reached
@@ -201,8 +228,7 @@ record OldDirectory(Node node, Plan plan, String seat) {
         || node.orders().directory() != Orders.Directory.ASK) {
       return;
     }
-    long revision =
-        node.workshop().findRevision(place.orElseThrow(), UncommittedTail.KEEP).orElse(0L);
+    long revision = findRevision(place.orElseThrow()).orElse(0L);
     if (revision > savedRevision) {
       throw new RefusedException(
           place.orElseThrow().dataDir()
@@ -240,13 +266,8 @@ record OldDirectory(Node node, Plan plan, String seat) {
     }
     Optional<Verdict> verdict = plan.findVerdict();
     if (verdict.isPresent()) {
-      if (missing.isEmpty()
-          && counts(place)
-          && isUncompared(verdict.get(), isLate)
-          && hasOtherWrites(place.orElseThrow(), verdict.get())) {
-        missing.add(
-            "the old directory has committed other writes than the point has, as after --force-new-cluster; "
-                + howToSalvage(place.orElseThrow()));
+      if (missing.isEmpty() && counts(place) && isUncompared(verdict.get(), isLate)) {
+        findOtherWrites(place.orElseThrow(), verdict.get()).ifPresent(missing::add);
       }
       if (missing.isEmpty() && counts(place) && successor(place).id().equals(plan.id())) {
         findBeyondRestore(place.orElseThrow(), verdict.get()).ifPresent(missing::add);
@@ -273,8 +294,7 @@ record OldDirectory(Node node, Plan plan, String seat) {
             .max(Comparator.comparingLong(RestoreRecord::revision));
     return restore.isEmpty()
         ? Optional.empty()
-        : node.workshop()
-            .findRevision(old, UncommittedTail.KEEP)
+        : findRevision(old)
             .filter(
                 revision ->
                     revision > restore.get().revision() && revision < restore.get().startRevision())
@@ -299,9 +319,14 @@ record OldDirectory(Node node, Plan plan, String seat) {
         && !own.trace().isComparable(source.trace(), own.committed().revision());
   }
 
-  private boolean hasOtherWrites(MemberDir old, Verdict verdict) throws IOException {
+  /// {@return why the point may lack writes that a directory has committed}
+  private Optional<String> findOtherWrites(MemberDir old, Verdict verdict) throws IOException {
     try {
-      return node.workshop().hasOtherWrites(old, plan, verdict);
+      return node.workshop().hasOtherWrites(old, plan, verdict)
+          ? Optional.of(
+              "the old directory has committed other writes than the point has, as after --force-new-cluster; "
+                  + howToSalvage(old))
+          : Optional.empty();
     } catch (CorruptException | NotFoundException expired) {
       node.patience()
           .say(
@@ -309,7 +334,9 @@ record OldDirectory(Node node, Plan plan, String seat) {
                   + old.dataDir()
                   + " could not be compared with the point: "
                   + expired.getMessage());
-      return false;
+      return Optional.of(
+          "the old directory may have other writes than the point, which can no longer be read; "
+              + howToSalvage(old));
     }
   }
 
@@ -339,9 +366,7 @@ record OldDirectory(Node node, Plan plan, String seat) {
             .filter(revision -> revision < verdict.get().startRevision())
             .max()
             .orElseThrow();
-    return node
-        .workshop()
-        .findRevision(old, UncommittedTail.KEEP)
+    return findRevision(old)
         .filter(revision -> revision > reached)
         .map(
             revision ->
@@ -359,6 +384,21 @@ record OldDirectory(Node node, Plan plan, String seat) {
     return plan.opening().at().isEmpty()
         && node.orders().directory() != Orders.Directory.IGNORE
         && findCluster(place).filter(plan.opening().oldClusters()::contains).isPresent();
+  }
+
+  /// {@return how far a directory is with all of its log; nothing if that cannot be read}
+  private Optional<Long> findRevision(MemberDir place) throws IOException {
+    if (node.directories().isInUse(place)) {
+      return node.workshop().findRevision(place, UncommittedTail.KEEP);
+    }
+    Stopped stopped =
+        new Stopped(place, findCluster(Optional.of(place)), node.directories().logEnd(place));
+    Optional<Long> revision = revisions.getOrDefault(stopped, Optional.empty());
+    if (!revisions.containsKey(stopped)) {
+      revision = node.workshop().findRevision(place, UncommittedTail.KEEP);
+      revisions.put(stopped, revision);
+    }
+    return revision;
   }
 
   private Optional<Long> findCluster(Optional<MemberDir> place) throws IOException {

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.capture.HeadCheck;
+import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.client.ClientOptions;
@@ -51,6 +52,11 @@ final class SocketNetwork implements Network {
     @Override
     public Optional<String> findContradiction(Head head, Keys keys) throws IOException {
       return HeadCheck.findContradiction(client, endpoint, status, head, keys);
+    }
+
+    @Override
+    public boolean contradicts(LastTick tick, Keys keys) throws IOException {
+      return HeadCheck.contradicts(client, endpoint, status, tick, keys);
     }
   }
 

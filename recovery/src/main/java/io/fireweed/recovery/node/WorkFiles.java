@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.capture.Spool;
 import io.fireweed.archive.object.Head;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
@@ -28,6 +29,9 @@ interface WorkFiles {
   default Optional<Head> findLastHead() {
     return Optional.empty();
   }
+
+  /// Refuses if a later head than [#findLastHead] may be in a spool that cannot be read.
+  default void requireReadableSpools() {}
 
   /// {@return what keeps a second command out until it is closed}
   ///
@@ -72,6 +76,11 @@ interface WorkFiles {
                           .isPresent())
           .map(KeptHead::head)
           .max(Comparator.comparing(Head::written));
+    }
+
+    @Override
+    public void requireReadableSpools() {
+      Spool.requireReadable(machine.workDir(), machine.cluster().name(), machine.id());
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.client.ClientOptions;
@@ -178,6 +179,11 @@ record ModelNetwork(ModelMachine from) implements Network {
     public Optional<String> findContradiction(Head head, Keys keys) {
       return Optional.of("it reads differently")
           .filter(_ -> !folder.holding.continues(at.world.backups.saved));
+    }
+
+    @Override
+    public boolean contradicts(LastTick tick, Keys keys) {
+      return false;
     }
   }
 }
