@@ -128,6 +128,13 @@ groups:
         annotations:
           summary: "The drill of {{ $labels.cluster }} in {{ $labels.repository }} is overdue"
           description: "Start the agent that drills."
+      - alert: FireweedStandby
+        expr: max by (cluster, repository) (fireweed_alarm{kind="standby"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby of {{ $labels.cluster }} does not follow {{ $labels.repository }}"
+          description: "Read journalctl -u fireweed-agent on its machine. A recovery works without it, but takes longer."
       - alert: FireweedDeleteBurst
         expr: max by (cluster) (increase(fireweed_delete_bursts_total[15m])) > 0
         labels: {severity: warning}

@@ -22,6 +22,7 @@ final class Post {
   private final Lookout lookout;
   private final Optional<CaptureLoop> capture;
   private final DrillLoop drills;
+  private final Optional<StandbyLoop> standby;
   private final AlarmWatch alarms = new AlarmWatch();
   private final Failing answering;
 
@@ -36,6 +37,13 @@ final class Post {
     this.capture =
         place.setup().captures() ? Optional.of(new CaptureLoop(place, lookout)) : Optional.empty();
     this.drills = new DrillLoop(place, lookout, drillTurn);
+    this.standby =
+        place
+            .settings()
+            .agent()
+            .standby()
+            .filter(_ -> place.location().equals(place.settings().repository()))
+            .map(dir -> new StandbyLoop(place, dir));
     this.answering = new Failing(place.log(), "answering a command");
   }
 
@@ -43,6 +51,7 @@ final class Post {
     capture.ifPresent(CaptureLoop::start);
     lookout.start();
     drills.start();
+    standby.ifPresent(StandbyLoop::start);
   }
 
   Place place() {
@@ -61,7 +70,8 @@ final class Post {
 
   Coverage coverage() {
     Coverage listed = lookout.coverage().with(drills.troubles());
-    return capture.map(loop -> loop.facts().over(listed, place.now())).orElse(listed);
+    Coverage known = capture.map(loop -> loop.facts().over(listed, place.now())).orElse(listed);
+    return standby.map(loop -> loop.into(known)).orElse(known);
   }
 
   /// {@return whether it knows enough to say that all is well}
@@ -113,12 +123,16 @@ final class Post {
   }
 
   boolean isAlive() {
-    return lookout.isAlive() && drills.isAlive() && capture.map(CaptureLoop::isAlive).orElse(true);
+    return lookout.isAlive()
+        && drills.isAlive()
+        && capture.map(CaptureLoop::isAlive).orElse(true)
+        && standby.map(StandbyLoop::isAlive).orElse(true);
   }
 
   void stop() {
     capture.ifPresent(CaptureLoop::stop);
     drills.stop();
+    standby.ifPresent(StandbyLoop::stop);
   }
 
   /// @param left how long there is to wait, whenever it is asked
@@ -127,6 +141,7 @@ final class Post {
       capture.ifPresent(loop -> loop.awaitEnd(left.get()));
       lookout.stop(left.get());
       drills.awaitEnd(left.get());
+      standby.ifPresent(loop -> loop.awaitEnd(left.get()));
     }
   }
 

@@ -46,6 +46,11 @@ final class Setup {
           drill.get().where() + ": expected an identity to read the backups with, found none",
           "set encryption.identity-file, or drill on another machine");
     }
+    if (settings.agent().standby().isPresent() && !canRead()) {
+      throw new RefusedException(
+          "standby: expected an identity to read the backups with, found none",
+          "set encryption.identity-file, or keep the standby on another machine");
+    }
     Optional<Path> etcd =
         drill
             .flatMap(AgentSettings.Drill::etcd)
@@ -115,6 +120,8 @@ final class Setup {
             "listen",
             settings.agent().listen(),
             "capture",
-            settings.agent().capture()));
+            settings.agent().capture(),
+            "standby.dir",
+            settings.agent().standby()));
   }
 }

@@ -22,8 +22,9 @@ import java.util.List;
 /// | `start` | `[rounds [installation]]` | starts of a package beside Go's; see [StartBench] |
 /// | `backup` | `[rounds [installation] [part...]]` | backups and restores; see [BackupBench] |
 /// | `agent` | `[rounds [installation] [part...]]` | lag and cost of the agent; see [AgentBench] |
-/// | `recover` | `[rounds [installation]]` | a lost cluster comes back; see [RecoverBench] |
-/// | `undo`, `ui` | the same | `serve` and `put-back`; the page; see [UndoBench], [UiBench] |
+/// | `recover` | `[rounds [installation] [row...]]` | a lost cluster returns; see [RecoverBench] |
+/// | `undo`, `ui` | `[rounds [installation]]` | `serve` and `put-back`; the page; see [UndoBench],
+// [UiBench] |
 /// | `replay` | `DIRECTORY OUTPUT` | one [ReplayPhase], which `offline` runs in JVMs of their own |
 public final class Bench {
   private Bench() {}
@@ -101,17 +102,24 @@ public final class Bench {
       new AgentBench(root.resolve(words.get(2)), work.resolve("agent"), 2).run(List.of("visitor"));
       System.exit(0);
     }
-    if (words.size() == 3 && words.getFirst().equals("recover") && words.get(1).matches("[1-9]")) {
+    if (words.size() >= 3
+        && words.getFirst().equals("recover")
+        && words.get(1).matches("[1-9]")
+        && RecoverBench.ROWS.containsAll(words.subList(3, words.size()))) {
       machine();
       new RecoverBench(
-              root.resolve(words.get(2)), work.resolve("recover"), Integer.parseInt(words.get(1)))
+              root.resolve(words.get(2)),
+              work.resolve("recover"),
+              Integer.parseInt(words.get(1)),
+              words.subList(3, words.size()))
           .run();
       return;
     }
     IO.print(
         """
         usage: ./dev bench offline [small|1.2g|8g] [rounds]  or  ./dev bench raft [forks]  or
-               ./dev bench start|recover|undo|ui [rounds [installation]]  or
+               ./dev bench start|undo|ui [rounds [installation]]  or
+               ./dev bench recover [rounds [installation] [guide|lost|survive|standby...]]  or
                ./dev bench backup [rounds [installation] [runs|harm|replay|tenfold|file|s3|base...]]  or
                ./dev bench agent [rounds [installation] [lag|cost|latency|idle|flat|visitor...]]  or
                ./dev bench member|cluster [rounds [seconds [row...]]]

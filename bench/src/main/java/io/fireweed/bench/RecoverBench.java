@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -16,6 +17,8 @@ import java.util.Map;
 ///
 /// The three machines are folders of this one, and work at the same time in every row.
 final class RecoverBench {
+  static final List<String> ROWS = List.of("guide", "lost", "survive", "standby");
+
   private static final String NODE_RECOVER = "\"$FIREWEED\" node recover -c $m.yaml --timeout 20m";
 
   /// etcd's "Disaster recovery", with the snapshot already on each machine.
@@ -40,15 +43,31 @@ final class RecoverBench {
       test ! -e failed
       """;
 
-  private static final String STOP = "for m in m1 m2 m3; do sh $m.stop; done";
+  /// Each machine gets a standby of its own, and the agent goes on beside the recovery.
+  private static final String STANDBY =
+"""
+mkdir cluster
+for m in m1 m2 m3; do
+  { cat $m.yaml; echo "standby: {dir: state/standby-$m}"; } >$m-standby.yaml
+  { cat $m-standby.yaml; echo "capture: off"; echo "drill: off"; } >$m-agent.yaml
+  "$FIREWEED" run -c $m-agent.yaml >$m-agent.log 2>&1 &
+  echo $! >$m-agent.process
+  until test -e state/standby-$m/bench/mark; do kill -0 $!; sleep 1; done
+done""";
+
+  private static final String STOP =
+      "for m in m1 m2 m3; do sh $m.stop; test ! -e $m-agent.process || kill -9 $(cat $m-agent.process); rm -f $m-agent.process; done";
 
   private final Installation installation;
   private final EtcdPrograms go = Installation.goPrograms();
   private final ClusterPlan plan = ClusterPlan.of(3);
   private final int rounds;
-  private final StringBuilder steps = new StringBuilder();
+  private final List<String> rows;
+  private final Map<String, String> steps = new LinkedHashMap<>();
 
-  RecoverBench(Path root, Path work, int rounds) throws IOException {
+  /// @param rows of [#ROWS]; none for all
+  RecoverBench(Path root, Path work, int rounds, List<String> rows) throws IOException {
+    this.rows = rows.isEmpty() ? ROWS : rows;
     this.installation = new Installation(root, work);
     this.rounds = rounds;
   }
@@ -66,10 +85,16 @@ final class RecoverBench {
           "etcd %s, a db of %d MB.\n"
               .formatted(go.version(), Files.size(file("snapshot.db")) / 1_000_000));
       IO.println("| way | seconds to the first write, by round |\n|---|---|");
-      row("etcd's guide in a script, all disks lost", "mkdir cluster", GUIDE);
-      row("`fireweed node recover`, all disks lost", "mkdir cluster", NODE_RECOVER);
-      row("`fireweed node recover`, all disks survive", "cp -a disks cluster", NODE_RECOVER);
-      IO.print(steps);
+      List<Row> chosen = rows.stream().map(RecoverBench::row).toList();
+      Map<Row, List<String>> seconds = new LinkedHashMap<>();
+      for (int round = 0; round < rounds; round++) {
+        for (Row row : chosen) {
+          seconds.computeIfAbsent(row, _ -> new ArrayList<>()).add(race(row));
+        }
+      }
+      seconds.forEach(
+          (row, all) -> IO.println("| " + row.title() + " | " + String.join(", ", all) + " |"));
+      steps.forEach((title, said) -> IO.print("\n" + title + ":\n" + said));
     } finally {
       shell(STOP);
     }
@@ -119,17 +144,32 @@ final class RecoverBench {
     shell(STOP + "; mv cluster disks; mv store backups");
   }
 
-  private void row(String title, String disks, String command) throws IOException {
-    List<String> seconds = new ArrayList<>();
-    for (int round = 0; round < rounds; round++) {
-      shell("rm -rf cluster store state; cp -a backups store; " + disks + "; sync -f .");
-      shell("recover() { " + command + "; }\n" + RACE);
-      seconds.add(
-          "%.1f".formatted(Long.parseLong(Files.readString(file("first")).strip()) / 1000.0));
-      shell(STOP);
-    }
-    IO.println("| " + title + " | " + String.join(", ", seconds) + " |");
-    steps.append("\n" + title + ":\n" + Files.readString(file("m1.said")));
+  /// @param disks makes the machines as they are before the recovery
+  private record Row(String title, String disks, String command) {}
+
+  private static Row row(String name) {
+    return switch (name) {
+      case "guide" -> new Row("etcd's guide in a script, all disks lost", "mkdir cluster", GUIDE);
+      case "lost" ->
+          new Row("`fireweed node recover`, all disks lost", "mkdir cluster", NODE_RECOVER);
+      case "survive" ->
+          new Row(
+              "`fireweed node recover`, all disks survive", "cp -a disks cluster", NODE_RECOVER);
+      default ->
+          new Row(
+              "`fireweed node recover` with a standby, all disks lost",
+              STANDBY,
+              NODE_RECOVER.replace("$m.yaml", "$m-standby.yaml"));
+    };
+  }
+
+  /// {@return the seconds to the first write}
+  private String race(Row row) throws IOException {
+    shell("rm -rf cluster store state; cp -a backups store\n" + row.disks() + "\nsync -f .");
+    shell("recover() { " + row.command() + "; }\n" + RACE);
+    shell(STOP);
+    steps.put(row.title(), Files.readString(file("m1.said")));
+    return "%.1f".formatted(Long.parseLong(Files.readString(file("first")).strip()) / 1000.0);
   }
 
   private void shell(String script) throws IOException {

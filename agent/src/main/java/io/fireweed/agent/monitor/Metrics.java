@@ -108,6 +108,14 @@ public final class Metrics {
         "base_age_seconds",
         "Since the last full snapshot.",
         coverage -> coverage.base().map(this::age));
+    add(
+        "standby_lag_seconds",
+        "Since the standby last had all that the repository had.",
+        coverage -> coverage.standby().map(mark -> age(mark.time())));
+    add(
+        "standby_revision",
+        "The revision of the standby.",
+        coverage -> coverage.standby().map(Coverage.Mark::revision));
     ofDrill("age_seconds", "Since the last drill began.", drill -> age(drill.time()));
     ofDrill(
         "success",

@@ -141,6 +141,7 @@ public final class Answers {
             .withAll("stored", numbers(coverage.stored()))
             .withAll("complete", numbers(coverage.complete()))
             .withAll("proven", numbers(coverage.proven()))
+            .withAll("standby", numbers(coverage.standby()))
             .with("holes", coverage.holeCount())
             .with("contradictions", coverage.contradictionCount())
             .with("pins", coverage.pinCount())
@@ -198,6 +199,7 @@ public final class Answers {
                         answer.number("ticking") == 1,
                         answer.number("spool"),
                         answer.number("differing"))),
+        mark(answer, "standby"),
         each(
             answer,
             "trouble",

@@ -77,6 +77,7 @@ public record CaptureFacts(
         listed.pinCount(),
         listed.drill(),
         Optional.of(capture(age)),
+        listed.standby(),
         all);
   }
 

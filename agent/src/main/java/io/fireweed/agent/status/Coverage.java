@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /// @param holeCount stretches of revisions that no machine has
 /// @param contradictionCount histories beyond the one that there should be
 /// @param capture if an agent that backs up has told this
+/// @param standby if an agent keeps one; its time is when it last had all that the repository had
 public record Coverage(
     String cluster,
     String repository,
@@ -26,6 +27,7 @@ public record Coverage(
     long pinCount,
     Optional<DrillRecord> drill,
     Optional<Capture> capture,
+    Optional<Mark> standby,
     List<Trouble> troubles) {
   public Coverage {
     troubles = List.copyOf(troubles);
@@ -58,6 +60,24 @@ public record Coverage(
         pinCount,
         drill,
         capture,
+        standby,
         Stream.concat(troubles.stream(), more.stream()).toList());
+  }
+
+  public Coverage withStandby(Optional<Mark> kept) {
+    return new Coverage(
+        cluster,
+        repository,
+        stored,
+        complete,
+        proven,
+        base,
+        holeCount,
+        contradictionCount,
+        pinCount,
+        drill,
+        capture,
+        kept,
+        troubles);
   }
 }

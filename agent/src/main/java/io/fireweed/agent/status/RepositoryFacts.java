@@ -63,6 +63,7 @@ public final class RepositoryFacts {
         0,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         List.of());
   }
 
@@ -138,6 +139,7 @@ public final class RepositoryFacts {
         Math.max(0, overview.lines().size() - 1),
         new Pins(repository).of(cluster).size(),
         drill,
+        Optional.empty(),
         Optional.empty(),
         troubles);
   }

@@ -20,6 +20,7 @@ public record Trouble(Kind kind, String text, String hint) {
     HOLE,
     DRILL_FAILED,
     DRILL_OVERDUE,
+    STANDBY,
     SETTINGS;
 
     public String word() {

@@ -19,6 +19,7 @@ import java.util.Optional;
 /// @param splits those of the losses which say that other members may have gone on differently
 /// @param losses what is known to be missing; the point is not what was asked for
 /// @param warnings what was damaged or guessed, without a loss of revisions
+/// @param checkpoint if a later point can be made from its file
 public record BuiltPoint(
     Path file,
     Line line,
@@ -31,7 +32,9 @@ public record BuiltPoint(
     long agreedRevision,
     List<String> splits,
     List<String> losses,
-    List<String> warnings) {
+    List<String> warnings,
+    Optional<Checkpoint> checkpoint) {
+
   public BuiltPoint {
     splits = List.copyOf(splits);
     losses = List.copyOf(losses);

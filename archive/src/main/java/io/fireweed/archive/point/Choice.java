@@ -410,11 +410,8 @@ final class Choice {
     }
   }
 
-  /// {@return how a replayed route falls short of what was asked for}
-  List<String> losses(Replay replay) throws IOException {
-    return losses(replay.way(), replay.baseAccounts(), replay.lacksAccounts());
-  }
-
+  /// {@return how a way falls short of what was asked for}
+  ///
   /// @param hasOtherAccounts whether its last segment followed a base with other users or roles
   List<String> losses(Way way, String baseAccounts, boolean hasOtherAccounts) throws IOException {
     Route route = way.route();

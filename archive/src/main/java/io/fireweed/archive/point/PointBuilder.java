@@ -12,9 +12,14 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.bbolt.SnapshotSeal;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.host.Progress;
 import io.fireweed.host.verify.Examination;
@@ -23,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -40,6 +46,17 @@ public final class PointBuilder {
   private final Progress progress;
   private final Lines lines;
 
+  /// A point, with what its replay has learnt.
+  ///
+  /// @param ledger with the revisions since the cluster's compaction; the caller's to close
+  record Replayed(BuiltPoint point, RowLedger ledger, Testimony testimony) {}
+
+  /// What is done with a replay whose rows hold.
+  private interface Ending<T> {
+    T of(PointBuilder builder, Choice choice, Replay replay, Optional<String> dissent)
+        throws IOException;
+  }
+
   /// @param catalog of one cluster
   public PointBuilder(Catalog catalog, PointRequest request, Scratch scratch, Progress progress)
       throws IOException {
@@ -55,7 +72,92 @@ public final class PointBuilder {
   /// @throws RefusedException if histories contradict each other and none was named
   /// @throws CorruptException if nothing that was asked for holds
   public BuiltPoint build() throws IOException {
-    return build(1);
+    return build(List.of());
+  }
+
+  /// {@return the same, from the first of some dbs on this machine that fits, else from the store}
+  public BuiltPoint build(List<Shortcut> shortcuts) throws IOException {
+    for (Shortcut shortcut : shortcuts) {
+      Optional<BuiltPoint> point = find(shortcut);
+      if (point.isPresent()) {
+        return point.get();
+      }
+    }
+    return build(1, PointBuilder::write);
+  }
+
+  Replayed buildAndKeep() throws IOException {
+    return build(
+        1,
+        (builder, choice, replay, dissent) -> {
+          RowLedger ledger = replay.ledger().copy();
+          try {
+            return new Replayed(builder.write(choice, replay, dissent), ledger, replay.testimony());
+          } catch (IOException | RuntimeException failure) {
+            ledger.close();
+            throw failure;
+          }
+        });
+  }
+
+  private Optional<BuiltPoint> find(Shortcut shortcut) throws IOException {
+    Choice choice = new Choice(catalog, lines, request.moment(), request.history());
+    Way way = choice.way();
+    Path file = scratch.fresh("moved.db");
+    try {
+      Optional<Checkpoint> from = shortcut.fetch(catalog, request, choice.line(), way, file);
+      if (from.isEmpty()) {
+        return Optional.empty();
+      }
+      BuiltPoint point = move(choice, way, from.get(), file);
+      shortcut.taken(from.get());
+      return Optional.of(point);
+    } catch (CorruptException | NotFoundException | Unusable | TickRows.Foreign unfit) {
+      shortcut.failed(Objects.requireNonNullElse(unfit.getMessage(), "the ticks do not fit it"));
+      return Optional.empty();
+    } finally {
+      scratch.disk().delete(file);
+    }
+  }
+
+  private BuiltPoint move(Choice choice, Way way, Checkpoint from, Path moved) throws IOException {
+    Optional<TickRows> ticks = TickRows.find(catalog.repository(), way, scratch);
+    try (RowLedger ledger = new RowLedger()) {
+      try (DbFile db = DbFile.open(scratch.disk(), moved);
+          ReadTx tx = db.read()) {
+        ledger.addAll(tx);
+      }
+      int found = MovingDb.hashOf(ledger, from.end().revision());
+      if (found != from.hash()) {
+        throw new CorruptException(
+            "HashKV expected %d, found %d"
+                .formatted(Integer.toUnsignedLong(from.hash()), Integer.toUnsignedLong(found)));
+      }
+      Strides.Stride stride =
+          new Strides(ledger).read(catalog.repository(), way, from.end(), from.base(), scratch);
+      SmallBuckets small;
+      try (MovingDb db = new MovingDb(scratch.disk(), moved, ledger, from.end())) {
+        small = db.move(stride);
+      }
+      SnapshotSeal.trim(scratch.disk(), moved);
+      Path file = fileOf(way);
+      scratch.disk().rename(moved, file);
+      Examination written = PointDb.seal(scratch.disk(), file);
+      Examination.Contents _ = written.requireSound();
+      long routed = way.route().revision();
+      return finish(
+          choice,
+          new Made(way, ticks, stride.end(), stride.course(), small, written, ledger),
+          new Hearing(
+              Math.min(routed, from.provenRevision()),
+              Math.min(routed, from.agreedRevision()),
+              from.damagedWitnesses(),
+              Optional.empty()));
+    }
+  }
+
+  private Path fileOf(Way way) throws IOException {
+    return scratch.fresh("revision-" + way.revision() + ".db");
   }
 
   /// {@return the way that [#build] tries first, which names alone tell}
@@ -64,7 +166,7 @@ public final class PointBuilder {
     return new Choice(catalog, new Lines(catalog), plain.moment(), plain.history()).way();
   }
 
-  private BuiltPoint build(int listCount) throws IOException {
+  private <T> T build(int listCount, Ending<T> ending) throws IOException {
     Choice choice = new Choice(catalog, lines, request.moment(), request.history());
     // Each round that fails leaves an object or a folder aside.
     while (true) {
@@ -91,7 +193,7 @@ public final class PointBuilder {
               name -> name.to() > proven && heard.contains(name),
               replay.damagedWitnesses());
         } else {
-          return write(line, choice, replay, dissent);
+          return ending.of(this, choice, replay, dissent);
         }
       } catch (TickRows.Foreign foreign) {
         choice.leaveForeignTicks(way);
@@ -100,7 +202,7 @@ public final class PointBuilder {
           Catalog fresh =
               Catalog.read(catalog.repository(), "")
                   .ofCluster(catalog.clusters().stream().findFirst());
-          return new PointBuilder(fresh, request, scratch, progress).build(listCount + 1);
+          return new PointBuilder(fresh, request, scratch, progress).build(listCount + 1, ending);
         }
         choice.leaveAside(way, unusable);
       }
@@ -190,11 +292,11 @@ public final class PointBuilder {
     return !agrees
         || folder
             .head()
-            .filter(head -> head.revision() <= upTo && hasOtherKeys(head, ledger))
+            .filter(head -> head.revision() <= upTo && hasOtherKeys(catalog, head, ledger))
             .isPresent();
   }
 
-  private boolean hasOtherKeys(Head head, RowLedger ledger) {
+  static boolean hasOtherKeys(Catalog catalog, Head head, RowLedger ledger) {
     return head.findFingerprint()
         .filter(
             print ->
@@ -207,76 +309,130 @@ public final class PointBuilder {
         .isPresent();
   }
 
-  private BuiltPoint write(Line line, Choice choice, Replay replay, Optional<String> dissent)
+  private BuiltPoint write(Choice choice, Replay replay, Optional<String> dissent)
       throws IOException {
-    Route route = replay.route();
-    PointDb db = new PointDb(replay, request.shape());
-    Path file = scratch.fresh("revision-" + replay.revision() + ".db");
-    Examination written = db.write(scratch, file);
-    List<String> losses = new ArrayList<>(choice.losses(replay));
-    dissent.ifPresent(losses::add);
+    Way way = replay.way();
+    SmallBuckets small =
+        new SmallBuckets(replay.course(), replay.ledger(), way.revision(), request.shape());
+    Examination written = new PointDb(replay, small).write(scratch, fileOf(way));
+    long routed = way.route().revision();
+    return finish(
+        choice,
+        new Made(
+            way, replay.ticks(), replay.end(), replay.course(), small, written, replay.ledger()),
+        new Hearing(
+            replay.testimony().provenUpTo(routed),
+            replay.testimony().agreedUpTo(routed),
+            replay.damagedWitnesses(),
+            dissent));
+  }
 
+  /// A db that has been written and read back.
+  private record Made(
+      Way way,
+      Optional<TickRows> ticks,
+      Position end,
+      Course course,
+      SmallBuckets small,
+      Examination written,
+      RowLedger ledger) {}
+
+  /// What the witnesses have said of it.
+  ///
+  /// @param dissent one that the request accepts
+  private record Hearing(
+      long proven, long agreed, List<String> damaged, Optional<String> dissent) {}
+
+  private BuiltPoint finish(Choice choice, Made made, Hearing hearing) throws IOException {
+    Way way = made.way();
+    BaseRest base = made.course().base();
+    HashKv hash = requireAsReplayed(made);
+    List<String> losses =
+        new ArrayList<>(choice.losses(way, base.accounts(), made.course().lacksAccounts()));
+    hearing.dissent().ifPresent(losses::add);
+    List<String> warnings = warnings(choice, made, hearing);
+    warnings.removeAll(losses);
+    Checkpoint checkpoint =
+        new Checkpoint(
+            way.route().folder().id(),
+            base,
+            made.end(),
+            Checkpoint.evidence(choice.line(), way),
+            hearing.proven(),
+            hearing.agreed(),
+            hash.hash(),
+            hearing.damaged());
+    boolean canMove =
+        request.shape() == PointRequest.Shape.COMPACTED
+            && way.endsWithObject()
+            && hearing.dissent().isEmpty()
+            && made.written().isSound();
+    return new BuiltPoint(
+        made.written().file(),
+        choice.line(),
+        way,
+        made.ticks(),
+        made.written(),
+        made.course().surroundings(),
+        base.version(),
+        hearing.proven(),
+        hearing.agreed(),
+        choice.splits(way.revision()),
+        losses,
+        warnings,
+        Optional.of(checkpoint).filter(_ -> canMove));
+  }
+
+  private HashKv requireAsReplayed(Made made) {
+    Examination written = made.written();
+    long revision = made.way().revision();
     if (!written.isSound()
         && (request.dissent() == PointRequest.Dissent.REFUSED || written.contents().isEmpty())) {
       throw new CorruptException(
           "revision "
-              + replay.revision()
+              + revision
               + " of "
-              + catalog.repository().where(route.folder().path())
+              + catalog.repository().where(made.way().route().folder().path())
               + ": "
               + written.told(),
           "take an earlier point, such as REPO@proven");
     }
     HashKv hash = written.contents().orElseThrow().hashKv();
     // The witnesses were compared with the ledger: so the file must be what the ledger is.
-    if (hash.hashRevision() != replay.revision()
-        || !replay
-            .ledger()
-            .agreesWith(
-                new Witness(
-                    0, hash.hashRevision(), Math.max(0, hash.compactRevision()), hash.hash()))
-            .orElse(true)) {
+    if (hash.hashRevision() != revision
+        || !made.ledger().agreesWith(witnessOf(hash)).orElse(true)) {
       throw new CorruptException(
-          file + ": expected revision " + replay.revision() + " as it was replayed, found " + hash,
+          written.file() + ": expected revision " + revision + " as it was replayed, found " + hash,
           "that disk may be failing; " + Scratch.ROOM_HINT);
     }
-    List<String> warnings = warnings(line, choice, replay, db);
-    warnings.removeAll(losses);
-    return new BuiltPoint(
-        file,
-        line,
-        replay.way(),
-        replay.ticks(),
-        written,
-        replay.surroundings(),
-        replay.baseVersion(),
-        replay.testimony().provenUpTo(route.revision()),
-        replay.testimony().agreedUpTo(route.revision()),
-        choice.splits(replay.revision()),
-        losses,
-        warnings);
+    return hash;
   }
 
-  private List<String> warnings(Line line, Choice choice, Replay replay, PointDb db)
-      throws IOException {
+  static Witness witnessOf(HashKv hash) {
+    return new Witness(0, hash.hashRevision(), Math.max(0, hash.compactRevision()), hash.hash());
+  }
+
+  private List<String> warnings(Choice choice, Made made, Hearing hearing) throws IOException {
+    Line line = choice.line();
+    Route route = made.way().route();
     List<String> warnings = new ArrayList<>(catalog.damage());
     if (request.history().isEmpty()) {
       warnings.addAll(lines.doubts(line));
     }
-    choice.findVagueness(replay.revision()).ifPresent(warnings::add);
+    choice.findVagueness(made.way().revision()).ifPresent(warnings::add);
     warnings.addAll(choice.findings());
     Alarms.splits(line).forEach(split -> warnings.add(Choice.told(split)));
-    warnings.addAll(replay.damagedWitnesses());
+    warnings.addAll(hearing.damaged());
     line.folders()
         .forEach(
             folder -> folder.gone().forEach(name -> warnings.add(catalog.toldGone(folder, name))));
-    if (replay.route().base().to() > replay.route().revision()) {
+    if (route.base().to() > route.revision()) {
       warnings.add(
           "users, roles and members are those of revision "
-              + replay.route().base().to()
+              + route.base().to()
               + ": no earlier base leads here");
     }
-    db.guessedLeases().entrySet().stream()
+    made.small().guessedLeases().entrySet().stream()
         .gather(Gatherers.windowFixed(LEASES_A_LINE))
         .forEach(
             some ->

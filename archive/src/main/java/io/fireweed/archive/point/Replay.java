@@ -9,7 +9,6 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
@@ -20,9 +19,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -30,9 +27,6 @@ import java.util.stream.Stream;
 ///
 /// Rows are not kept: only a [RowLedger] of them, which is compacted as the cluster was.
 final class Replay implements AutoCloseable {
-  /// A lease that lives at a revision is in the surroundings just before or after it, or in none.
-  private static final int SURROUNDINGS_KEPT = 3;
-
   private final Repository repository;
   private final Way way;
   private final Route route;
@@ -46,14 +40,9 @@ final class Replay implements AutoCloseable {
   private final RowLedger ledger = new RowLedger();
   private final Testimony testimony;
   private final Deque<ObjectName> witnesses;
-  private final Deque<Surroundings> recent = new ArrayDeque<>();
+  private final Course course;
   private final List<String> damagedWitnesses = new ArrayList<>();
-  private Surroundings surroundings;
-  private Bytes link;
-  private String accounts;
-
-  /// Those that the cluster had at the end of the last segment that lies before the point.
-  private String accountsSeen;
+  private Position end;
 
   /// @throws Unusable if the base or a tick is
   Replay(Repository repository, Way way, Scratch scratch, Progress progress) throws IOException {
@@ -85,13 +74,11 @@ final class Replay implements AutoCloseable {
       route
           .folder()
           .requireOwn(base.label(), repository.where(route.folder().path() + route.base()));
-      this.link = base.label().bytes("link");
-      this.accounts = base.label().text("accounts");
-      this.accountsSeen = accounts;
-      this.testimony = new Testimony(base.label().number("member"));
+      this.end = Position.of(base.label());
       this.image = SnapshotImage.open(scratch.disk(), base.file());
       this.tx = image.db().read();
-      this.surroundings = Surroundings.of(tx);
+      this.course = new Course(BaseRest.of(route.base(), base.label(), tx), route.revision());
+      this.testimony = new Testimony(course.base().member());
     } catch (CorruptException | NotFoundException damaged) {
       ledger.close();
       throw new Unusable(route.base(), damaged.getMessage());
@@ -103,7 +90,6 @@ final class Replay implements AutoCloseable {
   /// @throws Unusable if a segment is
   void run(PointRequest.Shape shape, Progress progress) throws IOException {
     ledger.addAll(tx);
-    recent.add(surroundings);
     hear(route.base());
     int compactedCount = ledger.rowCount();
     for (ObjectName name :
@@ -115,7 +101,7 @@ final class Replay implements AutoCloseable {
       }
       hear(name);
       if (shape != PointRequest.Shape.WITH_HISTORY && ledger.rowCount() > 2L * compactedCount) {
-        ledger.compact(surroundings.compactRevision());
+        ledger.compact(course.surroundings().compactRevision());
         compactedCount = ledger.rowCount();
       }
       progress.update(
@@ -125,7 +111,8 @@ final class Replay implements AutoCloseable {
           Progress.Unit.REVISIONS);
     }
     if (ticks.isPresent()) {
-      Position _ = ticks.get().replay(ledger::add);
+      end = ticks.get().replay(ledger::add);
+      course.passTick(ticks.get().leases());
     }
   }
 
@@ -133,18 +120,8 @@ final class Replay implements AutoCloseable {
     requireLink(object, "link-before");
     SegmentReader reader = new SegmentReader(object, repository.keys());
     reader.finish(ledger::add);
-    link = object.label().bytes("link");
-    if (name.from() < route.revision() || name.to() == route.revision()) {
-      accounts = object.label().text("accounts");
-      recent.add(reader.surroundings());
-      if (recent.size() > SURROUNDINGS_KEPT) {
-        recent.remove();
-      }
-      if (name.to() <= route.revision()) {
-        surroundings = recent.getLast();
-        accountsSeen = object.label().find("accounts-seen").orElse(accounts);
-      }
-    }
+    end = Position.of(object.label());
+    course.pass(name, object.label(), reader::surroundings);
   }
 
   private void hear(ObjectName reached) throws IOException {
@@ -166,9 +143,15 @@ final class Replay implements AutoCloseable {
 
   private void requireLink(OpenObject object, String field) {
     Bytes found = object.label().bytes(field);
-    if (!found.equals(link)) {
+    if (!found.equals(end.link())) {
       throw new CorruptException(
-          object.where() + ": " + field + " expected " + link.toHex() + ", found " + found.toHex());
+          object.where()
+              + ": "
+              + field
+              + " expected "
+              + end.link().toHex()
+              + ", found "
+              + found.toHex());
     }
   }
 
@@ -225,31 +208,13 @@ final class Replay implements AutoCloseable {
     return List.copyOf(damagedWitnesses);
   }
 
-  /// {@return the last that were read at or before the route's revision}
-  Surroundings surroundings() {
-    return surroundings;
+  Course course() {
+    return course;
   }
 
-  /// {@return the granted seconds of the leases around the route's revision}
-  Map<Long, Long> knownLeases() {
-    Map<Long, Long> known = new HashMap<>(Surroundings.of(tx).leases());
-    recent.forEach(around -> known.putAll(around.leases()));
-    ticks.ifPresent(rows -> known.putAll(rows.leases()));
-    return known;
-  }
-
-  String baseAccounts() {
-    return base.label().text("accounts");
-  }
-
-  String baseVersion() {
-    return base.label().text("version");
-  }
-
-  /// {@return whether a run had seen other users or roles than the base has, by the route's
-  /// revision}
-  boolean lacksAccounts() {
-    return !accounts.equals(baseAccounts()) || !accountsSeen.equals(baseAccounts());
+  /// {@return where the chain stands after the last object that was read}
+  Position end() {
+    return end;
   }
 
   @Override

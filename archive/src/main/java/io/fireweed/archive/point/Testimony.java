@@ -6,12 +6,14 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.format.schema.MemberId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -21,13 +23,24 @@ final class Testimony {
   private final List<ObjectName> proofs = new ArrayList<>();
   private final NavigableSet<Long> agreed = new TreeSet<>();
   private final NavigableMap<Long, String> dissents = new TreeMap<>();
+  private final Set<ObjectName> heard = new HashSet<>();
   private int comparedCount;
 
   Testimony(long baseMember) {
     this.baseMember = baseMember;
   }
 
+  boolean hasHeard(ObjectName name) {
+    return heard.contains(name);
+  }
+
+  /// Does without a witness that later ones make needless.
+  void skip(ObjectName name) {
+    heard.add(name);
+  }
+
   void hear(ObjectName name, Witness witness, RowLedger ledger, String where) {
+    heard.add(name);
     ledger
         .agreesWith(witness)
         .ifPresent(

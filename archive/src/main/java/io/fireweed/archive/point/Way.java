@@ -12,4 +12,11 @@ public record Way(Route route, Optional<TickRun> ticks, long revision) {
   static Way of(Route route) {
     return new Way(route, Optional.empty(), route.revision());
   }
+
+  /// {@return whether it takes every one of its objects whole, and needs no later one}
+  boolean endsWithObject() {
+    return route.beyond().isEmpty()
+        && route.needed().getLast().to() == route.revision()
+        && ticks.map(run -> run.last().to()).orElse(route.revision()) == revision;
+  }
 }

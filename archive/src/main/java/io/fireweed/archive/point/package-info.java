@@ -3,6 +3,8 @@
 /// [PointBuilder] turns a [PointRequest] into a [BuiltPoint]: [Choice] says which revision by which
 /// route, [Replay] reads and checks that route and hears its witnesses ([Testimony]), [PointDb]
 /// writes the snapshot. What turns out [Unusable] is left aside, and the choice is made again.
+/// A [Shortcut] spares the base: [Strides] reads what a way has beyond a [Checkpoint], and
+/// [MovingDb] changes that db in place. A [Standby] does so all the time, in a [StandbyFolder].
 /// [Audit] replays every chain of a repository. [Fetcher] downloads ahead into a [Scratch].
 /// [AutoBump] says where a restored cluster starts.
 /// [Bearing] and [BaseRows] serve readers that build no db.

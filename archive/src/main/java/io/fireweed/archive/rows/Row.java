@@ -46,18 +46,23 @@ public final class Row {
   }
 
   static Row of(byte[] key, byte[] value) {
-    if (value.length > MAX_VALUE_BYTES) {
-      throw new UnsupportedException(
-          "a row expected at most " + MAX_VALUE_BYTES + " bytes, found " + value.length,
-          "back this cluster up with: fireweed save FILE");
-    }
     return new Row(
-        ByteBuffer.allocate(1 + key.length + Integer.BYTES + value.length)
+        ByteBuffer.allocate(1 + key.length + Integer.BYTES + requireFit(value.length))
             .put((byte) key.length)
             .put(key)
             .putInt(value.length)
             .put(value)
             .array());
+  }
+
+  /// {@return the length of a value, which a segment can hold}
+  static int requireFit(long valueBytes) {
+    if (valueBytes > MAX_VALUE_BYTES) {
+      throw new UnsupportedException(
+          "a row expected at most " + MAX_VALUE_BYTES + " bytes, found " + valueBytes,
+          "back this cluster up with: fireweed save FILE");
+    }
+    return (int) valueBytes;
   }
 
   /// {@return the next row of a stream}
@@ -134,7 +139,12 @@ public final class Row {
     return frame.length - 1 - Integer.BYTES;
   }
 
-  private int valueOffset() {
+  /// {@return its own bytes, which must not be changed}
+  byte[] frame() {
+    return frame;
+  }
+
+  int valueOffset() {
     return 1 + frame[0] + Integer.BYTES;
   }
 }

@@ -6,10 +6,12 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Crc32c;
 import io.fireweed.format.checksum.Fnv1a64;
 import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.io.IOException;
@@ -77,29 +79,83 @@ public final class RowLedger implements AutoCloseable {
   /// Takes all rows of a sound db; the ledger is empty before.
   public void addAll(ReadTx tx) {
     compactRevision = Math.max(0, MetaRows.of(tx).compactMain());
+    byte[] bytes = new byte[0];
+    MemorySegment copy = MemorySegment.ofArray(bytes);
     for (Cursor rows = tx.requireBucket(EtcdBucket.KEY.bytes()).cursor(); rows.next(); ) {
-      add(DbRows.current(rows));
+      MemorySegment key = rows.key();
+      MemorySegment value = rows.value();
+      int keyBytes = (int) key.byteSize();
+      int valueBytes = Row.requireFit(value.byteSize());
+      if (keyBytes + valueBytes > bytes.length) {
+        bytes = new byte[Math.max(keyBytes + valueBytes, 2 * bytes.length)];
+        copy = MemorySegment.ofArray(bytes);
+      }
+      MemorySegment.copy(key, ValueLayout.JAVA_BYTE, 0, bytes, 0, keyBytes);
+      MemorySegment.copy(value, ValueLayout.JAVA_BYTE, 0, bytes, keyBytes, valueBytes);
+      if (!RevisionKey.isWellFormed(copy, 0, keyBytes)) {
+        throw new CorruptException(
+            tx.file() + ": bucket key expected a revision, found " + Bytes.of(key).toHex());
+      }
+      checksum.reset();
+      checksum.update(bytes, 0, keyBytes + valueBytes);
+      add(
+          RevisionKey.mainAt(copy, 0),
+          RevisionKey.subAt(copy, 0),
+          keyBytes,
+          bytes,
+          copy,
+          keyBytes,
+          valueBytes);
     }
   }
 
   public void add(Row row) {
-    MemorySegment value = row.value();
-    if (!view.parse(value, 0, value.byteSize())) {
-      view.require(value, 0, value.byteSize(), new Origin("revision " + row.main(), 0));
+    checksum.reset();
+    int length = row.feed(checksum);
+    byte[] frame = row.frame();
+    int valueBytes = frame.length - row.valueOffset();
+    add(
+        row.main(),
+        row.sub(),
+        length - valueBytes,
+        frame,
+        MemorySegment.ofArray(frame),
+        row.valueOffset(),
+        valueBytes);
+  }
+
+  /// Takes the row that `checksum` has just been fed.
+  ///
+  /// @param segment over all of `bytes`, in which its value lies
+  private void add(
+      long main,
+      long sub,
+      int keyBytes,
+      byte[] bytes,
+      MemorySegment segment,
+      int valueAt,
+      int valueBytes) {
+    if (!view.parse(segment, valueAt, valueBytes)) {
+      view.require(segment, valueAt, valueBytes, new Origin("revision " + main, 0));
     }
     reserve(1);
     MemorySegment entries = blockOf(count);
     long at = offsetOf(count++);
-    MemorySegment key = view.key();
-    checksum.reset();
-    int length = row.feed(checksum);
-    entries.set(ValueLayout.JAVA_LONG, at + MAIN, row.main());
+    int length = keyBytes + valueBytes;
+    entries.set(ValueLayout.JAVA_LONG, at + MAIN, main);
     entries.set(ValueLayout.JAVA_LONG, at + LEASE, view.lease());
-    entries.set(ValueLayout.JAVA_LONG, at + KEY_HASH, Fnv1a64.of(key));
-    entries.set(ValueLayout.JAVA_INT, at + KEY_CRC, Crc32c.of(key));
-    entries.set(ValueLayout.JAVA_INT, at + SUB, (int) row.sub());
+    entries.set(ValueLayout.JAVA_INT, at + SUB, (int) sub);
     entries.set(ValueLayout.JAVA_INT, at + CRC, (int) checksum.getValue());
-    entries.set(ValueLayout.JAVA_INT, at + LENGTH, row.isTombstone() ? -length : length);
+    entries.set(
+        ValueLayout.JAVA_INT,
+        at + LENGTH,
+        keyBytes == RevisionKey.TOMBSTONE_LENGTH ? -length : length);
+    int userKeyAt = (int) view.keyOffset();
+    int userKeyBytes = (int) view.keyLength();
+    checksum.reset();
+    checksum.update(bytes, userKeyAt, userKeyBytes);
+    entries.set(ValueLayout.JAVA_LONG, at + KEY_HASH, Fnv1a64.of(bytes, userKeyAt, userKeyBytes));
+    entries.set(ValueLayout.JAVA_INT, at + KEY_CRC, (int) checksum.getValue());
   }
 
   private void reserve(long more) {
@@ -219,6 +275,48 @@ public final class RowLedger implements AutoCloseable {
         }
       }
     }
+  }
+
+  /// Hands over each row that lived at `from`, or was put since, and no longer lives at `to`.
+  public void forEachReplaced(long from, long to, Consumer<Revision> sink) {
+    BitSet replaced = (BitSet) living(from).clone();
+    for (int i = countUpTo(from), end = countUpTo(to); i < end; i++) {
+      replaced.set(i, intAt(i, LENGTH) > 0);
+    }
+    replaced.andNot(living(to));
+    replaced.stream().forEach(i -> sink.accept(new Revision(longAt(i, MAIN), intAt(i, SUB))));
+  }
+
+  /// {@return whether it has another row in the place of one, or lacks it without a compaction}
+  public boolean contradicts(Row row) {
+    int low = 0;
+    for (int high = count; low < high; ) {
+      int middle = (low + high) >>> 1;
+      long main = longAt(middle, MAIN);
+      if (main < row.main() || (main == row.main() && intAt(middle, SUB) < row.sub())) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    if (!holdsAt(low, row.main(), row.sub())) {
+      return row.main() > compactRevision;
+    }
+    checksum.reset();
+    return row.feed(checksum) != Math.abs(intAt(low, LENGTH))
+        || (int) checksum.getValue() != intAt(low, CRC);
+  }
+
+  /// {@return a ledger with the same rows, for the caller to close}
+  public RowLedger copy() {
+    RowLedger copy = new RowLedger();
+    copy.reserve(count);
+    for (int i = 0; i < copy.blocks.size(); i++) {
+      copy.blocks.get(i).copyFrom(blocks.get(i));
+    }
+    copy.count = count;
+    copy.compactRevision = compactRevision;
+    return copy;
   }
 
   /// Forgets the rows that a compaction removes.

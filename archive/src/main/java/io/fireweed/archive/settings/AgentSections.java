@@ -42,7 +42,8 @@ final class AgentSections {
                 Optional.of(AgentSettings.Drill.USUAL)
                     .filter(_ -> capture == AgentSettings.Capture.OFF)),
         top.find("pins").map(AgentSections::pins).orElse(usual.pins()),
-        top.find("ui").flatMap(AgentSections::page));
+        top.find("ui").flatMap(AgentSections::page),
+        top.find("standby").map(part -> Section.of(part, "dir|directory").require("dir").path()));
   }
 
   private static boolean isOff(Setting setting) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param listen where metrics and health are served
 /// @param drill nothing unless it is asked for, or capture is off: its member takes memory, and
 ///     serves every local user
+/// @param standby the folder in which the newest point is kept; restores look there too
 public record AgentSettings(
     Capture capture,
     Optional<Duration> tick,
@@ -22,7 +23,8 @@ public record AgentSettings(
     Notify notifications,
     Optional<Drill> drill,
     AutoPins pins,
-    Optional<PageSettings> page) {
+    Optional<PageSettings> page,
+    Optional<Path> standby) {
   public static final AgentSettings USUAL =
       new AgentSettings(
           Capture.ON,
@@ -32,6 +34,7 @@ public record AgentSettings(
           new Notify(Optional.empty(), Optional.empty(), Duration.ofMinutes(1)),
           Optional.empty(),
           new AutoPins(Map.of("", 1000), Duration.ofDays(7), 10),
+          Optional.empty(),
           Optional.empty());
 
   /// Whether it backs up, or only watches the repository and drills.

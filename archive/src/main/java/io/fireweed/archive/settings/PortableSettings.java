@@ -84,6 +84,8 @@ public final class PortableSettings {
     for (Setting part : top.values().values()) {
       if (part.name().equals("drill") && settings.keys().hasIdentity()) {
         notes.add("drill: is left out, since it needs the identity");
+      } else if (part.name().equals("standby")) {
+        notes.add("standby: is left out, since it is for a spare machine");
       } else if (part.name().equals("ui")) {
         notes.add("ui: is left out, since its address, certificate and token are this machine's");
       } else if (!part.name().equals(RCLONE)) {

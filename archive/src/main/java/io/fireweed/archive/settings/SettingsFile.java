@@ -76,6 +76,7 @@ public final class SettingsFile {
         "listen",
         "notify",
         "drill",
+        "standby",
         "pins",
         "ui");
   }

@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.StandbyFolder;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.ArgumentCount;
@@ -242,7 +243,16 @@ final class NodeVerbs {
                   new LocalDisk(),
                   machine,
                   orders,
-                  new Backups(access.catalog(), machine.cluster().name(), scratch, progress, other),
+                  new Backups(
+                      access.catalog(),
+                      machine.cluster().name(),
+                      scratch,
+                      progress,
+                      other,
+                      Configuration.read(call)
+                          .agent()
+                          .standby()
+                          .map(dir -> StandbyFolder.shortcut(dir, patience::say))),
                   patience,
                   InstantSource.system())
               .carryOut();

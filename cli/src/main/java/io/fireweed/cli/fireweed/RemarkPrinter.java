@@ -58,6 +58,7 @@ final class RemarkPrinter implements PointListener {
           "note: %s is packed with %s: unpacked in %s for this call, %s"
               .formatted(file, packing.word(), folder, Humanize.bytes(sizeBytes));
       case PointRemark.DbInDoubt(String text) -> "note: " + text;
+      case PointRemark.OfStandby(String text) -> "note: " + text;
       case PointRemark.DbReceived(String text) -> "note: " + text;
       case PointRemark.LogNotShown(String text) -> "note: " + text;
       case PointRemark.Built(Moment asked, BuiltPoint point) -> point(asked, point);

@@ -75,11 +75,15 @@ final class RepositoryFlags {
 
   static OpenRepository open(Invocation call, Optional<String> location, Persistence persistence)
       throws IOException {
-    Optional<Settings> settings =
-        location.isEmpty() || call.isGiven(Configuration.FLAG)
-            ? Optional.of(Configuration.read(call))
-            : usualSettings(call, location.get());
-    return open(call, location, settings, persistence);
+    return open(call, location, findSettings(call, location), persistence);
+  }
+
+  /// {@return the configuration that goes with a repository}
+  static Optional<Settings> findSettings(Invocation call, Optional<String> location)
+      throws IOException {
+    return location.isEmpty() || call.isGiven(Configuration.FLAG)
+        ? Optional.of(Configuration.read(call))
+        : usualSettings(call, location.get());
   }
 
   static OpenRepository open(

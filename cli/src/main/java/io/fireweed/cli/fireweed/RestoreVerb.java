@@ -128,7 +128,14 @@ final class RestoreVerb implements Action {
       RestorePlan members = plan(call, Path.of("point"), proof(call, false));
       // A place that is taken is told before a mistake in --bump.
       new Restore(disk, Progress.NONE).requireFree(members);
-      return PointRestore.of(opener, name.get(), evidence(call), members, givenBump(call, "auto"));
+      return PointRestore.of(
+          opener,
+          name.get(),
+          evidence(call),
+          members,
+          givenBump(call, "auto"),
+          RepositoryFlags.findSettings(call, name.get().location())
+              .flatMap(settings -> settings.agent().standby()));
     }
     RestoreSource source =
         new RestoreSource(disk, call.pathArgument(0), evidence(call), opener.listener());

@@ -69,6 +69,7 @@ record StatusPrinter(PrintStream out, WriteOut format) {
             + ", "
             + Humanize.count(coverage.pinCount(), "pin"));
     out.println("drill     " + coverage.drill().map(StatusPrinter::drill).orElse("never drilled"));
+    coverage.standby().ifPresent(kept -> out.println("standby   " + mark(kept)));
     for (Trouble trouble : coverage.troubles()) {
       out.println(
           "alarm     "
@@ -122,6 +123,7 @@ record StatusPrinter(PrintStream out, WriteOut format) {
     mark(json.name("stored"), coverage.stored());
     mark(json.name("complete"), coverage.complete());
     mark(json.name("proven"), coverage.proven());
+    coverage.standby().ifPresent(_ -> mark(json.name("standby"), coverage.standby()));
     coverage.base().ifPresent(time -> json.name("base_age_seconds").value(age(time)));
     json.name("holes")
         .value(coverage.holeCount())

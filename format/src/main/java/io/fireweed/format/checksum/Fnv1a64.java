@@ -23,4 +23,13 @@ public final class Fnv1a64 {
     }
     return hash;
   }
+
+  /// {@return the hash of a part of an array}
+  public static long of(byte[] bytes, int offset, int length) {
+    long hash = BASIS;
+    for (int i = offset; i < offset + length; i++) {
+      hash = (hash ^ (bytes[i] & 0xff)) * PRIME;
+    }
+    return hash;
+  }
 }

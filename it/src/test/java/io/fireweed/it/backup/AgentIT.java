@@ -104,6 +104,40 @@ class AgentIT {
   }
 
   @Test
+  void aStandbyFollowsAndARestoreTakesItsDb() throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      Saver saver = saver(site);
+      saver.settings = "standby: {dir: spare}";
+      try (RunningAgent agent = saver.agent().awaitWatching(1)) {
+        for (int round = 0; round < 2; round++) {
+          long revision = site.client().put("key", "value " + round);
+          agent.await(
+              coverage ->
+                  coverage.standby().filter(kept -> kept.revision() == revision).isPresent());
+        }
+
+        assertThat(saver.fireweed("status", "-c", saver.configuration()).out())
+            .contains("standby   revision 3");
+        assertThat(restoreWithBump(saver, "@latest")).contains("the db comes from the standby");
+        assertThat(restoreWithBump(saver, "@rev:2")).contains("passed over", "newest point alone");
+        assertThat(saver.restore("@latest").requireSuccess().err())
+            .contains("passed over", "no earlier revisions");
+      }
+    }
+  }
+
+  private String restoreWithBump(Saver saver, String moment) throws IOException {
+    return saver
+        .read(
+            "restore",
+            moment,
+            "--members=m=http://127.0.0.1:1",
+            "--output-dir=" + folder.resolve(moment.replaceAll("\\W", "")))
+        .requireSuccess()
+        .err();
+  }
+
+  @Test
   @Slow
   void aSilentMemberIsLeftForAnother() throws IOException {
     try (Site site = new Site(folder, GO, 3);

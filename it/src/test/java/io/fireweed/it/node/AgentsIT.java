@@ -3,6 +3,7 @@ package io.fireweed.it.node;
 import static io.fireweed.it.backup.RunningAgent.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.Trouble.Kind;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.fixtures.Eventually;
@@ -13,13 +14,17 @@ import io.fireweed.it.backup.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Recoveries of clusters that agents back up. Those go on running, as on real machines.
 @Slow
@@ -100,6 +105,36 @@ class AgentsIT extends Scenarios {
     assertThat(site.recover()).contains("and their ticks");
     site.requireRecovered();
     requireAgentsGoOn();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMachineWithAStandbyBuildsTheSameDbAsThoseWithout(boolean hasDisk) throws IOException {
+    m2.settings = "capture: off\ndrill: off\nstandby: {dir: standby}";
+    long ticked = begin(m1);
+    try (RunningAgent spare = new RunningAgent(m2.configure(), Map.of())) {
+      if (hasDisk) {
+        stopAgents();
+        site.write("on-disk");
+        site.all().forEach(Box::kill);
+        site.lose(m2);
+      } else {
+        site.lose(m1, m2, m3);
+      }
+      Instant lost = Instant.now();
+      spare.await(keeps(kept -> kept.revision() == ticked && kept.time().isAfter(lost)));
+
+      assertThat(site.recover()).containsOnlyOnce("comes from the standby");
+
+      site.requireRecovered();
+      long last = site.write("followed");
+      site.backup(m1);
+      spare.await(keeps(kept -> kept.revision() == last));
+    }
+  }
+
+  private static Predicate<Coverage> keeps(Predicate<Coverage.Mark> standby) {
+    return coverage -> coverage.standby().filter(standby).isPresent();
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.Shortcut;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.plan.Offer;
@@ -37,16 +38,24 @@ public final class Backups implements BackupView {
   private final Scratch scratch;
   private final Progress progress;
   private final OtherRepository other;
+  private final Optional<Shortcut> standby;
   private Catalog catalog;
   private Optional<BuiltPoint> built = Optional.empty();
 
   /// @param catalog of one cluster, listed from the top of the repository
   public Backups(Catalog catalog, String cluster, Scratch scratch, Progress progress) {
-    this(catalog, cluster, scratch, progress, OtherRepository.NONE);
+    this(catalog, cluster, scratch, progress, OtherRepository.NONE, Optional.empty());
   }
 
+  /// @param standby is asked for each point that the last one does not lead to
   public Backups(
-      Catalog catalog, String cluster, Scratch scratch, Progress progress, OtherRepository other) {
+      Catalog catalog,
+      String cluster,
+      Scratch scratch,
+      Progress progress,
+      OtherRepository other,
+      Optional<Shortcut> standby) {
+    this.standby = standby;
     this.other = other;
     this.catalog = catalog;
     this.cluster = cluster;
@@ -100,10 +109,9 @@ public final class Backups implements BackupView {
 
   private BuiltPoint build(Catalog from, Moment moment, Optional<String> history)
       throws IOException {
-    if (built.isPresent()) {
-      scratch.disk().delete(built.get().file());
-      built = Optional.empty();
-    }
+    List<Shortcut> shortcuts =
+        Stream.concat(built.map(Shortcut::from).stream(), standby.stream()).toList();
+    built = Optional.empty();
     built =
         Optional.of(
             new PointBuilder(
@@ -115,7 +123,7 @@ public final class Backups implements BackupView {
                         PointRequest.Dissent.REFUSED),
                     scratch,
                     progress)
-                .build());
+                .build(shortcuts));
     return built.get();
   }
 

@@ -60,7 +60,7 @@ public final class Patience {
     time.pause(length);
   }
 
-  void say(String line) {
+  public void say(String line) {
     say.accept(line);
   }
 

@@ -6,6 +6,7 @@ import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.StandbyFolder;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
@@ -18,6 +19,7 @@ import io.fireweed.recovery.directory.DirectoryState;
 import io.fireweed.recovery.history.History;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
@@ -81,13 +83,27 @@ public record PointOpener(
   public RepositoryPoint build(
       PointName.InRepository name, PointRequest.Shape shape, PointRequest.Dissent dissent)
       throws IOException {
+    return build(name, shape, dissent, Optional.empty());
+  }
+
+  /// @param standby the folder of one, which is used if it fits
+  RepositoryPoint build(
+      PointName.InRepository name,
+      PointRequest.Shape shape,
+      PointRequest.Dissent dissent,
+      Optional<Path> standby)
+      throws IOException {
     OpenRepository repository = repositories.open(name.location());
     try {
       Catalog catalog = repository.catalogOfOne();
       Scratch scratch = folders.newScratch();
       try {
         BuiltPoint built =
-            build(catalog, new PointRequest(name.moment(), history, shape, dissent), scratch);
+            build(
+                catalog,
+                new PointRequest(name.moment(), history, shape, dissent),
+                scratch,
+                standby);
         listener.hear(new PointRemark.Built(name.moment(), built));
         Keys keys = repository.repository().keys();
         if (keys.hasIdentity() && !keys.hasLinkKey()) {
@@ -106,10 +122,19 @@ public record PointOpener(
     }
   }
 
-  private BuiltPoint build(Catalog catalog, PointRequest request, Scratch scratch)
+  private BuiltPoint build(
+      Catalog catalog, PointRequest request, Scratch scratch, Optional<Path> standby)
       throws IOException {
     try {
-      return new PointBuilder(catalog, request, scratch, listener.progress()).build();
+      return new PointBuilder(catalog, request, scratch, listener.progress())
+          .build(
+              standby
+                  .map(
+                      dir ->
+                          StandbyFolder.shortcut(
+                              dir, text -> listener.hear(new PointRemark.OfStandby(text))))
+                  .stream()
+                  .toList());
     } finally {
       listener.stepsEnded();
     }

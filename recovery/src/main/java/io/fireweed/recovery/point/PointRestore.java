@@ -15,6 +15,7 @@ import io.fireweed.recovery.restore.RestorePlan;
 import io.fireweed.recovery.restore.RestorePreview;
 import io.fireweed.recovery.restore.RestoreReport;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -46,13 +47,15 @@ public final class PointRestore implements AutoCloseable {
 
   /// {@return the restore of a moment of a repository, which is built by then}
   ///
+  /// @param standby the folder of one, which is used if it fits
   /// @throws RefusedException if a place is taken, or the members do not fit on their disks
   public static PointRestore of(
       PointOpener opener,
       PointName.InRepository name,
       RestoreSource.Evidence evidence,
       RestorePlan members,
-      Optional<Bump> given)
+      Optional<Bump> given,
+      Optional<Path> standby)
       throws IOException {
     // Mistakes are told before gigabytes are fetched.
     new Restore(opener.disk(), Progress.NONE).requireFree(members);
@@ -64,7 +67,8 @@ public final class PointRestore implements AutoCloseable {
                 : PointRequest.Shape.COMPACTED,
             members.proof() == Proof.PAGES
                 ? PointRequest.Dissent.ACCEPTED
-                : PointRequest.Dissent.REFUSED);
+                : PointRequest.Dissent.REFUSED,
+            standby);
     try {
       RestoreSource source =
           new RestoreSource(opener.disk(), point.built().file(), evidence, opener.listener());

@@ -130,7 +130,13 @@ class LibraryRoundTripIT {
             Proof.DIGEST);
     remarks.clear();
     try (PointRestore restore =
-        PointRestore.of(opener, latest, RestoreSource.Evidence.NONE, members, Optional.empty())) {
+        PointRestore.of(
+            opener,
+            latest,
+            RestoreSource.Evidence.NONE,
+            members,
+            Optional.empty(),
+            Optional.empty())) {
       RestoreReport report = restore.execute();
       assertThat(report.snapshotRevision()).isEqualTo(6);
       assertThat(report.revision()).isEqualTo(6 + RevisionCeiling.MARGIN);

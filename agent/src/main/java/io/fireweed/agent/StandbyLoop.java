@@ -1,0 +1,176 @@
+package io.fireweed.agent;
+
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.Trouble;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.Standby;
+import io.fireweed.archive.point.StandbyFolder;
+import io.fireweed.archive.store.Persistence;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.repository.OpenRepository;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Keeps the [Standby] of one cluster at the newest point of its repository.
+final class StandbyLoop {
+  private static final Duration ROUND = Duration.ofSeconds(1);
+
+  /// A list may catch an agent between a segment and its ticks. So a build waits for so many
+  /// failures in a row.
+  private static final int TRIES = 5;
+
+  /// Between two builds, at most.
+  private static final Duration REST = Duration.ofSeconds(30);
+
+  /// How long it may fail without an alarm, beyond `backup.every`.
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final Place place;
+  private final Path dir;
+  private final Worker worker = new Worker("standby", this::round, this::release);
+  private final Failing failing;
+  private Optional<Standby> standby = Optional.empty();
+  private Optional<Map.Entry<Setup, OpenRepository>> open = Optional.empty();
+  private int failureCount;
+  private OptionalLong builtNanos = OptionalLong.empty();
+  private volatile Optional<Coverage.Mark> reached = Optional.empty();
+
+  StandbyLoop(Place place, Path dir) {
+    this.place = place;
+    this.dir = dir;
+    this.failing = new Failing(place.log(), "keeping the standby");
+  }
+
+  void start() {
+    worker.start();
+  }
+
+  void stop() {
+    worker.interrupt();
+  }
+
+  void awaitEnd(Duration limit) {
+    boolean _ = worker.endsWithin(limit);
+  }
+
+  boolean isAlive() {
+    return worker.isAlive();
+  }
+
+  /// {@return a coverage with how the standby stands}
+  Coverage into(Coverage coverage) {
+    return coverage
+        .withStandby(reached)
+        .with(
+            failing
+                .findLasting(place.settings().schedule().every().plus(PATIENCE))
+                .map(
+                    failure ->
+                        Trouble.of(
+                            Trouble.Kind.STANDBY,
+                            failure,
+                            "check the store, and the disk of standby.dir; a recovery works without the standby"))
+                .stream()
+                .toList());
+  }
+
+  private Duration round() {
+    long began = System.nanoTime();
+    Instant asked = place.now();
+    try {
+      if (standby.isEmpty()) {
+        standby = Optional.of(new Standby(new StandbyFolder(dir, place.cluster())));
+      }
+      Catalog catalog = Catalog.read(repository(), place.cluster() + "/").requireAny();
+      // A list of many objects is not asked for more than half of the time.
+      Duration listing = since(began);
+      follow(standby.get(), catalog)
+          .filter(Standby.State::isUsable)
+          .ifPresent(state -> reached = Optional.of(new Coverage.Mark(state.revision(), asked)));
+      return Collections.max(List.of(ROUND.minus(since(began)), listing));
+    } catch (IOException | RuntimeException failure) {
+      if (!worker.isStopping()) {
+        failing.failed(failure);
+      }
+      return ROUND;
+    }
+  }
+
+  /// {@return nothing, while it waits for another try}
+  private Optional<Standby.State> follow(Standby kept, Catalog catalog) throws IOException {
+    Duration rest = Collections.min(List.of(place.settings().schedule().every(), REST));
+    boolean mayBuild = builtNanos.stream().allMatch(at -> since(at).compareTo(rest) > 0);
+    if (kept.isBuilt()) {
+      try {
+        return Optional.of(succeeded(kept.advance(catalog)));
+      } catch (CorruptException | NotFoundException | RefusedException odd) {
+        if (kept.isBuilt() && ++failureCount < TRIES) {
+          return Optional.empty();
+        }
+        if (!mayBuild) {
+          throw odd;
+        }
+        place.log().accept("note: the standby is built again: " + odd.getMessage());
+      }
+    }
+    if (!mayBuild) {
+      return Optional.empty();
+    }
+    try {
+      Standby.State state = kept.build(catalog);
+      place.log().accept("the standby in " + dir + " is at revision " + state.revision());
+      return Optional.of(succeeded(state));
+    } finally {
+      builtNanos = OptionalLong.of(System.nanoTime());
+    }
+  }
+
+  private Standby.State succeeded(Standby.State state) {
+    failureCount = 0;
+    boolean _ = failing.succeeded();
+    return state;
+  }
+
+  private static Duration since(long nanos) {
+    return Duration.ofNanos(System.nanoTime() - nanos);
+  }
+
+  /// It stays open, since bases are read in the background.
+  private Repository repository() throws IOException {
+    Setup setup = place.setup();
+    if (open.filter(last -> last.getKey() == setup).isEmpty()) {
+      closeRepository();
+      open = Optional.of(Map.entry(setup, place.open(Persistence.NONE)));
+    }
+    return open.orElseThrow().getValue().repository();
+  }
+
+  private void closeRepository() throws IOException {
+    Optional<Map.Entry<Setup, OpenRepository>> last = open;
+    open = Optional.empty();
+    if (last.isPresent()) {
+      last.get().getValue().close();
+    }
+  }
+
+  private void release() {
+    try (Closeable _ = this::closeRepository) {
+      if (standby.isPresent()) {
+        standby.get().close();
+      }
+    } catch (IOException | RuntimeException failure) {
+      failing.failed(failure);
+    }
+  }
+}

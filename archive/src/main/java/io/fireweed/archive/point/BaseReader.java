@@ -1,0 +1,100 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.host.Progress;
+import io.fireweed.host.Waiting;
+import io.fireweed.host.verify.Examination;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+
+/// Reads the newest base of each machine in the background, while a standby goes on.
+///
+/// A point has the hash of one from the store only with the [BaseRest] of the same base, and the
+/// newest point may come from any machine.
+final class BaseReader implements AutoCloseable {
+  private final Path parent;
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("bases").factory());
+  private final Map<ObjectName, Future<Read>> reads = new HashMap<>();
+
+  /// @param hash of its keys, as a member would give it
+  record Read(BaseRest rest, Witness hash) {}
+
+  /// @param parent of the scratch in which a base is unpacked
+  BaseReader(Path parent) {
+    this.parent = parent;
+  }
+
+  /// Begins to read the bases of some routes, the first before the others, and forgets all else.
+  void want(Repository repository, List<Route> routes) {
+    Set<ObjectName> wanted = routes.stream().map(Route::base).collect(Collectors.toSet());
+    reads.forEach(
+        (name, read) -> {
+          if (!wanted.contains(name)) {
+            read.cancel(false);
+          }
+        });
+    reads.keySet().retainAll(wanted);
+    routes.forEach(
+        route ->
+            reads.computeIfAbsent(route.base(), _ -> thread.submit(() -> read(repository, route))));
+  }
+
+  /// {@return a base that was wanted, if it has been read}
+  ///
+  /// @throws CorruptException if it is damaged; it is read again when it is wanted next
+  Optional<Read> find(ObjectName base) throws IOException {
+    Future<Read> read = Objects.requireNonNull(reads.get(base));
+    if (read.state() == Future.State.FAILED) {
+      reads.remove(base);
+    }
+    return read.isDone() ? Optional.of(Waiting.on(read)) : Optional.empty();
+  }
+
+  /// {@return a base, if it has been read and is sound}
+  Optional<Read> findSound(ObjectName base) {
+    return Optional.ofNullable(reads.get(base))
+        .filter(read -> read.state() == Future.State.SUCCESS)
+        .map(Future::resultNow);
+  }
+
+  private Read read(Repository repository, Route route) throws IOException {
+    String where = repository.where(route.folder().path() + route.base());
+    try (Scratch scratch = new Scratch(parent)) {
+      UnpackedBase base =
+          UnpackedBase.of(repository, route.folder(), route.base(), scratch, 0, Progress.NONE);
+      route.folder().requireOwn(base.label(), where);
+      try (SnapshotImage image = SnapshotImage.open(scratch.disk(), base.file());
+          ReadTx tx = image.db().read()) {
+        Examination examined = Examination.of(tx);
+        if (!examined.isSound()) {
+          throw new CorruptException(where + ": " + examined.damage().getFirst());
+        }
+        return new Read(
+            BaseRest.of(route.base(), base.label(), tx),
+            PointBuilder.witnessOf(examined.requireSound().hashKv()));
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

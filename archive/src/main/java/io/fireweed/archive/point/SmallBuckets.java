@@ -1,0 +1,99 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.LeaseRow;
+import io.fireweed.format.schema.MetaKey;
+import io.fireweed.format.schema.MetaRows;
+import io.fireweed.format.wire.Bytes;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The buckets of a point, without the rows of `key`.
+///
+/// | bucket | from |
+/// |---|---|
+/// | `lease`, `alarm`, `members` | the surroundings |
+/// | `meta` | the base, with the new compact revision |
+/// | the others | the base |
+final class SmallBuckets {
+  /// For a lease that was never captured, if no lease at all was.
+  private static final long FALLBACK_LEASE_SECONDS = 60;
+
+  private final Course course;
+  private final long revision;
+  private final long compactRevision;
+  private final SortedMap<Long, Long> leases;
+  private final SortedMap<Long, Long> guessedLeases = new TreeMap<>();
+
+  SmallBuckets(Course course, RowLedger ledger, long revision, PointRequest.Shape shape) {
+    this.course = course;
+    this.revision = revision;
+    this.compactRevision =
+        switch (shape) {
+          case WITH_HISTORY -> 0;
+          case AS_IT_WAS -> Math.min(revision, course.surroundings().compactRevision());
+          case COMPACTED -> compactedAt(revision);
+        };
+    this.leases = new TreeMap<>(course.surroundings().leases());
+    Map<Long, Long> known = course.knownLeases();
+    long shortest = known.values().stream().min(Long::compare).orElse(FALLBACK_LEASE_SECONDS);
+    for (long id : ledger.leases(revision)) {
+      leases.putIfAbsent(id, known.getOrDefault(id, shortest));
+      if (!known.containsKey(id)) {
+        guessedLeases.put(id, shortest);
+      }
+    }
+  }
+
+  /// {@return the compact revision of a point that holds only the keys that live}
+  static long compactedAt(long revision) {
+    return revision > 1 ? revision : 0;
+  }
+
+  long compactRevision() {
+    return compactRevision;
+  }
+
+  /// {@return the seconds given to each lease that keys hang on, and that was never captured}
+  SortedMap<Long, Long> guessedLeases() {
+    return guessedLeases;
+  }
+
+  /// {@return those of all buckets, `key` too, in order}
+  Set<Bytes> names() {
+    return course.base().buckets().keySet();
+  }
+
+  SortedMap<Bytes, Bytes> rows(Bytes name) {
+    SortedMap<Bytes, Bytes> rows =
+        new TreeMap<>(Objects.requireNonNull(course.base().buckets().get(name)));
+    switch (EtcdBucket.find(name).orElse(null)) {
+      // Without what remained of them: a new leader gives each its full time too.
+      case LEASE ->
+          leases.forEach(
+              (id, seconds) -> rows.put(Bytes.ofLong(id), new LeaseRow(id, seconds, 0).value()));
+      case ALARM ->
+          course.surroundings().alarms().forEach(alarm -> rows.put(alarm.key(), alarm.value()));
+      case MEMBERS ->
+          course.surroundings().members().forEach(member -> rows.put(member.key(), member.value()));
+      case META -> completeMeta(rows);
+      case null, default -> {}
+    }
+    return rows;
+  }
+
+  private void completeMeta(SortedMap<Bytes, Bytes> rows) {
+    if (compactRevision > course.base().surroundings().compactRevision()) {
+      rows.put(MetaKey.SCHEDULED_COMPACT.bytes(), MetaRows.encodeCompact(compactRevision));
+      rows.put(MetaKey.FINISHED_COMPACT.bytes(), MetaRows.encodeCompact(compactRevision));
+    }
+    if (revision > 1) {
+      // The base of a cluster that was never written to has none yet. A restore sets its own.
+      rows.putIfAbsent(MetaKey.CONSISTENT_INDEX.bytes(), MetaRows.encodeNumber(1));
+    }
+  }
+}

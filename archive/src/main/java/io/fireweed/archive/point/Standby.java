@@ -1,0 +1,338 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Reach;
+import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.catalog.TickRun;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.disk.LockMode;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.Progress;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Keeps a db at the newest point of a cluster, so that a recovery need not build it. For one
+/// thread.
+///
+/// The db is built once, as for any restore, and then [moved on][#advance]. That handles the plain
+/// case alone: at anything odd it fails, and a new build from the store decides.
+public final class Standby implements AutoCloseable {
+  /// Only the newest witness of another member decides how far a point is proven.
+  private static final int WITNESSES_HEARD = 3;
+
+  /// Beyond this, a db that is mostly empty pages is built anew.
+  private static final long SLACK_BYTES = 64 << 20;
+
+  private static final PointRequest NEWEST =
+      new PointRequest(
+          new Moment.Latest(),
+          Optional.empty(),
+          PointRequest.Shape.COMPACTED,
+          PointRequest.Dissent.REFUSED);
+
+  private final StandbyFolder folder;
+  private final DiskFile presence;
+  private final Scratch scratch;
+  private final BaseReader bases;
+  private Optional<Held> held = Optional.empty();
+
+  /// How a standby stands.
+  ///
+  /// @param isUsable false while it has the rows of the newest point, but still reads its base
+  public record State(long revision, long provenRevision, boolean isUsable) {}
+
+  /// @throws RefusedException if another agent keeps it
+  public Standby(StandbyFolder folder) throws IOException {
+    this.folder = folder;
+    this.presence = folder.occupy();
+    try {
+      this.scratch = new Scratch(folder.path());
+    } catch (IOException | RuntimeException failure) {
+      presence.close();
+      throw failure;
+    }
+    this.bases = new BaseReader(folder.path());
+  }
+
+  /// {@return whether it has a db to [#advance]}
+  public boolean isBuilt() {
+    return held.isPresent();
+  }
+
+  /// Builds the newest point from the store. The last db stays usable until then.
+  ///
+  /// @param catalog of one cluster
+  /// @throws Fault as a restore of that point would
+  public State build(Catalog catalog) throws IOException {
+    drop();
+    PointBuilder.Replayed replayed =
+        new PointBuilder(catalog, NEWEST, scratch, Progress.NONE).buildAndKeep();
+    try (DiskFile _ = folder.lock(LockMode.EXCLUSIVE)) {
+      folder.unmark();
+      scratch.disk().replace(replayed.point().file(), folder.db());
+      Held fresh = new Held(replayed);
+      try {
+        fresh.publish(replayed.point().checkpoint().orElseThrow(), catalog);
+      } catch (IOException | RuntimeException failure) {
+        fresh.db.close();
+        throw failure;
+      }
+      held = Optional.of(fresh);
+      return fresh.state(true);
+    } finally {
+      if (held.isEmpty()) {
+        replayed.ledger().close();
+      }
+    }
+  }
+
+  /// Moves the db on to the newest point.
+  ///
+  /// @param catalog of the same cluster, whose repository must stay open between the calls
+  /// @throws Fault if that cannot be done now; unless it still [#isBuilt], it never can
+  public State advance(Catalog catalog) throws IOException {
+    return held.orElseThrow().advance(catalog);
+  }
+
+  private void drop() throws IOException {
+    Optional<Held> last = held;
+    held = Optional.empty();
+    if (last.isPresent()) {
+      try (RowLedger _ = last.get().ledger) {
+        last.get().db.close();
+      }
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (presence;
+        scratch;
+        bases) {
+      drop();
+    }
+  }
+
+  /// The db, and what only this process knows of it.
+  private final class Held {
+    private final RowLedger ledger;
+    private final MovingDb db;
+    private final Strides strides;
+    private final Set<String> folders;
+    private final BaseRest firstBase;
+    private final Map<ObjectName, Testimony> testimonies = new HashMap<>();
+
+    /// The witnesses and heads that the ledger has been held against.
+    private final Set<String> compared = new HashSet<>();
+
+    private Checkpoint point;
+    private List<ObjectName> reached;
+    private int compactedCount;
+    private long lastCompaction;
+
+    Held(PointBuilder.Replayed replayed) throws IOException {
+      BuiltPoint built = replayed.point();
+      this.point = built.checkpoint().orElseThrow();
+      this.ledger = replayed.ledger();
+      this.db = new MovingDb(scratch.disk(), folder.db(), ledger, point.end());
+      this.strides = new Strides(ledger);
+      this.folders = idsOf(built.line());
+      this.firstBase = point.base();
+      this.reached = endsOf(built.way());
+      this.compactedCount = ledger.rowCount();
+      testimonies.put(firstBase.name(), replayed.testimony());
+      compared.addAll(point.evidence());
+    }
+
+    State advance(Catalog catalog) throws IOException {
+      Choice choice = new Choice(catalog, new Lines(catalog), NEWEST.moment(), NEWEST.history());
+      Way way = choice.way();
+      Line line = choice.line();
+      if (!idsOf(line).equals(folders)) {
+        throw outgrown("expected the histories " + folders + ", found " + idsOf(line));
+      }
+      if (db.sizeBytes() > SLACK_BYTES + 4 * ledger.sizeBytes(db.end().revision())) {
+        throw outgrown("most of the db is empty pages");
+      }
+      List<Route> routes = routes(line, way);
+      testimonies.keySet().retainAll(routes.stream().map(Route::base).toList());
+      bases.want(catalog.repository(), routes.stream().filter(route -> !isFirst(route)).toList());
+      Optional<BaseRest> base =
+          isFirst(way.route())
+              ? Optional.of(firstBase)
+              : bases.find(way.route().base()).map(BaseReader.Read::rest);
+      Set<String> evidence = base.isPresent() ? Checkpoint.evidence(line, way) : Set.of();
+      if (!endsOf(way).equals(reached) || !evidence.equals(point.evidence())) {
+        Strides.Stride stride =
+            strides.read(catalog.repository(), way, db.end(), base.orElse(point.base()), scratch);
+        try (DiskFile _ = folder.lock(LockMode.EXCLUSIVE)) {
+          move(catalog, line, way, stride, evidence);
+        }
+      }
+      return state(base.isPresent());
+    }
+
+    private void move(
+        Catalog catalog, Line line, Way way, Strides.Stride stride, Set<String> evidence)
+        throws IOException {
+      Route route = way.route();
+      try {
+        folder.unmark();
+        SmallBuckets _ = db.move(stride);
+        compare(catalog, line, way);
+        compared.retainAll(Checkpoint.evidence(line, way));
+        for (Route one : routes(line, way)) {
+          hear(catalog, one, !evidence.isEmpty() && one.base().equals(route.base()));
+        }
+        Testimony testimony = testimonies.getOrDefault(route.base(), new Testimony(0));
+        publish(
+            new Checkpoint(
+                route.folder().id(),
+                stride.course().base(),
+                db.end(),
+                evidence,
+                testimony.provenUpTo(route.revision()),
+                testimony.agreedUpTo(route.revision()),
+                db.hash(),
+                isFirst(route) ? point.damagedWitnesses() : List.of()),
+            catalog);
+      } catch (IOException | RuntimeException failure) {
+        drop();
+        throw failure;
+      }
+      reached = endsOf(way);
+      compact(stride.course().surroundings().compactRevision());
+    }
+
+    /// It stays one compaction behind the cluster, for the witnesses of a base that is still read.
+    private void compact(long revision) {
+      if (revision > lastCompaction) {
+        if (ledger.rowCount() > 2L * compactedCount) {
+          ledger.compact(lastCompaction);
+          compactedCount = ledger.rowCount();
+        }
+        lastCompaction = revision;
+      }
+    }
+
+    private boolean isFirst(Route route) {
+      return route.base().equals(firstBase.name());
+    }
+
+    /// Holds the rows against the newest hashes of every machine.
+    private void compare(Catalog catalog, Line line, Way way) throws IOException {
+      long revision = way.revision();
+      for (Folder one : line.folders()) {
+        Optional<ObjectName> witness = Checkpoint.findLastWitness(one, revision);
+        if (witness.isPresent() && compared.add(witness.get().text())) {
+          requireAgreed(
+              witness.get().has(Witness.Verdict.DIFFERS)
+                  ? Optional.of(false)
+                  : ledger.agreesWith(
+                      Witness.of(catalog.repository().label(one.path(), witness.get()))),
+              witness.get());
+        }
+        if (Checkpoint.findFingerprint(one, revision).filter(compared::add).isPresent()) {
+          requireAgreed(
+              Optional.of(!PointBuilder.hasOtherKeys(catalog, one.head().orElseThrow(), ledger)),
+              one.headPath());
+        }
+      }
+    }
+
+    /// Hears a route's base and witnesses early, while the ledger has the rows that they count.
+    ///
+    /// @param isChosen whether the point is that of this route, which must then hold
+    private void hear(Catalog catalog, Route route, boolean isChosen) throws IOException {
+      if (!testimonies.containsKey(route.base())) {
+        Optional<BaseReader.Read> read = bases.findSound(route.base());
+        if (read.isPresent()) {
+          requireAgreed(ledger.agreesWith(read.get().hash()), route.base());
+        } else if (!isFirst(route)) {
+          return;
+        }
+        testimonies.put(
+            route.base(),
+            new Testimony(read.map(BaseReader.Read::rest).orElse(firstBase).member()));
+      }
+      Testimony testimony = Objects.requireNonNull(testimonies.get(route.base()));
+      List<ObjectName> unheard =
+          route.witnesses().stream().filter(name -> !testimony.hasHeard(name)).toList();
+      for (ObjectName name : unheard) {
+        if (unheard.indexOf(name) >= unheard.size() - WITNESSES_HEARD
+            || name.has(Witness.Verdict.DIFFERS)) {
+          Label label = catalog.repository().label(route.folder().path(), name);
+          testimony.hear(name, Witness.of(label), ledger, name.text());
+        } else {
+          testimony.skip(name);
+        }
+      }
+      Optional<Map.Entry<Long, String>> dissent = testimony.findDissent(route.revision());
+      if (isChosen && dissent.isPresent()) {
+        throw new CorruptException(dissent.get().getValue());
+      }
+    }
+
+    private void requireAgreed(Optional<Boolean> agrees, Object with) {
+      if (agrees.equals(Optional.of(false))) {
+        throw new CorruptException(
+            folder.db() + ": expected the keys that " + with + " tells of, found others");
+      }
+    }
+
+    private RefusedException outgrown(String why) throws IOException {
+      drop();
+      return new RefusedException(why);
+    }
+
+    void publish(Checkpoint next, Catalog catalog) throws IOException {
+      point = next;
+      folder.mark(next, db.restDigest(), catalog.repository().keys());
+    }
+
+    State state(boolean isUsable) {
+      return new State(point.end().revision(), point.provenRevision(), isUsable);
+    }
+  }
+
+  /// {@return the route of a way, and those of the machines that may give the next newest point}
+  private static List<Route> routes(Line line, Way way) {
+    return Stream.concat(
+            Stream.of(way.route()),
+            line.folders().stream()
+                .flatMap(one -> new Reach(one).findFurthest().stream())
+                .filter(
+                    route ->
+                        route.revision() >= way.route().base().to()
+                            && !route.base().equals(way.route().base())))
+        .toList();
+  }
+
+  private static Set<String> idsOf(Line line) {
+    return line.folders().stream().map(Folder::id).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static List<ObjectName> endsOf(Way way) {
+    return Stream.concat(
+            Stream.of(way.route().needed().getLast()), way.ticks().map(TickRun::last).stream())
+        .toList();
+  }
+}
