@@ -5,6 +5,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.DbRows;
 import io.fireweed.archive.rows.RowLedger;
@@ -81,11 +82,13 @@ final class TakenSnapshot implements AutoCloseable {
   }
 
   Label label(Position position) {
-    return position
-        .into(Label.of(ObjectKind.BASE, Math.max(1, compactRevision()), revision(), 0, time))
-        .with("keys", contents.status().userKeyCount())
-        .with("bytes", live.transfer().sizeBytes())
-        .with("content", live.transfer().sha256());
+    return BaseRest.into(
+        position
+            .into(Label.of(ObjectKind.BASE, Math.max(1, compactRevision()), revision(), 0, time))
+            .with("keys", contents.status().userKeyCount())
+            .with("bytes", live.transfer().sizeBytes())
+            .with("content", live.transfer().sha256()),
+        tx);
   }
 
   @Override

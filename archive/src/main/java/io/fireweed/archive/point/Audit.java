@@ -150,7 +150,7 @@ public final class Audit {
 
   private void replay(Route route, Tally tally) throws IOException {
     try (Replay replay = new Replay(catalog.repository(), Way.of(route), scratch, progress)) {
-      Examination base = Examination.of(replay.base());
+      Examination base = Examination.of(replay.first().tx());
       if (!base.isSound()) {
         throw new Unusable(
             route.base(), where(route.folder(), route.base()) + ": " + base.damage().getFirst());

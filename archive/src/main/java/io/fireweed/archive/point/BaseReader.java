@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.SnapshotImage;
@@ -88,7 +89,7 @@ final class BaseReader implements AutoCloseable {
         }
         return new Read(
             BaseRest.of(route.base(), base.label(), tx),
-            PointBuilder.witnessOf(examined.requireSound().hashKv()));
+            Assembly.witnessOf(examined.requireSound().hashKv()));
       }
     }
   }

@@ -2,10 +2,12 @@ package io.fireweed.archive.point;
 
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.format.wire.Bytes;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +67,11 @@ public record Checkpoint(
   }
 
   /// {@return why its db cannot be moved on to the end of a way}
-  Optional<String> findMisfit(Line line, Way way) {
+  Optional<String> findMisfit(Assembly assembly, Way way) {
+    if (assembly.request().shape() != PointRequest.Shape.COMPACTED) {
+      return Optional.of("it keeps no earlier revisions, which a restore without a bump has");
+    }
+    Line line = assembly.choice().line();
     Route route = way.route();
     if (line.folders().stream().noneMatch(folder -> folder.id().equals(history))) {
       return Optional.of(
@@ -74,7 +80,9 @@ public record Checkpoint(
               + ", found "
               + Bytes.ofUtf8(history));
     }
-    if (way.revision() < end.revision() || !way.endsWithObject()) {
+    if (way.revision() < end.revision()
+        || !way.endsWithObject()
+        || assembly.request().moment() instanceof Moment.Proven) {
       return Optional.of(
           "it has the newest point alone: expected revision "
               + way.revision()

@@ -2,6 +2,7 @@ package io.fireweed.archive.point;
 
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Surroundings;
 import java.util.ArrayDeque;
 import java.util.Deque;

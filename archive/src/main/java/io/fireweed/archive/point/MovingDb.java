@@ -1,6 +1,7 @@
 package io.fireweed.archive.point;
 
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowStream;
 import io.fireweed.format.bbolt.Db;

@@ -47,7 +47,7 @@ final class PointDb {
       for (Bytes name : small.names()) {
         writer.startBucket(name);
         if (name.equals(EtcdBucket.KEY.bytes())) {
-          writeKeys(replay.base().requireBucket(name).cursor(), writer);
+          writeKeys(replay.first().tx().requireBucket(name).cursor(), writer);
         }
         for (Map.Entry<Bytes, Bytes> row : small.rows(name).entrySet()) {
           writer.add(row.getKey().segment(), row.getValue().segment());
@@ -73,7 +73,7 @@ final class PointDb {
   }
 
   private void writeKeys(Cursor old, BulkWriter writer) throws IOException {
-    while (old.next()) {
+    while (old.next() && RevisionKey.mainAt(old.key(), 0) <= replay.first().revision()) {
       MemorySegment key = old.key();
       if (takes(RevisionKey.mainAt(key, 0), RevisionKey.subAt(key, 0))) {
         writer.add(old.leaf(), old.leafIndex());

@@ -9,10 +9,8 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.SegmentReader;
-import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
-import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import java.io.IOException;
@@ -32,13 +30,11 @@ final class Replay implements AutoCloseable {
   private final Route route;
   private final Optional<TickRows> ticks;
 
-  private final Scratch scratch;
-  private final UnpackedBase base;
-  private final SnapshotImage image;
-  private final ReadTx tx;
+  private final FirstRows first;
   private final Fetcher fetcher;
   private final RowLedger ledger = new RowLedger();
   private final Testimony testimony;
+  private final List<ObjectName> segments;
   private final Deque<ObjectName> witnesses;
   private final Course course;
   private final List<String> damagedWitnesses = new ArrayList<>();
@@ -46,6 +42,19 @@ final class Replay implements AutoCloseable {
 
   /// @throws Unusable if the base or a tick is
   Replay(Repository repository, Way way, Scratch scratch, Progress progress) throws IOException {
+    this(
+        repository,
+        way,
+        scratch,
+        FirstRows.ofBase(repository, way.route(), scratch, progress),
+        way.route().base().to());
+  }
+
+  /// @param firstRevision that of the first rows: the end of the base, or of a segment with a
+  ///     witness
+  Replay(
+      Repository repository, Way way, Scratch scratch, FirstRows.Source source, long firstRevision)
+      throws IOException {
     this.repository = repository;
     this.way = way;
     this.route = way.route();
@@ -55,30 +64,18 @@ final class Replay implements AutoCloseable {
       ledger.close();
       throw failure;
     }
-    this.scratch = scratch;
-    this.witnesses = new ArrayDeque<>(route.witnesses());
+    this.segments = segmentsFrom(firstRevision);
+    List<ObjectName> all = route.witnesses();
+    long covered = all.stream().filter(name -> name.to() < firstRevision).count();
+    this.witnesses =
+        new ArrayDeque<>(all.subList((int) Math.max(0, covered - Testimony.ENOUGH), all.size()));
     List<ObjectName> small =
-        Stream.of(route.segments(), route.beyond(), route.witnesses())
-            .flatMap(List::stream)
-            .sorted(ObjectName.ORDER)
-            .toList();
+        Stream.concat(segments.stream(), witnesses.stream()).sorted(ObjectName.ORDER).toList();
     try {
-      this.base =
-          UnpackedBase.of(
-              repository,
-              route.folder(),
-              route.base(),
-              scratch,
-              route.folder().sizeBytes(small),
-              progress);
-      route
-          .folder()
-          .requireOwn(base.label(), repository.where(route.folder().path() + route.base()));
-      this.end = Position.of(base.label());
-      this.image = SnapshotImage.open(scratch.disk(), base.file());
-      this.tx = image.db().read();
-      this.course = new Course(BaseRest.of(route.base(), base.label(), tx), route.revision());
-      this.testimony = new Testimony(course.base().member());
+      this.first = source.open(route.folder().sizeBytes(small));
+      this.end = Position.of(first.label());
+      this.course = new Course(first.rest(), route.revision());
+      this.testimony = new Testimony(first.rest().member());
     } catch (CorruptException | NotFoundException damaged) {
       ledger.close();
       throw new Unusable(route.base(), damaged.getMessage());
@@ -87,13 +84,23 @@ final class Replay implements AutoCloseable {
     fetcher.begin(small);
   }
 
+  /// Of those whose rows are there already, the last still tell their leases and members.
+  private List<ObjectName> segmentsFrom(long revision) {
+    List<ObjectName> all =
+        Stream.concat(route.segments().stream(), route.beyond().stream()).toList();
+    long covered =
+        revision > route.base().to()
+            ? all.stream().filter(name -> name.to() <= revision).count()
+            : 0;
+    return all.subList((int) Math.max(0, covered - Course.SURROUNDINGS_KEPT), all.size());
+  }
+
   /// @throws Unusable if a segment is
   void run(PointRequest.Shape shape, Progress progress) throws IOException {
-    ledger.addAll(tx);
+    ledger.addUpTo(first.tx(), first.revision());
     hear(route.base());
     int compactedCount = ledger.rowCount();
-    for (ObjectName name :
-        Stream.concat(route.segments().stream(), route.beyond().stream()).toList()) {
+    for (ObjectName name : segments) {
       try (OpenObject object = fetcher.open(name)) {
         read(name, object);
       } catch (CorruptException | NotFoundException damaged) {
@@ -117,9 +124,16 @@ final class Replay implements AutoCloseable {
   }
 
   private void read(ObjectName name, OpenObject object) throws IOException {
-    requireLink(object, "link-before");
+    if (first.revision() == route.base().to() || !name.equals(segments.getFirst())) {
+      requireLink(object, "link-before");
+    }
     SegmentReader reader = new SegmentReader(object, repository.keys());
-    reader.finish(ledger::add);
+    reader.finish(
+        row -> {
+          if (row.main() > first.revision()) {
+            ledger.add(row);
+          }
+        });
     end = Position.of(object.label());
     course.pass(name, object.label(), reader::surroundings);
   }
@@ -129,7 +143,9 @@ final class Replay implements AutoCloseable {
       ObjectName name = witnesses.remove();
       try (OpenObject object = fetcher.open(name)) {
         object.finish();
-        requireLink(object, "link");
+        if (!isSkippedTo(name.to())) {
+          requireLink(object, "link");
+        }
         testimony.hear(name, Witness.of(object.label()), ledger, object.where());
       } catch (CorruptException | NotFoundException damaged) {
         if (name.has(Witness.Verdict.DIFFERS)) {
@@ -139,6 +155,11 @@ final class Replay implements AutoCloseable {
         damagedWitnesses.add(String.valueOf(damaged.getMessage()));
       }
     }
+  }
+
+  /// {@return whether a member's db stands for the objects that lead to a revision}
+  private boolean isSkippedTo(long revision) {
+    return revision < first.revision();
   }
 
   private void requireLink(OpenObject object, String field) {
@@ -163,7 +184,7 @@ final class Replay implements AutoCloseable {
   /// times the room.
   void readSegmentsAgain(RowSource.Sink sink) throws IOException {
     for (ObjectName name : route.segments()) {
-      if (!ledger.holdsAnyOf(name.from(), name.to())) {
+      if (name.to() <= first.revision() || !ledger.holdsAnyOf(name.from(), name.to())) {
         continue;
       }
       try (OpenObject object = fetcher.open(name)) {
@@ -192,8 +213,8 @@ final class Replay implements AutoCloseable {
     return route;
   }
 
-  ReadTx base() {
-    return tx;
+  FirstRows first() {
+    return first;
   }
 
   RowLedger ledger() {
@@ -220,10 +241,8 @@ final class Replay implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (fetcher;
-        image;
-        tx;
         ledger) {
-      scratch.disk().delete(base.file());
+      first.close();
     }
   }
 }

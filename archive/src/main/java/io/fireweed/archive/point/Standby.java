@@ -11,6 +11,7 @@ import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LockMode;
@@ -35,8 +36,6 @@ import java.util.stream.Stream;
 /// The db is built once, as for any restore, and then [moved on][#advance]. That handles the plain
 /// case alone: at anything odd it fails, and a new build from the store decides.
 public final class Standby implements AutoCloseable {
-  /// Only the newest witness of another member decides how far a point is proven.
-  private static final int WITNESSES_HEARD = 3;
 
   /// Beyond this, a db that is mostly empty pages is built anew.
   private static final long SLACK_BYTES = 64 << 20;
@@ -252,7 +251,7 @@ public final class Standby implements AutoCloseable {
         }
         if (Checkpoint.findFingerprint(one, revision).filter(compared::add).isPresent()) {
           requireAgreed(
-              Optional.of(!PointBuilder.hasOtherKeys(catalog, one.head().orElseThrow(), ledger)),
+              Optional.of(!Scrutiny.hasOtherKeys(catalog, one.head().orElseThrow(), ledger)),
               one.headPath());
         }
       }
@@ -277,7 +276,7 @@ public final class Standby implements AutoCloseable {
       List<ObjectName> unheard =
           route.witnesses().stream().filter(name -> !testimony.hasHeard(name)).toList();
       for (ObjectName name : unheard) {
-        if (unheard.indexOf(name) >= unheard.size() - WITNESSES_HEARD
+        if (unheard.indexOf(name) >= unheard.size() - Testimony.ENOUGH
             || name.has(Witness.Verdict.DIFFERS)) {
           Label label = catalog.repository().label(route.folder().path(), name);
           testimony.hear(name, Witness.of(label), ledger, name.text());

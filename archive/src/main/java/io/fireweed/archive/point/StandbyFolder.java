@@ -1,10 +1,9 @@
 package io.fireweed.archive.point;
 
-import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -14,25 +13,18 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.fault.Fault;
-import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.host.Room;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /// The files in which a [Standby] keeps one cluster; `docs/standby.md` describes them.
 ///
@@ -50,13 +42,6 @@ public final class StandbyFolder {
   /// @param dir `standby.dir`
   public StandbyFolder(Path dir, String cluster) {
     this.path = dir.resolve(cluster);
-  }
-
-  /// {@return the way to use the standby of a point's cluster}
-  ///
-  /// @param notes hears that it was used, or why not
-  public static Shortcut shortcut(Path dir, Consumer<String> notes) {
-    return new Use(dir, notes);
   }
 
   Path path() {
@@ -149,6 +134,16 @@ public final class StandbyFolder {
     Files.write(mark(), label.encode(keys).toArray());
   }
 
+  /// What the mark says.
+  ///
+  /// @param point without the buckets of its base, which are in the db
+  record Marked(Label label, Checkpoint point) {}
+
+  Marked read(Keys keys) throws IOException {
+    Label label = Label.decode(read(mark(), MAX_MARK_BYTES), KIND, keys, mark().toString());
+    return new Marked(label, read(label, new TreeMap<>()));
+  }
+
   /// {@return the point by its mark, with the buckets of a db}
   private Checkpoint read(Label label, SortedMap<Bytes, SortedMap<Bytes, Bytes>> buckets)
       throws IOException {
@@ -180,79 +175,17 @@ public final class StandbyFolder {
     }
   }
 
-  /// Copies the db of a standby that fits, and says so; else says why it does not.
-  static final class Use extends Shortcut {
-    private final Path dir;
-    private final Consumer<String> notes;
-
-    private Use(Path dir, Consumer<String> notes) {
-      this.dir = dir;
-      this.notes = notes;
-    }
-
-    @Override
-    Optional<Checkpoint> fetch(
-        Catalog catalog, PointRequest request, Line line, Way way, Path target) throws IOException {
-      StandbyFolder folder = new StandbyFolder(dir, way.route().folder().cluster());
-      Optional<String> misfit = findMisfit(request);
-      if (misfit.isPresent()) {
-        return passOver(misfit.get());
-      }
-      try (DiskFile _ = folder.lock(LockMode.SHARED)) {
-        Label label =
-            Label.decode(
-                read(folder.mark(), MAX_MARK_BYTES),
-                KIND,
-                catalog.repository().keys(),
-                folder.mark().toString());
-        misfit = folder.read(label, new TreeMap<>()).findMisfit(line, way);
-        if (misfit.isPresent()) {
-          return passOver(misfit.get());
-        }
-        Room.require(
-            target.resolveSibling(""), Files.size(folder.db()), "the db", Scratch.ROOM_HINT);
-        Files.copy(folder.db(), target);
-        return Optional.of(folder.read(label, folder.bucketsOf(target, label.bytes("rest"))));
-      } catch (NoSuchFileException | NotFoundException absent) {
-        return passOver("it has no db yet; its agent makes one: fireweed run -c FILE");
-      } catch (CorruptException damaged) {
-        failed(String.valueOf(damaged.getMessage()));
-        return Optional.empty();
-      } catch (Fault | FileSystemException unread) {
-        return passOver("it cannot be read: " + unread);
-      }
-    }
-
-    @Override
-    void taken(Checkpoint checkpoint) {
-      notes.accept(
-          "the db comes from the standby in "
-              + dir
-              + ", at revision "
-              + checkpoint.end().revision());
-    }
-
-    @Override
-    void failed(String why) {
-      Optional<Checkpoint> _ = passOver("it is damaged or foreign: " + why);
-    }
-
-    private Optional<Checkpoint> passOver(String why) {
-      notes.accept("the standby in " + dir + " is passed over, since " + why);
-      return Optional.empty();
-    }
-  }
-
-  private SortedMap<Bytes, SortedMap<Bytes, Bytes>> bucketsOf(Path copy, Bytes digest)
-      throws IOException {
-    try (DbFile file = DbFile.open(disk, copy);
+  /// Copies the db. {@return its point, with the buckets that come from the base}
+  Checkpoint copy(Marked marked, Path target) throws IOException {
+    Files.copy(db(), target);
+    try (DbFile file = DbFile.open(disk, target);
         ReadTx tx = file.read()) {
       SortedMap<Bytes, SortedMap<Bytes, Bytes>> buckets = BaseRest.bucketsOf(tx);
-      if (!BaseRest.digest(buckets).equals(digest)) {
+      if (!BaseRest.digest(buckets).equals(marked.label().bytes("rest"))) {
         throw new CorruptException(
             db() + ": expected the users and settings in its mark, found others");
       }
-      return buckets;
+      return read(marked.label(), buckets);
     }
   }
 }

@@ -10,6 +10,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.SegmentReader;

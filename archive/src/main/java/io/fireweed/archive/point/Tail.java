@@ -15,7 +15,6 @@ import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
-import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.AuthKey;
@@ -30,14 +29,16 @@ import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
-import io.fireweed.host.verify.Examination;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,10 +50,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/// A salvaged snapshot beside the newest point of a repository: is it of that history, and what
+/// A salvaged db beside the newest point of a repository: is it of that history, and what
 /// does it hold beyond?
 public final class Tail implements AutoCloseable {
-  /// How the snapshot stands to the point.
+  /// How the db stands to the point.
   public enum Relation {
     BEHIND,
     /// It has the point's rows, and perhaps more.
@@ -65,18 +66,16 @@ public final class Tail implements AutoCloseable {
   private final BuiltPoint point;
   private final SnapshotImage pointImage;
   private final ReadTx pointTx;
-  private final SnapshotImage image;
   private final ReadTx tx;
   private final long revision;
   private final long compactRevision;
 
-  /// @param snapshot sound, with its digest
-  public Tail(Disk disk, BuiltPoint point, Path snapshot) throws IOException {
+  /// @param tx of the salvaged db; it closes with this
+  public Tail(Disk disk, BuiltPoint point, ReadTx tx) throws IOException {
     this.point = point;
     this.pointImage = SnapshotImage.open(disk, point.file());
     this.pointTx = pointImage.db().read();
-    this.image = SnapshotImage.open(disk, snapshot);
-    this.tx = image.db().read();
+    this.tx = tx;
     this.revision = HashKv.currentRevision(tx);
     this.compactRevision = Math.max(0, MetaRows.of(tx).compactMain());
   }
@@ -85,12 +84,16 @@ public final class Tail implements AutoCloseable {
     return revision;
   }
 
+  public long compactRevision() {
+    return compactRevision;
+  }
+
   public Relation relation() {
     if (revision < point.revision()) {
       return Relation.BEHIND;
     }
     if (compactRevision <= point.revision()) {
-      return livingHash(tx).equals(livingHash(pointTx)) ? Relation.CONTINUES : Relation.CONTRADICTS;
+      return livingHash(tx).equals(pointHash()) ? Relation.CONTINUES : Relation.CONTRADICTS;
     }
     Bucket saved = pointTx.requireBucket(EtcdBucket.KEY.bytes());
     Relation relation = Relation.UNCOMPARED;
@@ -196,10 +199,18 @@ public final class Tail implements AutoCloseable {
     return digests;
   }
 
+  /// A compacted point has it as its HashKV.
+  private OptionalInt pointHash() {
+    HashKv hash = point.contents().hashKv();
+    return hash.compactRevision() == point.revision()
+        ? OptionalInt.of(hash.hash())
+        : livingHash(pointTx);
+  }
+
   /// {@return the hash of the keys that lived at the point's revision}
   private OptionalInt livingHash(ReadTx db) {
     try (RowLedger ledger = new RowLedger()) {
-      ledger.addAll(db);
+      ledger.addUpTo(db, point.revision());
       return ledger.hash(point.revision(), point.revision());
     }
   }
@@ -243,6 +254,7 @@ public final class Tail implements AutoCloseable {
                       last.serial() + 1,
                       now)
                   .with("member", member),
+              scratch.disk(),
               folder));
     }
     Surroundings around = Surroundings.of(tx);
@@ -274,10 +286,25 @@ public final class Tail implements AutoCloseable {
     }
   }
 
-  private ObjectName storeBase(Repository repository, String prefix, Label start, Path folder)
+  private ObjectName storeBase(
+      Repository repository, String prefix, Label start, Disk disk, Path folder)
       throws IOException {
-    StatusHash status = Examination.of(tx).requireSound().status();
-    Bytes content = Sha256Trailer.of(image.db().image());
+    Path snapshot = folder.resolve("snapshot.db");
+    try (FileChannel out =
+        FileChannel.open(snapshot, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      long _ =
+          tx.copyTo(
+              piece -> {
+                for (ByteBuffer left = piece.asByteBuffer(); left.hasRemaining(); ) {
+                  out.write(left);
+                }
+              });
+    }
+    StatusHash status = PointDb.seal(disk, snapshot).requireSound().status();
+    Bytes content;
+    try (SnapshotImage image = SnapshotImage.open(disk, snapshot)) {
+      content = image.db().digest().orElseThrow();
+    }
     Keys keys = repository.keys();
     Label label =
         Chain.tip(keys, new DbRows(tx), revision, () -> compactRevision)
@@ -285,12 +312,14 @@ public final class Tail implements AutoCloseable {
             .into(start)
             .with("history", point.route().folder().history())
             .with("keys", status.userKeyCount())
-            .with("bytes", Files.size(tx.file()))
+            .with("bytes", Files.size(snapshot))
             .with("content", content)
             .with("version", point.version())
             .with("accounts", "salvaged");
-    try (InputStream body = Files.newInputStream(tx.file())) {
+    try (InputStream body = Files.newInputStream(snapshot)) {
       return repository.put(prefix, label, body, folder).name();
+    } finally {
+      disk.delete(snapshot);
     }
   }
 
@@ -311,7 +340,6 @@ public final class Tail implements AutoCloseable {
   @Override
   public void close() {
     tx.close();
-    image.close();
     pointTx.close();
     pointImage.close();
   }

@@ -19,11 +19,15 @@ import java.util.TreeSet;
 
 /// What the witnesses along one chain have said, computed anew from its rows.
 final class Testimony {
+  /// The last so many witnesses decide how far rows are proven that came without their history.
+  static final int ENOUGH = 3;
+
   private final long baseMember;
   private final List<ObjectName> proofs = new ArrayList<>();
   private final NavigableSet<Long> agreed = new TreeSet<>();
   private final NavigableMap<Long, String> dissents = new TreeMap<>();
   private final Set<ObjectName> heard = new HashSet<>();
+  private final Set<ObjectName> confirming = new HashSet<>();
   private int comparedCount;
 
   Testimony(long baseMember) {
@@ -60,10 +64,16 @@ final class Testimony {
                 return;
               }
               agreed.add(name.to());
+              confirming.add(name);
               if (witness.member() != baseMember) {
                 proofs.add(name);
               }
             });
+  }
+
+  /// {@return whether a witness was compared, and has the hash of the rows}
+  boolean isAgreed(ObjectName name) {
+    return confirming.contains(name);
   }
 
   int comparedCount() {

@@ -1,8 +1,9 @@
 /// From objects back to a db.
 ///
 /// [PointBuilder] turns a [PointRequest] into a [BuiltPoint]: [Choice] says which revision by which
-/// route, [Replay] reads and checks that route and hears its witnesses ([Testimony]), [PointDb]
-/// writes the snapshot. What turns out [Unusable] is left aside, and the choice is made again.
+/// route, [Replay] reads and checks that route and hears its witnesses ([Testimony]), [Scrutiny]
+/// holds the rows against all hashes, and [Assembly] has [PointDb] write the snapshot.
+/// What turns out [Unusable] is left aside, and the choice is made again.
 /// A [Shortcut] spares the base: [Strides] reads what a way has beyond a [Checkpoint], and
 /// [MovingDb] changes that db in place. A [Standby] does so all the time, in a [StandbyFolder].
 /// [Audit] replays every chain of a repository. [Fetcher] downloads ahead into a [Scratch].

@@ -78,6 +78,11 @@ public final class RowLedger implements AutoCloseable {
 
   /// Takes all rows of a sound db; the ledger is empty before.
   public void addAll(ReadTx tx) {
+    addUpTo(tx, Long.MAX_VALUE);
+  }
+
+  /// The same for its rows up to a revision.
+  public void addUpTo(ReadTx tx, long revision) {
     compactRevision = Math.max(0, MetaRows.of(tx).compactMain());
     byte[] bytes = new byte[0];
     MemorySegment copy = MemorySegment.ofArray(bytes);
@@ -95,6 +100,9 @@ public final class RowLedger implements AutoCloseable {
       if (!RevisionKey.isWellFormed(copy, 0, keyBytes)) {
         throw new CorruptException(
             tx.file() + ": bucket key expected a revision, found " + Bytes.of(key).toHex());
+      }
+      if (RevisionKey.mainAt(copy, 0) > revision) {
+        return;
       }
       checksum.reset();
       checksum.update(bytes, 0, keyBytes + valueBytes);

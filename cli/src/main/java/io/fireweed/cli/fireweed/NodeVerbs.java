@@ -1,7 +1,7 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.point.Scratch;
-import io.fireweed.archive.point.StandbyFolder;
+import io.fireweed.archive.point.Shortcut;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.ArgumentCount;
@@ -252,7 +252,7 @@ final class NodeVerbs {
                       Configuration.read(call)
                           .agent()
                           .standby()
-                          .map(dir -> StandbyFolder.shortcut(dir, patience::say))),
+                          .map(dir -> Shortcut.fromStandby(dir, patience::say))),
                   patience,
                   InstantSource.system())
               .carryOut();

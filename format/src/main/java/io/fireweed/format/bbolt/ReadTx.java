@@ -1,5 +1,7 @@
 package io.fireweed.format.bbolt;
 
+import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.disk.PrivateCopy;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,6 +84,16 @@ public final class ReadTx implements AutoCloseable {
   /// @return bytes sent
   public long copyTo(SnapshotSink sink) throws IOException {
     return SnapshotCopy.copy(this, sink);
+  }
+
+  /// {@return a db with this state that may be changed, without a copy on a disk} Its file must be
+  /// one of this machine, and must not change meanwhile.
+  ///
+  /// @param moreBytes by which it may grow
+  public DiskFile copyPrivately(long moreBytes) throws IOException {
+    DiskFile copy = PrivateCopy.of(file(), sizeBytes(), sizeBytes() + moreBytes);
+    copy.write(SnapshotCopy.metas(this), 0);
+    return copy;
   }
 
   Pages pages() {

@@ -78,14 +78,8 @@ final class LockDescriptor implements AutoCloseable {
   static LockDescriptor locked(Path path, int access, String name, Request request, Request release)
       throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = arena.allocate(STATE);
-      byte[] file = RawWords.bytes(path);
-      MemorySegment ended =
-          arena.allocateFrom(ValueLayout.JAVA_BYTE, Arrays.copyOf(file, file.length + 1));
-      int number = (int) OPEN.invokeExact(state, ended, access | O_CLOEXEC);
-      if (number < 0) {
-        throw failure(path, "open", errno(state));
-      }
+      MemorySegment state = newState(arena);
+      int number = open(path, access, arena, state);
       int errno = 0;
       for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
         if (request.send(arena, state, number) == 0) {
@@ -110,6 +104,23 @@ final class LockDescriptor implements AutoCloseable {
     }
   }
 
+  /// {@return room for the errno of a call}
+  static MemorySegment newState(Arena arena) {
+    return arena.allocate(STATE);
+  }
+
+  /// {@return the number of a new descriptor}
+  static int open(Path path, int access, Arena arena, MemorySegment state) throws Throwable {
+    byte[] file = RawWords.bytes(path);
+    MemorySegment ended =
+        arena.allocateFrom(ValueLayout.JAVA_BYTE, Arrays.copyOf(file, file.length + 1));
+    int number = (int) OPEN.invokeExact(state, ended, access | O_CLOEXEC);
+    if (number < 0) {
+      throw failure(path, "open", errno(state));
+    }
+    return number;
+  }
+
   /// A process that is just being started has a copy of the descriptor, which would keep the lock.
   @Override
   public void close() {
@@ -128,7 +139,7 @@ final class LockDescriptor implements AutoCloseable {
     }
   }
 
-  private static void close(int number) {
+  static void close(int number) {
     try {
       int _ = (int) CLOSE.invokeExact(number);
     } catch (RuntimeException | Error expected) {
@@ -138,11 +149,11 @@ final class LockDescriptor implements AutoCloseable {
     }
   }
 
-  private static int errno(MemorySegment state) {
+  static int errno(MemorySegment state) {
     return (int) ERRNO.get(state, 0L);
   }
 
-  private static FileSystemException failure(Path path, String call, int errno) {
+  static FileSystemException failure(Path path, String call, int errno) {
     return new FileSystemException(path.toString(), null, call + " failed with errno " + errno);
   }
 }

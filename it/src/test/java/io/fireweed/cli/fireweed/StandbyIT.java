@@ -192,7 +192,7 @@ class StandbyIT extends TickScene {
   }
 
   private Shortcut shortcut() {
-    return StandbyFolder.shortcut(dir(), notes::add);
+    return Shortcut.fromStandby(dir(), notes::add);
   }
 
   private Catalog catalog(BackedUp of) throws IOException {

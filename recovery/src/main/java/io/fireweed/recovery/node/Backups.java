@@ -39,6 +39,7 @@ public final class Backups implements BackupView {
   private final Progress progress;
   private final OtherRepository other;
   private final Optional<Shortcut> standby;
+  private Disks disks = Optional::empty;
   private Catalog catalog;
   private Optional<BuiltPoint> built = Optional.empty();
 
@@ -71,6 +72,15 @@ public final class Backups implements BackupView {
   @Override
   public OtherRepository other() {
     return other;
+  }
+
+  /// Tells of a member's db that may spare the base, whenever a point is built.
+  interface Disks {
+    Optional<Shortcut> find() throws IOException;
+  }
+
+  void use(Disks surviving) {
+    disks = surviving;
   }
 
   Scratch scratch() {
@@ -110,7 +120,9 @@ public final class Backups implements BackupView {
   private BuiltPoint build(Catalog from, Moment moment, Optional<String> history)
       throws IOException {
     List<Shortcut> shortcuts =
-        Stream.concat(built.map(Shortcut::from).stream(), standby.stream()).toList();
+        Stream.of(built.map(Shortcut::from), standby, disks.find())
+            .flatMap(Optional::stream)
+            .toList();
     built = Optional.empty();
     built =
         Optional.of(

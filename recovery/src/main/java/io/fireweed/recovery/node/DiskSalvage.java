@@ -30,7 +30,6 @@ import io.fireweed.recovery.salvage.LogPosition;
 import io.fireweed.recovery.salvage.Loss;
 import io.fireweed.recovery.salvage.Salvage;
 import io.fireweed.recovery.salvage.SalvagePlan;
-import io.fireweed.recovery.salvage.SalvageReport;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import io.fireweed.storage.auth.BcryptHasher;
 import java.io.IOException;
@@ -43,6 +42,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -77,6 +77,9 @@ final class DiskSalvage {
   private long highestRevision;
   private List<Peer> voters = List.of();
   private Traits traits = Traits.NONE;
+
+  /// The compact revision with which the directory was found to have the point's keys.
+  private OptionalLong continuesAt = OptionalLong.empty();
   private final Map<Long, String> digests = new HashMap<>();
 
   /// @param point what the repository alone has
@@ -163,10 +166,17 @@ final class DiskSalvage {
 
   private void examine(MemberDir place, long member, Instant now) throws IOException {
     Inquest inquest = inquest(place);
+    try (Salvage.Trial trial = salvage.trial(inquest, backups.scratch().fresh("salvaged.db"))) {
+      examine(inquest, trial, member, now);
+    }
+  }
+
+  private void examine(Inquest inquest, Salvage.Trial trial, long member, Instant now)
+      throws IOException {
     SalvagePlan.Evidence evidence = inquest.evidence();
     SalvagePlan all = SalvagePlan.decide(evidence, UncommittedTail.KEEP);
     SalvagePlan certain = SalvagePlan.decide(evidence, UncommittedTail.DROP);
-    Found sure = salvaged(inquest, certain, member, Long.MAX_VALUE, now);
+    Found sure = salvaged(inquest, trial, certain, member, Long.MAX_VALUE, now);
     if (sure.relation() == Tail.Relation.CONTRADICTS) {
       unused("its directory, at revision " + sure.revision() + ", " + Report.CONTRADICTION);
       return;
@@ -176,7 +186,7 @@ final class DiskSalvage {
     Found most =
         all.limit() == certain.limit()
             ? sure
-            : salvaged(inquest, all, member, committed.revision(), now);
+            : salvaged(inquest, trial, all, member, committed.revision(), now);
     // Uncommitted entries that contradict the backups are those of a leader that was replaced.
     whole = most.offer().revision() >= committed.revision() ? most.offer() : committed;
     traits =
@@ -236,20 +246,22 @@ final class DiskSalvage {
 
   /// @param listedAfter the revision after which writes are told to the operator
   private Found salvaged(
-      Inquest inquest, SalvagePlan how, long member, long listedAfter, Instant now)
+      Inquest inquest,
+      Salvage.Trial trial,
+      SalvagePlan how,
+      long member,
+      long listedAfter,
+      Instant now)
       throws IOException {
-    Path file = backups.scratch().fresh("salvaged.db");
-    SalvageReport report = salvage.carryOut(inquest, how, file);
-    try (Tail tail = new Tail(disk, point, file)) {
+    List<Loss> losses = trial.replay(how);
+    try (Tail tail = new Tail(disk, point, trial.read())) {
       highestRevision = Math.max(highestRevision, tail.revision());
       long savedIndex = point.route().folder().head().map(Head::appliedIndex).orElse(0L);
       Tail.Relation relation =
           trusted(
               tail,
               point.surroundings().members().size() > 1
-                  && findForce(report.plan().losses(), how)
-                      .filter(index -> index <= savedIndex)
-                      .isPresent());
+                  && findForce(losses, how).filter(index -> index <= savedIndex).isPresent());
       Offer offer = saved;
       long authRevision = 0;
       if (relation == Tail.Relation.CONTINUES) {
@@ -298,9 +310,7 @@ final class DiskSalvage {
           list(tail, listedAfter);
         }
       }
-      return new Found(relation, tail.revision(), authRevision, offer, report.plan().losses());
-    } finally {
-      disk.delete(file);
+      return new Found(relation, tail.revision(), authRevision, offer, losses);
     }
   }
 
@@ -309,14 +319,20 @@ final class DiskSalvage {
     if (rewound.equals(Optional.of(cluster)) && tail.revision() > point.revision()) {
       return Tail.Relation.CONTINUES;
     }
-    Tail.Relation relation = tail.relation();
+    // Later entries change nothing up to the point, unless they compact.
+    Tail.Relation relation =
+        continuesAt.equals(OptionalLong.of(tail.compactRevision()))
+            ? Tail.Relation.CONTINUES
+            : tail.relation();
+    if (relation == Tail.Relation.CONTINUES && !tail.hasCompactedPoint()) {
+      continuesAt = OptionalLong.of(tail.compactRevision());
+    }
     if (relation == Tail.Relation.BEHIND
         && isOfOneLife(tail.revision(), point.revision())
         && !tail.leadsToPoint()) {
       return Tail.Relation.CONTRADICTS;
     }
-    if (relation != Tail.Relation.BEHIND
-        && tail.revision() > point.revision()
+    if (tail.revision() > point.revision()
         && isOfOneLife(point.revision(), tail.revision())
         && tail.lacksUsers()) {
       return Tail.Relation.CONTRADICTS;

@@ -10,6 +10,7 @@ import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.checksum.Crc32c;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.Disk;
@@ -17,9 +18,11 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
+import io.fireweed.format.schema.BumpRecord;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
@@ -38,9 +41,9 @@ import io.fireweed.recovery.restore.Proof;
 import io.fireweed.recovery.restore.RestoreOutcome;
 import io.fireweed.recovery.restore.RestorePlan;
 import io.fireweed.recovery.salvage.Inquest;
+import io.fireweed.recovery.salvage.Loss;
 import io.fireweed.recovery.salvage.Salvage;
 import io.fireweed.recovery.salvage.SalvagePlan;
-import io.fireweed.recovery.salvage.SalvageReport;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -117,11 +120,11 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
       }
       Salvage salvage = DiskSalvage.salvage(backups);
       Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
-      SalvageReport _ =
-          salvage.carryOut(inquest, SalvagePlan.decide(inquest.evidence(), tail), file);
-      try (SnapshotImage image = SnapshotImage.open(scratch.disk(), file);
-          ReadTx tx = image.db().read()) {
-        return Optional.of(reading.of(tx));
+      try (Salvage.Trial trial = salvage.trial(inquest, file)) {
+        List<Loss> _ = trial.replay(SalvagePlan.decide(inquest.evidence(), tail));
+        try (ReadTx tx = trial.read()) {
+          return Optional.of(reading.of(tx));
+        }
       }
     } catch (Fault unreadable) {
       node.patience()
@@ -131,8 +134,6 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
                   + " holds is not known: "
                   + unreadable.getMessage());
       return Optional.empty();
-    } finally {
-      scratch.disk().delete(file);
     }
   }
 
@@ -215,12 +216,25 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
           "that disk may be failing; name a folder on another in TMPDIR");
     }
     new RecoveryMark(plan.id(), machine.name(), machine.id(), plan.expected()).write(disk, stage);
+    return new Staged(
+        stage,
+        point.contents().status().unsignedHash(),
+        hashAtStart(point, verdict.startRevision(), stage));
+  }
+
+  /// Every row of a point lives, so the row of the bump is all that HashKV gains; unless it
+  // replaces
+  /// that of an earlier bump.
+  private long hashAtStart(BuiltPoint point, long revision, MemberDir stage) throws IOException {
+    if (revision > point.revision() && !point.contents().status().hasBumpRecord()) {
+      return Integer.toUnsignedLong(
+          Crc32c.update(
+              point.contents().hashKv().hash(),
+              new BumpRecord(Revision.of(revision)).rowKey().segment()));
+    }
     try (DbFile file = DbFile.open(disk, stage.db());
         ReadTx tx = file.read()) {
-      return new Staged(
-          stage,
-          point.contents().status().unsignedHash(),
-          HashKv.computeCurrent(tx).unsignedHash());
+      return HashKv.computeCurrent(tx).unsignedHash();
     }
   }
 

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.point.Shortcut;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.RawWords;
@@ -43,6 +44,19 @@ public final class NodeRecovery {
       InstantSource clock)
       throws IOException {
     this(Node.of(disk, machine, orders, backups, patience, clock));
+    backups.use(this::findShortcut);
+  }
+
+  /// A machine that takes its keys from its disk does not notice a damaged base, which another may
+  /// need. So after a cancelled plan, all build from the store.
+  private Optional<Shortcut> findShortcut() throws IOException {
+    boolean isSecondTry =
+        plans.all().reversed().stream().limit(2).anyMatch(plan -> plan.has(Step.CANCELLED, ""));
+    return isSecondTry
+            || orders.directory() == Orders.Directory.IGNORE
+            || node.directories().isInUse()
+        ? Optional.empty()
+        : Optional.of(Shortcut.fromMember(machine.place().db(), node.patience()::say));
   }
 
   NodeRecovery(Node node) {

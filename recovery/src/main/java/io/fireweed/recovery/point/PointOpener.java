@@ -6,7 +6,7 @@ import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
-import io.fireweed.archive.point.StandbyFolder;
+import io.fireweed.archive.point.Shortcut;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
@@ -131,7 +131,7 @@ public record PointOpener(
               standby
                   .map(
                       dir ->
-                          StandbyFolder.shortcut(
+                          Shortcut.fromStandby(
                               dir, text -> listener.hear(new PointRemark.OfStandby(text))))
                   .stream()
                   .toList());

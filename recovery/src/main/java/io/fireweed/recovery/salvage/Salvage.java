@@ -18,6 +18,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdVersion;
+import io.fireweed.format.schema.hash.KeyHistory;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.schema.hash.StatusVisitor;
 import io.fireweed.format.wal.EntryCursor;
@@ -31,9 +32,11 @@ import io.fireweed.storage.apply.Applier;
 import io.fireweed.storage.apply.ApplyRules;
 import io.fireweed.storage.apply.ApplyRules.FailingReads;
 import io.fireweed.storage.auth.PasswordHasher;
+import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +54,11 @@ import java.util.concurrent.Future;
 public final class Salvage {
   /// Entries in one transaction of the copy.
   private static final int BATCH = 10_000;
+
+  /// Up to so many entries are replayed in memory, where they may add so many bytes.
+  private static final long FEW_ENTRIES = 2_000;
+
+  private static final long FEW_ENTRIES_BYTES = 8L << 30;
 
   /// How far into a log the first cluster version is looked for.
   private static final long VERSION_SEARCH_ENTRIES = 10_000;
@@ -165,7 +173,7 @@ public final class Salvage {
 
       return new SalvageReport(
           output,
-          judged(inquest, plan, rebuilt, proven.status()),
+          judged(inquest, plan, rebuilt, proven.status().revision()),
           inquest.survivors(),
           baseRevision(plan.base()),
           proven.status().revision(),
@@ -183,13 +191,13 @@ public final class Salvage {
   public List<Loss> writeDb(Inquest inquest, SalvagePlan plan, Path db) throws IOException {
     Rebuilt rebuilt = rebuild(inquest, plan, db);
     try (DbFile image = DbFile.open(disk, db)) {
-      return judged(inquest, plan, rebuilt, readBack(image)).losses();
+      return judged(inquest, plan, rebuilt, readBack(image).revision()).losses();
     }
   }
 
   private static SalvagePlan judged(
-      Inquest inquest, SalvagePlan plan, Rebuilt rebuilt, StatusHash status) {
-    SalvagePlan judged = inquest.replayedTo(plan, status.revision());
+      Inquest inquest, SalvagePlan plan, Rebuilt rebuilt, long revision) {
+    SalvagePlan judged = inquest.replayedTo(plan, revision);
     return rebuilt.inDispute() > 0 ? judged.with(new Loss.InDispute(rebuilt.inDispute())) : judged;
   }
 
@@ -198,30 +206,134 @@ public final class Salvage {
   private record Rebuilt(List<Replayed> replayed, long withoutReads, long inDispute) {}
 
   private Rebuilt rebuild(Inquest inquest, SalvagePlan plan, Path work) throws IOException {
-    Optional<DbEvidence.Whole> base = plan.base().source().state();
-    if (base.isPresent()) {
-      copy(base.get(), work);
-    }
-    EtcdVersion version = version(inquest, plan, base);
-    DbOptions options = base.isPresent() ? DbOptions.existing() : DbOptions.create();
-    try (Db db = Db.open(disk, work, options.with(DbOptions.Durability.BY_CALLER))) {
-      if (plan.base().source() instanceof Source.Snapshot(_, Lineage lineage)
-          && lineage == Lineage.RESTORED) {
-        RestoredState.settle(db, inquest.founding(), plan.base().index());
-      }
-      return replay(inquest, plan, db, version);
+    try (Copy copy = new Copy(inquest, plan, work, Optional.empty())) {
+      return copy.replay(plan);
     }
   }
 
-  private Rebuilt replay(Inquest inquest, SalvagePlan plan, Db db, EtcdVersion version)
-      throws IOException {
-    List<Replayed> replayed = new ArrayList<>();
-    try (Applier applier = Applier.open(db, rules(version), hasher)) {
+  /// {@return a place to look at what plans lead to, which goes when it is closed}
+  public Trial trial(Inquest inquest, Path work) {
+    return new Trial(inquest, work);
+  }
+
+  /// The states of some plans, one after the other, for a caller that checks every row that it
+  /// uses. Nothing is read back or published, and a plan that only adds entries to the last costs
+  /// only those.
+  public final class Trial implements AutoCloseable {
+    private final Inquest inquest;
+    private final Path work;
+    private Optional<Copy> copy = Optional.empty();
+
+    private Trial(Inquest inquest, Path work) {
+      this.inquest = inquest;
+      this.work = work;
+    }
+
+    /// Brings the state to that of a plan. {@return its losses}
+    ///
+    /// @param plan if there was one before, that has dropped the uncommitted entries
+    public List<Loss> replay(SalvagePlan plan) throws IOException {
+      if (copy.isEmpty() || !copy.get().leadsTo(plan)) {
+        close();
+        copy = Optional.of(new Copy(inquest, plan, work, findPrivateCopy(plan)));
+      }
+      Rebuilt rebuilt = copy.orElseThrow().replay(plan);
+      try (ReadTx tx = read()) {
+        return judged(inquest, plan, rebuilt, KeyHistory.last(tx).main()).losses();
+      }
+    }
+
+    /// A member's db lacks the entries of a tenth of a second, which change few of its pages.
+    private Optional<DiskFile> findPrivateCopy(SalvagePlan plan) throws IOException {
+      Optional<DbEvidence.Whole> base = plan.base().source().state();
+      long last =
+          inquest.logs().stream().mapToLong(log -> log.survey().log().lastIndex()).max().orElse(0);
+      if (base.isEmpty() || last - plan.base().index() > FEW_ENTRIES) {
+        return Optional.empty();
+      }
+      try (DbFile source = DbFile.open(disk, base.get().path());
+          ReadTx tx = source.readAt(base.get().meta())) {
+        return Optional.of(tx.copyPrivately(2 * tx.sizeBytes() + FEW_ENTRIES_BYTES));
+      } catch (FileSystemException noAddresses) {
+        return Optional.empty();
+      }
+    }
+
+    /// {@return the state of the last plan} It must be closed before the next.
+    public ReadTx read() throws IOException {
+      return copy.orElseThrow().db.read();
+    }
+
+    @Override
+    public void close() throws IOException {
+      Optional<Copy> last = copy;
+      copy = Optional.empty();
+      try (Closeable _ = () -> disk.delete(work)) {
+        if (last.isPresent()) {
+          last.get().close();
+        }
+      }
+    }
+  }
+
+  /// A copy of a plan's base, open for its entries.
+  private final class Copy implements AutoCloseable {
+    private final Inquest inquest;
+    private final EtcdVersion version;
+    private final Db db;
+    private final Applier applier;
+    private SalvagePlan last;
+
+    /// @param inMemory takes the place of the file `work`
+    Copy(Inquest inquest, SalvagePlan plan, Path work, Optional<DiskFile> inMemory)
+        throws IOException {
+      Optional<DbEvidence.Whole> base = plan.base().source().state();
+      if (base.isPresent() && inMemory.isEmpty()) {
+        copy(base.get(), work);
+      }
+      this.inquest = inquest;
+      this.last = plan;
+      this.version = version(inquest, plan, base);
+      DbOptions options =
+          (base.isPresent() ? DbOptions.existing() : DbOptions.create())
+              .with(DbOptions.Durability.BY_CALLER);
+      this.db =
+          inMemory.isPresent() ? Db.over(inMemory.get(), options) : Db.open(disk, work, options);
+      try {
+        if (plan.base().source() instanceof Source.Snapshot(_, Lineage lineage)
+            && lineage == Lineage.RESTORED) {
+          RestoredState.settle(db, inquest.founding(), plan.base().index());
+        }
+        this.applier = Applier.open(db, rules(version), hasher);
+      } catch (IOException | RuntimeException failure) {
+        db.close();
+        throw failure;
+      }
+    }
+
+    /// The entries up to the limit of a plan that drops the uncommitted ones are those of any
+    /// other.
+    boolean leadsTo(SalvagePlan next) throws IOException {
+      return next.base().equals(last.base())
+          && next.limit() >= last.limit()
+          && version(inquest, next, next.base().source().state()).equals(version);
+    }
+
+    Rebuilt replay(SalvagePlan plan) throws IOException {
+      last = plan;
+      List<Replayed> replayed = new ArrayList<>();
       for (LogChain.Stretch stretch : plan.replay().map(LogChain::stretches).orElse(List.of())) {
-        replayed.add(replay(inquest, stretch, plan.limit(), applier));
+        replayed.add(Salvage.this.replay(inquest, stretch, plan.limit(), applier));
       }
       applier.commit();
       return new Rebuilt(replayed, applier.revisionsWithoutReads(), applier.revisionsInDispute());
+    }
+
+    @Override
+    public void close() throws IOException {
+      try (db) {
+        applier.close();
+      }
     }
   }
 

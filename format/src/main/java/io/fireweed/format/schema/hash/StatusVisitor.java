@@ -41,6 +41,7 @@ public final class StatusVisitor implements DbVisitor, AutoCloseable {
   private int hashBefore;
   private int historyHash;
   private long rowCount;
+  private long keyRowCount;
   private long compacted;
   private boolean hasCompactedRows;
   private boolean isKubernetes;
@@ -122,11 +123,11 @@ public final class StatusVisitor implements DbVisitor, AutoCloseable {
   }
 
   /// {@return the hash of the history, after [#finish]} Rows up to a compaction
-  /// are read once more, since only the end tells which of them count.
+  /// are read once more, since only the end tells which of them count; unless all of them live.
   public HashKv hashKv(ReadTx tx) {
     long revision = Math.max(Math.max(keyRows.lastMain(), compactMain), 1);
     int hash =
-        hasCompactedRows
+        hasCompactedRows && latest.orElseThrow().liveCount() < keyRowCount
             ? new HashKvPass(file, revision, compactMain)
                 .hash(tx.requireBucket(EtcdBucket.KEY.bytes()), latest.orElseThrow())
             : historyHash;
@@ -157,6 +158,7 @@ public final class StatusVisitor implements DbVisitor, AutoCloseable {
 
   private void takeKeys(LeafPage page) {
     keyRows.load(page);
+    keyRowCount += page.count();
     hasher.feed(page, keyRows);
     if (latest.isEmpty()) {
       hasCompactedRows = keyRows.count() > 0 && keyRows.main(0) <= compactMain;

@@ -1,0 +1,220 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.catalog.Alarms;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.BaseRest;
+import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.bbolt.SnapshotSeal;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.host.Progress;
+import io.fireweed.host.verify.Examination;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+
+/// Makes the file of a chosen point, reads it back, and says what it is worth.
+record Assembly(
+    Catalog catalog,
+    Lines lines,
+    PointRequest request,
+    Choice choice,
+    Scratch scratch,
+    Progress progress) {
+  private static final int LEASES_A_LINE = 100;
+
+  Scrutiny scrutiny() {
+    return new Scrutiny(catalog, lines, request, scratch);
+  }
+
+  /// {@return the point at the end of a way, from the db of an earlier one, which is used up}
+  ///
+  /// @throws CorruptException if that db is not what its checkpoint says
+  BuiltPoint move(Way way, Checkpoint from, Path moved) throws IOException {
+    Optional<TickRows> ticks = TickRows.find(catalog.repository(), way, scratch);
+    try (RowLedger ledger = new RowLedger()) {
+      try (DbFile db = DbFile.open(scratch.disk(), moved);
+          ReadTx tx = db.read()) {
+        ledger.addAll(tx);
+      }
+      int found = MovingDb.hashOf(ledger, from.end().revision());
+      if (found != from.hash()) {
+        throw new CorruptException(
+            "HashKV expected %d, found %d"
+                .formatted(Integer.toUnsignedLong(from.hash()), Integer.toUnsignedLong(found)));
+      }
+      Strides.Stride stride =
+          new Strides(ledger).read(catalog.repository(), way, from.end(), from.base(), scratch);
+      SmallBuckets small;
+      try (MovingDb db = new MovingDb(scratch.disk(), moved, ledger, from.end())) {
+        small = db.move(stride);
+      }
+      SnapshotSeal.trim(scratch.disk(), moved);
+      Path file = fileOf(way);
+      scratch.disk().rename(moved, file);
+      Examination written = PointDb.seal(scratch.disk(), file);
+      Examination.Contents _ = written.requireSound();
+      long routed = way.route().revision();
+      return finish(
+          new Made(way, ticks, stride.end(), stride.course(), small, written, ledger),
+          new Hearing(
+              Math.min(routed, from.provenRevision()),
+              Math.min(routed, from.agreedRevision()),
+              from.damagedWitnesses(),
+              Optional.empty()));
+    }
+  }
+
+  private Path fileOf(Way way) throws IOException {
+    return scratch.fresh("revision-" + way.revision() + ".db");
+  }
+
+  /// {@return the point of a replay}
+  ///
+  /// @param dissent one that the request accepts
+  BuiltPoint write(Replay replay, Optional<String> dissent) throws IOException {
+    Way way = replay.way();
+    SmallBuckets small =
+        new SmallBuckets(replay.course(), replay.ledger(), way.revision(), request.shape());
+    Examination written = new PointDb(replay, small).write(scratch, fileOf(way));
+    long routed = way.route().revision();
+    return finish(
+        new Made(
+            way, replay.ticks(), replay.end(), replay.course(), small, written, replay.ledger()),
+        new Hearing(
+            replay.testimony().provenUpTo(routed),
+            replay.testimony().agreedUpTo(routed),
+            replay.damagedWitnesses(),
+            dissent));
+  }
+
+  /// A db that has been written and read back.
+  private record Made(
+      Way way,
+      Optional<TickRows> ticks,
+      Position end,
+      Course course,
+      SmallBuckets small,
+      Examination written,
+      RowLedger ledger) {}
+
+  /// What the witnesses have said of it.
+  ///
+  /// @param dissent one that the request accepts
+  private record Hearing(
+      long proven, long agreed, List<String> damaged, Optional<String> dissent) {}
+
+  private BuiltPoint finish(Made made, Hearing hearing) throws IOException {
+    Way way = made.way();
+    BaseRest base = made.course().base();
+    HashKv hash = requireAsReplayed(made);
+    List<String> losses =
+        new ArrayList<>(choice.losses(way, base.accounts(), made.course().lacksAccounts()));
+    hearing.dissent().ifPresent(losses::add);
+    List<String> warnings = warnings(made, hearing);
+    warnings.removeAll(losses);
+    Checkpoint checkpoint =
+        new Checkpoint(
+            way.route().folder().id(),
+            base,
+            made.end(),
+            Checkpoint.evidence(choice.line(), way),
+            hearing.proven(),
+            hearing.agreed(),
+            hash.hash(),
+            hearing.damaged());
+    boolean canMove =
+        request.shape() == PointRequest.Shape.COMPACTED
+            && way.endsWithObject()
+            && hearing.dissent().isEmpty()
+            && made.written().isSound();
+    return new BuiltPoint(
+        made.written().file(),
+        choice.line(),
+        way,
+        made.ticks(),
+        made.written(),
+        made.course().surroundings(),
+        base.version(),
+        hearing.proven(),
+        hearing.agreed(),
+        choice.splits(way.revision()),
+        losses,
+        warnings,
+        Optional.of(checkpoint).filter(_ -> canMove));
+  }
+
+  private HashKv requireAsReplayed(Made made) {
+    Examination written = made.written();
+    long revision = made.way().revision();
+    if (!written.isSound()
+        && (request.dissent() == PointRequest.Dissent.REFUSED || written.contents().isEmpty())) {
+      throw new CorruptException(
+          "revision "
+              + revision
+              + " of "
+              + catalog.repository().where(made.way().route().folder().path())
+              + ": "
+              + written.told(),
+          "take an earlier point, such as REPO@proven");
+    }
+    HashKv hash = written.contents().orElseThrow().hashKv();
+    // The witnesses were compared with the ledger: so the file must be what the ledger is.
+    if (hash.hashRevision() != revision
+        || !made.ledger().agreesWith(witnessOf(hash)).orElse(true)) {
+      throw new CorruptException(
+          written.file() + ": expected revision " + revision + " as it was replayed, found " + hash,
+          "that disk may be failing; " + Scratch.ROOM_HINT);
+    }
+    return hash;
+  }
+
+  static Witness witnessOf(HashKv hash) {
+    return new Witness(0, hash.hashRevision(), Math.max(0, hash.compactRevision()), hash.hash());
+  }
+
+  private List<String> warnings(Made made, Hearing hearing) throws IOException {
+    Line line = choice.line();
+    Route route = made.way().route();
+    List<String> warnings = new ArrayList<>(catalog.damage());
+    if (request.history().isEmpty()) {
+      warnings.addAll(lines.doubts(line));
+    }
+    choice.findVagueness(made.way().revision()).ifPresent(warnings::add);
+    warnings.addAll(choice.findings());
+    Alarms.splits(line).forEach(split -> warnings.add(Choice.told(split)));
+    warnings.addAll(hearing.damaged());
+    line.folders()
+        .forEach(
+            folder -> folder.gone().forEach(name -> warnings.add(catalog.toldGone(folder, name))));
+    if (route.base().to() > route.revision()) {
+      warnings.add(
+          "users, roles and members are those of revision "
+              + route.base().to()
+              + ": no earlier base leads here");
+    }
+    made.small().guessedLeases().entrySet().stream()
+        .gather(Gatherers.windowFixed(LEASES_A_LINE))
+        .forEach(
+            some ->
+                warnings.add(
+                    "leases that were never captured get "
+                        + some.getFirst().getValue()
+                        + " s: "
+                        + some.stream()
+                            .map(lease -> Long.toHexString(lease.getKey()))
+                            .collect(Collectors.joining(" "))));
+    return warnings;
+  }
+}

@@ -1,0 +1,95 @@
+package io.fireweed.archive.point;
+
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.BaseRest;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.schema.MetaRows;
+import io.fireweed.format.schema.hash.HashKv;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Takes the keys from a stopped member's db, as far as the last witness of the route confirms
+/// them. The label of the base has all else, and the segments after that witness the later
+/// revisions.
+final class FromMember extends Shortcut {
+  private final Path db;
+  private final Consumer<String> notes;
+
+  FromMember(Path db, Consumer<String> notes) {
+    this.db = db;
+    this.notes = notes;
+  }
+
+  @Override
+  Optional<BuiltPoint> find(Assembly assembly) throws IOException {
+    Way way = assembly.choice().way();
+    Route route = way.route();
+    List<ObjectName> witnesses = route.witnesses();
+    if (!Files.isReadable(db)
+        || assembly.request().shape() != PointRequest.Shape.COMPACTED
+        || assembly.request().moment() instanceof Moment.Proven
+        || witnesses.isEmpty()
+        || witnesses.getLast().to() > route.revision()
+        || witnesses.stream().anyMatch(name -> name.has(Witness.Verdict.DIFFERS))) {
+      return Optional.empty();
+    }
+    try {
+      return replay(assembly, way, witnesses.getLast());
+    } catch (CorruptException
+        | UnsupportedException
+        | NotFoundException
+        | Unusable
+        | TickRows.Foreign unfit) {
+      // A salvage tells what is wrong with the db, and a build from the store what is with that.
+      return Optional.empty();
+    }
+  }
+
+  private Optional<BuiltPoint> replay(Assembly assembly, Way way, ObjectName witness)
+      throws IOException {
+    Route route = way.route();
+    Repository repository = assembly.catalog().repository();
+    Label label = repository.label(route.folder().path(), route.base());
+    route.folder().requireOwn(label, route.base().text());
+    Optional<BaseRest> rest = BaseRest.find(route.base(), label);
+    if (rest.isEmpty()) {
+      return Optional.empty();
+    }
+    try (DbFile file = DbFile.open(assembly.scratch().disk(), db);
+        ReadTx tx = file.read()) {
+      if (HashKv.currentRevision(tx) < witness.to()
+          || MetaRows.of(tx).compactMain() > Math.max(1, witness.from())) {
+        return Optional.empty();
+      }
+      FirstRows first = new FirstRows(label, rest.get(), tx, witness.to(), () -> {});
+      try (Replay replay =
+          new Replay(repository, way, assembly.scratch(), _ -> first, witness.to())) {
+        replay.run(PointRequest.Shape.COMPACTED, assembly.progress());
+        if (!replay.testimony().isAgreed(witness)
+            || !assembly.scrutiny().isContent(assembly.choice().line(), replay)) {
+          return Optional.empty();
+        }
+        BuiltPoint point = assembly.write(replay, Optional.empty());
+        notes.accept(
+            db
+                + " equals the backups at revision "
+                + witness.to()
+                + ", so their base is not needed");
+        return Optional.of(point);
+      }
+    }
+  }
+}

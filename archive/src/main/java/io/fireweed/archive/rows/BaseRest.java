@@ -1,0 +1,125 @@
+package io.fireweed.archive.rows;
+
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.format.bbolt.Cursor;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.ProtoReader;
+import io.fireweed.format.wire.ProtoWriter;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// All that a point takes from its base besides the keys.
+///
+/// @param member that the base came from
+/// @param accounts what its users and roles are known by
+/// @param version of that member
+/// @param buckets every bucket; those that a point fills anew are empty here
+public record BaseRest(
+    ObjectName name,
+    long member,
+    String accounts,
+    String version,
+    Surroundings surroundings,
+    SortedMap<Bytes, SortedMap<Bytes, Bytes>> buckets) {
+
+  /// Below this a base is read in less time than a recovery takes to look at a disk.
+  private static final long LARGE_BYTES = 32 << 20;
+
+  /// Twice this, in hexadecimal digits, leaves room in a label.
+  private static final int MAX_LABELLED_BYTES = 128 << 10;
+
+  public static BaseRest of(ObjectName name, Label label, ReadTx tx) {
+    return of(name, label, Surroundings.of(tx), bucketsOf(tx));
+  }
+
+  /// {@return the label of a large base with the rest of its db, unless that is too much}
+  public static Label into(Label label, ReadTx tx) {
+    if (tx.sizeBytes() < LARGE_BYTES) {
+      return label;
+    }
+    Bytes around = Surroundings.of(tx).encode();
+    Bytes buckets = encode(bucketsOf(tx));
+    return around.length() + buckets.length() > MAX_LABELLED_BYTES
+        ? label
+        : label.with("surroundings", around).with("buckets", buckets);
+  }
+
+  /// {@return that of a base whose label has it}
+  public static Optional<BaseRest> find(ObjectName name, Label label) {
+    return label
+        .find("buckets")
+        .map(
+            _ ->
+                of(
+                    name,
+                    label,
+                    Surroundings.decode(label.bytes("surroundings"), name.text()),
+                    decode(label.bytes("buckets"), name.text())));
+  }
+
+  private static BaseRest of(
+      ObjectName name,
+      Label label,
+      Surroundings surroundings,
+      SortedMap<Bytes, SortedMap<Bytes, Bytes>> buckets) {
+    return new BaseRest(
+        name,
+        label.number("member"),
+        label.text("accounts"),
+        label.text("version"),
+        surroundings,
+        buckets);
+  }
+
+  /// {@return the buckets of a base, or of a point that was made from it}
+  public static SortedMap<Bytes, SortedMap<Bytes, Bytes>> bucketsOf(ReadTx tx) {
+    SortedMap<Bytes, SortedMap<Bytes, Bytes>> buckets = new TreeMap<>();
+    for (Bytes name : tx.bucketNames()) {
+      SortedMap<Bytes, Bytes> rows = new TreeMap<>();
+      switch (EtcdBucket.find(name).orElse(null)) {
+        case KEY, LEASE, ALARM, MEMBERS -> {}
+        case null, default -> {
+          for (Cursor row = tx.requireBucket(name).cursor(); row.next(); ) {
+            rows.put(Bytes.of(row.key()), Bytes.of(row.value()));
+          }
+        }
+      }
+      buckets.put(name, rows);
+    }
+    return buckets;
+  }
+
+  public static Bytes digest(SortedMap<Bytes, SortedMap<Bytes, Bytes>> buckets) {
+    return Sha256Trailer.of(encode(buckets).segment());
+  }
+
+  private static SortedMap<Bytes, SortedMap<Bytes, Bytes>> decode(Bytes bytes, String where) {
+    SortedMap<Bytes, SortedMap<Bytes, Bytes>> buckets = new TreeMap<>();
+    SortedMap<Bytes, Bytes> rows = new TreeMap<>();
+    Bytes key = Bytes.EMPTY;
+    for (ProtoReader reader = new ProtoReader(bytes, where); reader.next(); ) {
+      switch (reader.field()) {
+        case 1 -> rows = buckets.computeIfAbsent(Bytes.of(reader.segment()), _ -> new TreeMap<>());
+        case 2 -> key = Bytes.of(reader.segment());
+        case 3 -> rows.put(key, Bytes.of(reader.segment()));
+        default -> reader.skip();
+      }
+    }
+    return buckets;
+  }
+
+  private static Bytes encode(SortedMap<Bytes, SortedMap<Bytes, Bytes>> buckets) {
+    ProtoWriter all = new ProtoWriter();
+    buckets.forEach(
+        (name, rows) -> {
+          all.bytes(1, name);
+          rows.forEach((key, value) -> all.bytes(2, key).bytes(3, value));
+        });
+    return all.toBytes();
+  }
+}
