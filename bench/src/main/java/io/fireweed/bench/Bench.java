@@ -23,8 +23,7 @@ import java.util.List;
 /// | `backup` | `[rounds [installation] [part...]]` | backups and restores; see [BackupBench] |
 /// | `agent` | `[rounds [installation] [part...]]` | lag and cost of the agent; see [AgentBench] |
 /// | `recover` | `[rounds [installation] [row...]]` | a lost cluster returns; see [RecoverBench] |
-/// | `undo`, `ui` | `[rounds [installation]]` | `serve` and `put-back`; the page; see [UndoBench],
-// [UiBench] |
+/// | `undo`, `ui` | `[rounds [installation]]` | see [UndoBench] and [UiBench] |
 /// | `replay` | `DIRECTORY OUTPUT` | one [ReplayPhase], which `offline` runs in JVMs of their own |
 public final class Bench {
   private Bench() {}

@@ -183,16 +183,23 @@ public final class Backups implements BackupView {
             .orElseGet(() -> objects(offer));
     Stream.concat(needed.stream(), folder.all(ObjectKind.WITNESS).stream())
         .forEach(name -> objects.put(name, folder.sizeBytes(List.of(name))));
-    BuiltPoint point =
-        build(
-            new Catalog(
-                repository(),
-                List.of(
-                    new Folder(
-                        folder.path(), folder.id(), objects, folder.record(), Optional.empty())),
-                List.of()),
-            new Moment.AtRevision(offer.revision()),
-            Optional.empty());
+    BuiltPoint point;
+    try {
+      point =
+          build(
+              new Catalog(
+                  repository(),
+                  List.of(
+                      new Folder(
+                          folder.path(), folder.id(), objects, folder.record(), Optional.empty())),
+                  List.of()),
+              new Moment.AtRevision(offer.revision()),
+              Optional.empty());
+    } catch (CorruptException damaged) {
+      throw new CorruptException(
+          String.valueOf(damaged.getMessage()),
+          "the next plan does without what is damaged: fireweed recover cancel REPO; then this command on each machine");
+    }
     if (!point.route().needed().getLast().equals(offer.tail().orElse(offer.last()))) {
       throw lacking(offer.tail().orElse(offer.last()));
     }

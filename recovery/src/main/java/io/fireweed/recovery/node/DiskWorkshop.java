@@ -223,8 +223,7 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   }
 
   /// Every row of a point lives, so the row of the bump is all that HashKV gains; unless it
-  // replaces
-  /// that of an earlier bump.
+  /// replaces that of an earlier bump.
   private long hashAtStart(BuiltPoint point, long revision, MemberDir stage) throws IOException {
     if (revision > point.revision() && !point.contents().status().hasBumpRecord()) {
       return Integer.toUnsignedLong(
