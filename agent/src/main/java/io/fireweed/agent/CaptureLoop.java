@@ -20,7 +20,6 @@ import io.fireweed.recovery.backup.MachineBackup;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -49,7 +48,7 @@ final class CaptureLoop {
   private final Worker steps = new Worker("steps", this::step, this::finish);
   private final Worker ticks = new Worker("ticks", this::tick, this::tickForTheLastTime);
   private final Queue<Mailbox.Letter> letters = new ConcurrentLinkedQueue<>();
-  private final Instant began;
+  private final long beganNanos = System.nanoTime();
   private final Failing stepping;
   private final Failing ticking;
   private volatile Optional<Open> open = Optional.empty();
@@ -68,7 +67,6 @@ final class CaptureLoop {
   CaptureLoop(Place place, Lookout lookout) {
     this.place = place;
     this.lookout = lookout;
-    this.began = place.now();
     this.stepping = new Failing(place.log(), "the backup");
     this.ticking = new Failing(place.log(), "a tick");
   }
@@ -335,7 +333,9 @@ final class CaptureLoop {
     Duration every = settings.schedule().every();
     return new CaptureFacts(
         standing,
-        began,
+        Duration.ofNanos(
+            System.nanoTime()
+                - standing.flatMap(LastingCapture.Standing::untilNanos).orElse(beganNanos)),
         GRACE.plus(settings.agent().tick().filter(tick -> tick.compareTo(every) < 0).orElse(every)),
         troubles);
   }

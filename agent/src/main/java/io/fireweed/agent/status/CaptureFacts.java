@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 
 /// What a running capture knows, which is newer than the last list of the repository.
 ///
-/// @param began when the agent did
+/// @param age of the newest stored point, or else of the agent, by a clock that never steps
 /// @param limit how old the newest stored point may be
 /// @param troubles of its steps and ticks
 public record CaptureFacts(
     Optional<LastingCapture.Standing> standing,
-    Instant began,
+    Duration age,
     Duration limit,
     List<Trouble> troubles) {
   /// {@return the repository's coverage, brought up to date}
@@ -29,7 +29,9 @@ public record CaptureFacts(
     Optional<Coverage.Mark> own =
         standing
             .filter(one -> one.revision() > 0)
-            .flatMap(one -> one.until().map(time -> new Coverage.Mark(one.revision(), time)));
+            .flatMap(
+                one ->
+                    one.untilNanos().map(_ -> new Coverage.Mark(one.revision(), now.minus(age))));
     Optional<Coverage.Mark> stored = own.or(listed::stored);
     // What is missing in the middle only a list shows.
     boolean isWhole = listed.stored().equals(listed.complete());
@@ -43,7 +45,6 @@ public record CaptureFacts(
                     .thenComparing(Coverage.Mark::time))
             .map(
                 mark -> stored.filter(newest -> newest.revision() == mark.revision()).orElse(mark));
-    Duration age = Duration.between(own.map(Coverage.Mark::time).orElse(began), now);
     List<Trouble> all = new ArrayList<>(troubles);
     if (age.compareTo(limit) > 0) {
       all.addFirst(
@@ -76,7 +77,7 @@ public record CaptureFacts(
         listed.contradictionCount(),
         listed.pinCount(),
         listed.drill(),
-        Optional.of(capture(age)),
+        Optional.of(capture()),
         listed.standby(),
         all);
   }
@@ -87,7 +88,7 @@ public record CaptureFacts(
         .map(name -> new Coverage.Mark(name.to(), name.time()));
   }
 
-  private Coverage.Capture capture(Duration age) {
+  private Coverage.Capture capture() {
     return standing
         .map(
             one ->

@@ -23,7 +23,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -34,7 +33,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /// One lasting watch at one member, which fills a [Journal], and one linearizable read a second: a
 /// member that is cut off is merely silent.
@@ -67,7 +65,10 @@ final class Feed implements AutoCloseable {
   private boolean isCaughtUp;
 
   /// By revision, the last time at which the cluster was found not to be beyond it.
-  private final NavigableMap<Long, Instant> reads = new ConcurrentSkipListMap<>();
+  private final NavigableMap<Long, Read> reads = new ConcurrentSkipListMap<>();
+
+  /// When one was asked for, by the machine's clock and by [System#nanoTime].
+  private record Read(Instant time, long nanos) {}
 
   private Feed(
       AnsweringMember member, Path directory, InstantSource clock, Consumer<String> whenEnded) {
@@ -75,7 +76,7 @@ final class Feed implements AutoCloseable {
     this.clock = clock;
     this.whenEnded = whenEnded;
     this.leases = new TickLeases(member, () -> !isEnding.get());
-    Instant asked = clock.instant();
+    Read asked = new Read(clock.instant(), System.nanoTime());
     long revision = member.revision();
     reads.put(revision, asked);
     this.journal = new Journal(directory, revision);
@@ -233,7 +234,7 @@ final class Feed implements AutoCloseable {
 
   private long read() {
     long known = journal.newest();
-    Instant asked = clock.instant();
+    Read asked = new Read(clock.instant(), System.nanoTime());
     long revision = member.revision(READ_LIMIT);
     if (revision < known) {
       throw new MemberFailure("the revision went back from " + known + " to " + revision);
@@ -267,18 +268,27 @@ final class Feed implements AutoCloseable {
     }
   }
 
-  /// {@return the last time at which no write beyond a revision had been acknowledged}
-  Optional<Instant> findLastAt(long revision) {
-    Optional<Instant> read =
-        Optional.ofNullable(reads.floorEntry(revision)).map(Map.Entry::getValue);
+  /// {@return the last [System#nanoTime] at which no write beyond a revision had been acknowledged}
+  Optional<Long> findLastNanosAt(long revision) {
+    Optional<Read> next = Optional.ofNullable(reads.higherEntry(revision)).map(Map.Entry::getValue);
     // Between two reads the watch tells, unless the later one found it behind.
-    Optional<Instant> next =
-        Optional.ofNullable(reads.higherEntry(revision)).map(Map.Entry::getValue);
     Optional<Instant> seen =
         Optional.ofNullable(journal.times().times().floorEntry(revision))
             .map(Map.Entry::getValue)
-            .filter(time -> next.filter(time::isAfter).isEmpty());
-    return Stream.concat(read.stream(), seen.stream()).max(Comparator.naturalOrder());
+            .filter(time -> next.map(Read::time).filter(time::isAfter).isEmpty());
+    return Optional.ofNullable(reads.floorEntry(revision))
+        .map(Map.Entry::getValue)
+        .map(
+            read ->
+                read.nanos()
+                    + seen.map(time -> Duration.between(read.time(), time))
+                        // What lies further from the read, a step of the clock has put there.
+                        .filter(
+                            later ->
+                                later.isPositive()
+                                    && later.compareTo(READ_EVERY.plus(READ_LIMIT)) <= 0)
+                        .map(later -> Math.min(later.toNanos(), System.nanoTime() - read.nanos()))
+                        .orElse(0L));
   }
 
   /// {@return the highest revision that the cluster is known to have}

@@ -19,10 +19,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
@@ -36,6 +36,7 @@ public final class LastingCapture implements AutoCloseable {
 
   private final BackupJob job;
   private final AgentSettings settings;
+  private final InstantSource clock;
 
   private final CaptureSession session;
   private final Lasting lasting;
@@ -57,6 +58,9 @@ public final class LastingCapture implements AutoCloseable {
   /// By the id of its history: what was claimed for another says nothing of this one.
   private Map.Entry<String, TickClaim> claim;
 
+  /// The `reached` of the last head, and its [System#nanoTime]. Guarded by this.
+  private Map.Entry<Instant, Long> reached = Map.entry(Instant.EPOCH, 0L);
+
   private record Ticked(Feed feed, String history, long revision, boolean isOwn) {}
 
   /// Whether the last step could write to it, and what became of the revisions if not.
@@ -70,13 +74,14 @@ public final class LastingCapture implements AutoCloseable {
   /// How far the store is.
   ///
   /// @param revision the newest that it has, in segments or in any agent's ticks; 0 for none
-  /// @param until every write that was acknowledged before this is among them
+  /// @param untilNanos every write that was acknowledged before this [System#nanoTime] is among
+  ///     them
   /// @param seenRevision the newest that the cluster is known to have
   /// @param isWatching whether a watch lives that goes on from the saved history
   /// @param isTicking whether this agent writes the ticks
   public record Standing(
       long revision,
-      Optional<Instant> until,
+      Optional<Long> untilNanos,
       long seenRevision,
       boolean isWatching,
       boolean isTicking,
@@ -91,6 +96,7 @@ public final class LastingCapture implements AutoCloseable {
       throws IOException {
     this.job = job;
     this.settings = settings;
+    this.clock = clock;
     this.session = new CaptureSession(job, clock, Progress.NONE);
     try {
       Workspace workspace = session.workspace();
@@ -321,13 +327,16 @@ public final class LastingCapture implements AutoCloseable {
                         .filter(last -> last.history().equals(one.anchor().head().history()))
                         .isPresent())
             .map(Lasting.Joined::feed);
-    Optional<Instant> until =
+    Optional<Long> until =
         Stream.of(
-                saved.map(Head::reached).filter(time -> !time.equals(Instant.EPOCH)),
-                feed.flatMap(one -> one.findLastAt(revision)),
-                ticks.flatMap(last -> last.feed().findLastAt(last.revision())))
+                saved
+                    .map(Head::reached)
+                    .filter(time -> !time.equals(Instant.EPOCH))
+                    .map(this::nanosOf),
+                feed.flatMap(one -> one.findLastNanosAt(revision)),
+                ticks.flatMap(last -> last.feed().findLastNanosAt(last.revision())))
             .flatMap(Optional::stream)
-            .max(Comparator.naturalOrder());
+            .max((one, other) -> Long.signum(one - other));
     return new Standing(
         revision,
         until,
@@ -338,6 +347,15 @@ public final class LastingCapture implements AutoCloseable {
         spoolBytes,
         head,
         lasting.partings());
+  }
+
+  /// The time of a head is converted once, so that later steps of the clock do not change its age.
+  private synchronized long nanosOf(Instant time) {
+    if (!reached.getKey().equals(time)) {
+      long ageMillis = Math.max(0, Duration.between(time, clock.instant()).toMillis());
+      reached = Map.entry(time, System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMillis));
+    }
+    return reached.getValue();
   }
 
   /// {@return the bursts that steps have found since the last call} For the thread that steps.

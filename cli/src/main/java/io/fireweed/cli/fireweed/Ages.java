@@ -12,9 +12,24 @@ final class Ages {
     return Duration.between(then, Instant.now()).toMillis() / 1000;
   }
 
+  /// {@return `45 s old`, or that the time is still to come}
+  static String old(Instant then) {
+    return told(then, " old");
+  }
+
+  /// {@return `45 s ago`, or that the time is still to come}
+  static String ago(Instant then) {
+    return told(then, " ago");
+  }
+
+  private static String told(Instant then, String ending) {
+    long seconds = seconds(then);
+    return length(Duration.ofSeconds(Math.abs(seconds)))
+        + (seconds < 0 ? " ahead of this clock" : ending);
+  }
+
   /// {@return `45 s`, `12 min`, `5 h`, `3 days`}
-  static String since(Instant then) {
-    Duration age = Duration.ofSeconds(seconds(then));
+  private static String length(Duration age) {
     if (age.toMinutes() < 5) {
       return age.toSeconds() + " s";
     }

@@ -144,11 +144,11 @@ record ChangesVerb(Disk disk) implements Action {
     Timeline timeline = open.timeline();
     PrintStream err = call.terminal().err();
     err.printf(
-        "period: after revision %d up to %d of history %s; the newest backup is %s old (%s)%n",
+        "period: after revision %d up to %d of history %s; the newest backup is %s (%s)%n",
         timeline.after(),
         timeline.upTo(),
         Printable.text(Bytes.ofUtf8(timeline.line().id())),
-        Ages.since(timeline.reached()),
+        Ages.old(timeline.reached()),
         TimePrinter.seconds(timeline.reached()));
     if (open.lacksLinkKey()) {
       open.listener().hear(new PointRemark.NoLinkKey());

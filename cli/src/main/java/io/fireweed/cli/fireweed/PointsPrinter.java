@@ -147,11 +147,7 @@ record PointsPrinter(PrintStream out, WriteOut format) {
         .ifPresent(
             newest ->
                 out.println(
-                    "newest    revision "
-                        + newest.revision()
-                        + ", "
-                        + Ages.since(newest.time())
-                        + " old"));
+                    "newest    revision " + newest.revision() + ", " + Ages.old(newest.time())));
     overview
         .lag()
         .ifPresent(

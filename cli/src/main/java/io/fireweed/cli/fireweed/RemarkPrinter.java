@@ -117,8 +117,8 @@ final class RemarkPrinter implements PointListener {
     return "age: the newest "
         + (point.hasHead() ? "head" : "object")
         + " is "
-        + Ages.since(point.line().reached())
-        + " old ("
+        + Ages.old(point.line().reached())
+        + " ("
         + point.line().reached().truncatedTo(ChronoUnit.SECONDS)
         + ")"
         + (point.hasHead()

@@ -63,7 +63,7 @@ record StatusPrinter(PrintStream out, WriteOut format) {
                 .orElse("nothing; that takes a second member"));
     out.println(
         "base      "
-            + coverage.base().map(time -> Ages.since(time) + " old").orElse("none")
+            + coverage.base().map(time -> Ages.old(time)).orElse("none")
             + "; "
             + Humanize.count(coverage.holeCount(), "hole")
             + ", "
@@ -81,18 +81,19 @@ record StatusPrinter(PrintStream out, WriteOut format) {
   }
 
   private static String mark(Coverage.Mark mark) {
-    long millis = Math.max(0, Duration.between(mark.time(), Instant.now()).toMillis());
+    long millis = Duration.between(mark.time(), Instant.now()).toMillis();
     return "revision "
         + mark.revision()
         + ", "
-        + (millis < 10_000 ? seconds(Duration.ofMillis(millis)) : Ages.since(mark.time()))
-        + " old";
+        + (Math.abs(millis) < 10_000
+            ? seconds(Duration.ofMillis(Math.max(0, millis))) + " old"
+            : Ages.old(mark.time()));
   }
 
   private static String drill(DrillRecord drill) {
     return (drill.failure().isEmpty() ? "passed " : "failed ")
-        + Ages.since(drill.time())
-        + " ago on "
+        + Ages.ago(drill.time())
+        + " on "
         + PointsPrinter.shown(drill.machine())
         + (drill.failure().isEmpty()
             ? ": revision "

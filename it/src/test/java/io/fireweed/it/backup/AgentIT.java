@@ -5,6 +5,7 @@ import static io.fireweed.it.backup.RunningAgent.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.Trouble.Kind;
 import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.archive.capture.BackupJob;
@@ -487,5 +488,34 @@ class AgentIT {
     ProgramRun run = saver.fireweed("run", "-c", saver.configuration());
     assertThat(run.exitCode()).isEqualTo(2);
     assertThat(run.err()).contains("fireweed.yaml: line 5: ").doesNotContain("secret");
+  }
+
+  @Test
+  @Slow
+  void aClockThatStepsBackNeitherHidesNorFeignsALag() throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      Saver saver = saver(site);
+      Path place = Path.of(saver.location.replaceFirst("^file:", ""));
+      Files.createSymbolicLink(place, Files.createDirectory(folder.resolve("disk")));
+      try (RunningAgent agent = saver.agent().awaitWatching(1)) {
+        agent.await(stored(site.client().put("a", "1")));
+        agent.setClockAhead(Duration.ofMinutes(-10));
+        Instant stepped = Instant.now().minus(Duration.ofMinutes(10));
+        agent.await(
+            coverage ->
+                coverage.stored().orElseThrow().time().isBefore(stepped.plusSeconds(60))
+                    && coverage.stored().orElseThrow().time().isAfter(stepped.plusSeconds(2)));
+        Files.move(folder.resolve("disk"), folder.resolve("away"));
+        site.client().put("b", "2");
+        Coverage behind =
+            agent.await(
+                coverage ->
+                    coverage.troubles().stream()
+                        .anyMatch(trouble -> trouble.kind() == Kind.BEHIND));
+        assertThat(behind.capture().orElseThrow().lag())
+            .isBetween(Duration.ofSeconds(20), Duration.ofMinutes(5));
+        Files.move(folder.resolve("away"), folder.resolve("disk"));
+      }
+    }
   }
 }
