@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.tick.TickClaim;
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
 import java.util.HashSet;
@@ -68,20 +69,27 @@ final class Rivals {
     if (head.isSplit() || earlier.filter(Head::isSplit).isPresent()) {
       return findBeyond(run, member, "the cluster was split, and");
     }
-    // It takes a list of all objects, so it goes with the witness.
-    if (earlier
-        .filter(
-            last ->
-                last.history().equals(head.history()) && !last.witnessed().equals(head.witnessed()))
-        .isEmpty()) {
-      return Optional.empty();
-    }
+    Optional<Head> last = earlier.filter(one -> one.history().equals(head.history()));
     try {
-      return findBeyond(run, member, "a clone saves under this name: this cluster");
+      // It takes a list of all objects, so it goes with the witness, or needs a sign.
+      return last.isPresent()
+              && (!last.get().witnessed().equals(head.witnessed())
+                  || isClaimedBeyond(run, last.get()))
+          ? findBeyond(run, member, "a clone saves under this name: this cluster")
+          : Optional.empty();
     } catch (MemberFailure | Fault | IOException unread) {
       run.note("the other histories could not be read: " + unread.getMessage());
       return Optional.empty();
     }
+  }
+
+  /// {@return whether the cluster is idle below what an agent says to have stored} One that writes
+  /// gives readers rows to compare.
+  private static boolean isClaimedBeyond(Run run, Head last) throws IOException {
+    Head head = run.writer().head();
+    return head.seenRevision() == last.seenRevision()
+        && TickClaim.read(run.job().repository(), run.job().cluster().name(), head.clusterId())
+            > head.seenRevision();
   }
 
   private static Optional<String> findBeyond(Run run, AnsweringMember member, String cause)
@@ -92,7 +100,7 @@ final class Rivals {
     Optional<Long> users = Accounts.findRevision(head.accountsSeen(), member);
     List<Folder> ahead =
         catalog.folders().stream()
-            .filter(folder -> folder.knownRevision() > revision || hasNewerUsers(folder, users))
+            .filter(folder -> folder.lastRevision() > revision || hasNewerUsers(folder, users))
             .toList();
     if (ahead.isEmpty()) {
       return Optional.empty();
@@ -103,7 +111,10 @@ final class Rivals {
       Set<String> denied =
           folder.record().map(record -> record.contradicts().keySet()).orElse(Set.of());
       if (folder.id().equals(head.history())) {
-        recorded.add(folder.id());
+        // A clone with this machine's id leaves its ticks here.
+        if (LastTick.find(folder).filter(tick -> tick.name().to() > revision).isEmpty()) {
+          recorded.add(folder.id());
+        }
         recorded.addAll(denied);
       } else if (denied.contains(head.history())) {
         recorded.add(folder.id());
@@ -115,9 +126,9 @@ final class Rivals {
         .findFirst()
         .map(
             folder ->
-                folder.knownRevision() > revision
+                folder.lastRevision() > revision
                     ? "%s stood at revision %d after history %s had saved %d"
-                        .formatted(cause, revision, folder.id(), folder.knownRevision())
+                        .formatted(cause, revision, folder.id(), folder.lastRevision())
                     : "%s lacked changes of users or roles that history %s had saved"
                         .formatted(cause, folder.id()));
   }
@@ -142,13 +153,18 @@ final class Rivals {
       run.writer().change(head -> head.withRivals(left));
       if (!left.isEmpty()) {
         long highest = standing.stream().mapToLong(Folder::knownRevision).max().orElseThrow();
+        long reach = standing.stream().mapToLong(Folder::lastRevision).max().orElseThrow();
         run.problem(
             problem(
-                run, left, ", saved up to revision " + highest, mayBeBack(run, catalog, highest)));
+                run,
+                left,
+                ", saved up to revision " + reach,
+                mayBeBack(run, catalog, highest),
+                ownAmong(run, standing)));
       }
     } catch (Fault | IOException unread) {
       run.note("the other histories could not be read: " + unread.getMessage());
-      run.problem(problem(run, noted, "", ""));
+      run.problem(problem(run, noted, "", "", noted));
     }
   }
 
@@ -173,7 +189,18 @@ final class Rivals {
         : "";
   }
 
-  private static Problem problem(Run run, List<String> histories, String reach, String also) {
+  private static List<String> ownAmong(Run run, List<Folder> folders) {
+    return folders.stream()
+        .filter(folder -> folder.machine().equals(run.job().machine()))
+        .map(Folder::history)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /// @param own those that this machine has written, or may have
+  private static Problem problem(
+      Run run, List<String> histories, String reach, String also, List<String> own) {
     return new Problem(
         "expected the cluster of history %s%s, found another at revision %d, which no recorded restore has made; both are kept"
             .formatted(String.join(", ", histories), reach, run.writer().head().revision()),
@@ -181,6 +208,11 @@ final class Rivals {
             + also
             + "hint: if you want the new cluster, give it another cluster.name; or delete the old backups for good: fireweed expire REPO --history "
             + String.join(",", histories)
-            + " --confirm");
+            + " --confirm"
+            + (own.isEmpty()
+                ? ""
+                : "\nhint: that also deletes this machine's own earlier backups, in history "
+                    + String.join(", ", own)
+                    + ". If a clone with its machine id has written there, these are the past of the running cluster, and are lost too"));
   }
 }

@@ -54,10 +54,28 @@ public final class TickClaim {
       Repository repository, String cluster, String owner, Duration tick, LongSupplier nanoTime) {
     this.patience = Collections.max(List.of(PATIENCE, tick.plus(RENEWAL).plus(LOOK)));
     this.repository = repository;
-    this.path = cluster + "/turns/ticks";
+    this.path = pathOf(cluster);
     this.owner = owner;
     this.nanoTime = nanoTime;
     this.askedNanos = nanoTime.getAsLong() - RENEWAL.toNanos();
+  }
+
+  /// {@return up to which revision any agent says to have stored ticks of a cluster; or 0}
+  public static long read(Repository repository, String cluster, long clusterId)
+      throws IOException {
+    try {
+      return repository
+          .findLabel(pathOf(cluster), KIND)
+          .filter(claim -> claim.number("cluster-id") == clusterId)
+          .map(claim -> claim.number("revision"))
+          .orElse(0L);
+    } catch (CorruptException | UnsupportedException unread) {
+      return 0;
+    }
+  }
+
+  private static String pathOf(String cluster) {
+    return cluster + "/turns/ticks";
   }
 
   /// {@return whether this agent is to write the revisions that it has seen}

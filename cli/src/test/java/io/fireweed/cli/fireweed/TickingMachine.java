@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.capture.Inspection;
 import io.fireweed.archive.capture.LastingCapture;
@@ -67,6 +68,12 @@ final class TickingMachine implements AutoCloseable {
     repo.now = repo.now.plusSeconds(1);
     history = capture.step(scope).history();
     return this;
+  }
+
+  /// Takes a step, and {@return what it has to tell}
+  BackupReport report() throws IOException {
+    repo.now = repo.now.plusSeconds(1);
+    return capture.step(BackupJob.Scope.WHAT_IS_DUE);
   }
 
   /// For each count, writes so many revisions a second later, and stores them as a tick.

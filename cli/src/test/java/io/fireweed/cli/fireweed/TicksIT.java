@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.capture.BackupJob;
+import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Repository;
@@ -373,5 +374,28 @@ class TicksIT extends TickScene {
         repo.files("witness").getLast(), repo.keys, (label, _) -> label.with("hash", 12_345));
     etcd.requireShown(repo.ls("latest").requireExit(3), 3);
     assertThat(repo.ls("rev:5").requireExit(3).out()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"c", "a/clone"})
+  @GateCases(1)
+  void anIdleClusterContradictsTheTicksOfACloneThatIsGone(String machine) throws IOException {
+    repo.save(only("left").write(2), "a");
+    endClusters();
+    BackedUp.shell("cd '%s' && cp -a left right".formatted(folder));
+    RecordedCluster left = only("left");
+    TickingMachine a = agent(left, "a");
+    RecordedCluster right = only("right");
+    TickingMachine clone = agent(right, machine);
+    right.write(3);
+    clone.tickWithClaim().close();
+    left = only("left");
+    BackupReport report = a.report();
+    assertThat(repo.ls("latest").requireExit(4).err()).contains(clone.history());
+    assertThat(monitor().requireExit(3).err()).contains("expected one history");
+    requireLatest(left, report.history());
+    assertThat(report.problems().getFirst().hint().contains("this machine's own earlier backups"))
+        .isEqualTo(machine.startsWith("a"));
+    assertThat(a.report().history()).isEqualTo(report.history());
   }
 }

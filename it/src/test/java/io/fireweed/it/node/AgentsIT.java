@@ -268,6 +268,19 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  void theWholeLogsOfAMajorityContradictTicksBeyondThem() throws IOException {
+    startCopiesThatAreBehindTheTicks();
+    long revision = site.catalog().folders().getFirst().savedRevision();
+    List.of(m2, m3).forEach(Box::kill);
+    String told = site.onEach(site.all(), "recover --timeout 100s", 4);
+    assertThat(told).contains("may be a clone's", "--at rev:" + revision);
+    m1.fireweed("recover cancel").ends(0);
+    m1.fireweed("recover --at rev:" + revision).ends(0);
+    site.onEach(site.all(), "recover", 0);
+    assertThat(m1.keys()).containsKey("base").doesNotContainKey("ticked");
+  }
+
+  @Test
   void oldCopiesThatAreBehindTheTicksAreNotJoined() throws IOException {
     startCopiesThatAreBehindTheTicks();
     m1.node("join").ends(4, "they reach revision");

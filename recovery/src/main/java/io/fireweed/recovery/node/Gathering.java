@@ -13,11 +13,13 @@ import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The first half of a plan on one machine: nothing is stopped while a quorum may live, then the
 /// disk reports, and when all have, the point is fixed.
@@ -28,6 +30,9 @@ final class Gathering {
 
   private static final String WITHOUT_STORE =
       "If no first member reaches the store: name the copy as repository: on one machine, and there run: fireweed recover cancel; then: fireweed node restore --lost NAMES; on the others, with a copy of that: fireweed node join --from DIR";
+
+  /// The field of a report with the revision at which its whole log ends, if the ticks go further.
+  private static final String BEFORE_TICKS = "before-ticks";
 
   private final Node node;
   private final Plan plan;
@@ -240,6 +245,10 @@ final class Gathering {
                 + seat.name()
                 + ": "
                 + report.disk());
+    Optional<Long> end =
+        seat.voter().isPresent()
+            ? old.findEndBeforeTicks(report, seat.voter().get(), saved)
+            : Optional.empty();
     // Others may fix the point as soon as the report is there.
     node.orders().decisions().record(plan);
     census.tell(
@@ -255,6 +264,7 @@ final class Gathering {
             seat.name(),
             Plan.stopping(
                     barrier.marked(new Revival(node, plan).stamped(report.label())), seat().voter())
+                .withAll(BEFORE_TICKS, end.stream().map(String::valueOf).toList())
                 .with("machine", node.machine().id())
                 .with("access", node.orders().access().name().toLowerCase(Locale.ROOT)));
     node.remember();
@@ -331,6 +341,7 @@ final class Gathering {
     node.backups().refresh();
     requireNotUndone(verdict.offer());
     requireAllSaved(verdict.offer());
+    requireTicksOfTheLogs(verdict.offer());
     plan.fix(
         verdict,
         node.backups().objects(verdict.offer()).stream().limit(MAX_NAMED_OBJECTS).toList());
@@ -344,6 +355,26 @@ final class Gathering {
           "plan %s expected the backups as they were reported, up to revision %d, found that they reach %d now"
               .formatted(plan.id(), offer.revision(), saved),
           "the next plan has those writes: fireweed recover cancel REPO; then this command on each machine");
+    }
+  }
+
+  /// A tick holds committed writes, so of any majority some log has them.
+  private void requireTicksOfTheLogs(Offer offer) throws IOException {
+    SortedMap<String, Long> ends = new TreeMap<>();
+    for (String name : plan.having(Step.REPORT)) {
+      plan.find(Step.REPORT, name)
+          .filter(label -> label.find(BEFORE_TICKS).isPresent())
+          .ifPresent(label -> ends.put(name, label.number(BEFORE_TICKS)));
+    }
+    // A log that has the ticks shows that the others are old copies.
+    if (ends.size() > plan.opening().oldVoters().size() / 2
+        && plan.reports().values().stream().allMatch(report -> report.witness().isEmpty())) {
+      long end = Collections.max(ends.values());
+      throw new RefusedException(
+          "plan %s expected the ticks, up to revision %d, in the logs of a majority, found that those of %s are whole and end by %d: the ticks may be a clone's, or the disks old copies"
+              .formatted(plan.id(), offer.revision(), ends.keySet(), end),
+          "see what the ticks add: fireweed diff REPO@rev:%d REPO@rev:%d. Then: fireweed recover cancel REPO; to leave that out: fireweed recover REPO --at rev:%1$d; to have it: fireweed recover REPO --at rev:%2$d. Then this command on each machine"
+              .formatted(end, offer.revision()));
     }
   }
 

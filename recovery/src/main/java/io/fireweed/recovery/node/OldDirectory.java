@@ -8,6 +8,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
@@ -179,6 +180,31 @@ final class OldDirectory {
       requireNoFurtherStranger(place, savedRevision);
     }
     return best;
+  }
+
+  /// {@return where a voter's whole log ends, if it has all of the segments and not all of the
+  /// ticks}
+  Optional<Long> findEndBeforeTicks(Report report, Peer voter, BackupView.Saved saved)
+      throws IOException {
+    if (saved.revision() == saved.membersRevision()
+        || report.witness().isPresent()
+        || !report.doubts().isEmpty()
+        || plan.opening().at().isPresent()
+        || node.orders().directory() == Orders.Directory.IGNORE) {
+      return Optional.empty();
+    }
+    Optional<MemberDir> place = find();
+    return place.isPresent()
+            && node.directories()
+                .findIdentity(place.get())
+                .filter(
+                    identity ->
+                        identity.nodeId() == voter.id()
+                            && plan.opening().oldClusters().contains(identity.clusterId()))
+                .isPresent()
+        ? findRevision(place.get())
+            .filter(end -> end >= saved.membersRevision() && end < saved.revision())
+        : Optional.empty();
   }
 
   private static boolean isOfJoin(MemberDir other) {
