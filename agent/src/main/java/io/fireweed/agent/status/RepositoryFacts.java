@@ -12,6 +12,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.plan.ReplacedBackups;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,6 +113,10 @@ public final class RepositoryFacts {
               text,
               POINTS));
     }
+    ReplacedBackups.find(catalog, cluster, now)
+        .ifPresent(
+            found ->
+                troubles.add(new Trouble(Trouble.Kind.CONTRADICTION, found.text(), found.hint())));
     holes.stream()
         .filter(this::isNews)
         .forEach(

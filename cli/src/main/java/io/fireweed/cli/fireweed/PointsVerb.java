@@ -12,6 +12,7 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.plan.ReplacedBackups;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,7 +73,8 @@ final class PointsVerb {
             .forEach(cluster -> problems.add(cluster.name() + ": expected backups, found none"));
       }
       for (String cluster : all.clusters()) {
-        Overview overview = Overview.of(all.ofCluster(Optional.of(cluster)), Instant.now(), maxAge);
+        Catalog catalog = all.ofCluster(Optional.of(cluster));
+        Overview overview = Overview.of(catalog, Instant.now(), maxAge);
         printer.print(
             cluster,
             overview,
@@ -82,12 +84,19 @@ final class PointsVerb {
               .filter(line -> hasOwnFolders(line, overview))
               .forEach(line -> hints.add(removalHint(line)));
         }
-        overview
-            .problems()
-            .forEach(
-                text ->
-                    problems.add(
-                        (cluster.isEmpty() ? "" : PointsPrinter.shown(cluster) + ": ") + text));
+        List<String> found = new ArrayList<>(overview.problems());
+        if (maxAge.isPresent()) {
+          ReplacedBackups.find(catalog, cluster, Instant.now())
+              .ifPresent(
+                  replaced -> {
+                    found.add(replaced.text());
+                    hints.add("\nhint: " + replaced.hint());
+                  });
+        }
+        found.forEach(
+            text ->
+                problems.add(
+                    (cluster.isEmpty() ? "" : PointsPrinter.shown(cluster) + ": ") + text));
       }
     }
     if (!problems.isEmpty()) {

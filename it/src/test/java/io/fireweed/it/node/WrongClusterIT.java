@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
@@ -313,5 +314,29 @@ class WrongClusterIT extends Scenarios {
     site.awaitStaleBackup();
     m3.node("recover");
     m2.node("recover").says("--without m1, which loses the writes");
+  }
+
+  @Test
+  void monitoringTellsOfAReplacedClusterThatIsStillBackedUp() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.all().forEach(box -> Site.run("cp", "-a", box.data, box.home.resolve("image")));
+    site.recover();
+    assertThat(m1.fireweed("points --max-age 1h").ends(3).text())
+        .doesNotContain("still backs it up");
+    site.lose(m1, m2, m3);
+    for (Box box : site.all()) {
+      Site.run("mv", box.home.resolve("image"), box.data);
+      box.start();
+    }
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () -> {
+          int _ = m1.fireweed("backup").exitCode();
+          Call points = m1.fireweed("points --max-age 1h");
+          return points.exitCode() == 3 && points.text().contains("still backs it up");
+        });
+    m1.fireweed("status").ends(3, "contradiction", "still backs it up", "--lost m1,m2,m3");
   }
 }

@@ -1,63 +1,137 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
-/// The linearizable reads that backups record: each shows a quorum.
+/// The linearizable reads that backups record, and the ticks that agents store: each shows a
+/// quorum.
 ///
-/// Their times are those of other machines' clocks. So a read that appears while this machine
+/// Their times are those of other machines' clocks. So one that appears while this machine
 /// watches is fresh, whatever its time.
 final class BackupReads {
   private static final Duration SLACK = Duration.ofSeconds(2);
   private static final Duration LONGEST_WATCH = Duration.ofMinutes(1);
 
+  /// Ticks take a list, so they are looked for no more often.
+  private static final Duration LIST_PAUSE = Duration.ofSeconds(1);
+
   private final BackupView backups;
   private final Patience patience;
   private final Duration began;
+  private final List<Folder> folders;
+
+  /// All by the paths of heads.
   private final Map<String, Head> heads = new HashMap<>();
-  private final Map<String, Instant> appeared = new HashMap<>();
+
+  private final Map<String, Long> ticked = new HashMap<>();
+
+  /// How long it had watched when the last read or tick appeared.
+  private final Map<String, Duration> appeared = new HashMap<>();
+
+  private final Map<String, Duration> fresh = new HashMap<>();
   private Duration watched = Duration.ZERO;
+  private Duration listed = Duration.ZERO;
+
+  /// What the backups of one cluster have shown.
+  ///
+  /// @param fresh how long the newest read still counts
+  /// @param last how long it had watched when the last appeared; zero if none has
+  /// @param hasEnded whether another would have appeared since
+  record Pulse(Duration fresh, Duration last, boolean hasEnded) {}
 
   BackupReads(BackupView backups, Patience patience) {
     this.backups = backups;
     this.patience = patience;
     this.began = patience.elapsed();
+    this.folders =
+        backups.catalog().folders().stream().filter(one -> one.head().isPresent()).toList();
+    folders.forEach(folder -> ticked.put(folder.headPath(), folder.lastRevision()));
   }
 
-  /// {@return how long the newest read still counts: until two runs are missed}
-  Optional<Duration> findFresh(Instant now) throws IOException {
+  /// Looks again. {@return how long the newest read still counts: until two runs are missed}
+  ///
+  /// @param isLive of a machine: whether a new tick there is one of now, and not from its spool
+  Optional<Duration> findFresh(Instant now, Predicate<String> isLive) throws IOException {
     watched = patience.elapsed().minus(began);
-    List<Duration> left = new ArrayList<>();
     backups
         .heads()
         .forEach(
             (path, head) -> {
               Head before = heads.put(path, head);
               if (before != null && !before.reached().equals(head.reached())) {
-                appeared.put(path, now);
+                appeared.put(path, watched);
               }
-              left.add(
-                  round(head)
-                      .plus(head.every())
-                      .minus(
-                          Duration.between(appeared.getOrDefault(path, head.reached()), now)
-                              .abs()));
             });
-    return left.stream().filter(Duration::isPositive).max(Comparator.naturalOrder());
+    if (watched.minus(listed).compareTo(LIST_PAUSE) >= 0) {
+      listed = watched;
+      lookForTicks(isLive);
+    }
+    heads.forEach(
+        (path, head) -> {
+          Duration seen = appeared.get(path);
+          fresh.put(
+              path,
+              round(head)
+                  .plus(head.every())
+                  .minus(
+                      seen != null
+                          ? watched.minus(seen)
+                          : Duration.between(head.reached(), now).abs()));
+        });
+    return fresh.values().stream().filter(Duration::isPositive).max(Comparator.naturalOrder());
+  }
+
+  private void lookForTicks(Predicate<String> isLive) throws IOException {
+    for (Folder folder : folders) {
+      if (folder.head().flatMap(Head::findTick).isPresent() && isLive.test(folder.machine())) {
+        long revision = backups.ticked(folder);
+        if (revision > ticked.getOrDefault(folder.headPath(), 0L)) {
+          ticked.put(folder.headPath(), revision);
+          appeared.put(folder.headPath(), watched);
+        }
+      }
+    }
   }
 
   /// {@return whether a backup that goes on would have shown itself by the last look}
   boolean hasWatchedEnough() {
-    return watched.compareTo(LONGEST_WATCH) >= 0
-        || heads.values().stream().allMatch(head -> watched.compareTo(round(head)) >= 0);
+    return heads.values().stream().allMatch(head -> isEnough(watched, head));
+  }
+
+  /// {@return the heads whose last read still counted at the last look, by their paths}
+  Map<String, Head> freshHeads() {
+    Map<String, Head> some = new HashMap<>(heads);
+    some.keySet().removeIf(path -> !fresh.getOrDefault(path, Duration.ZERO).isPositive());
+    return some;
+  }
+
+  /// @param some at least one of [#freshHeads]
+  Pulse pulseOf(Map<String, Head> some) {
+    Duration last = highest(appeared, some.keySet());
+    return new Pulse(
+        highest(fresh, some.keySet()),
+        last,
+        some.values().stream().allMatch(head -> isEnough(watched.minus(last), head)));
+  }
+
+  private static Duration highest(Map<String, Duration> times, Set<String> paths) {
+    return Collections.max(
+        paths.stream().map(path -> times.getOrDefault(path, Duration.ZERO)).toList());
+  }
+
+  private static boolean isEnough(Duration silence, Head head) {
+    return silence.compareTo(LONGEST_WATCH) >= 0 || silence.compareTo(round(head)) >= 0;
   }
 
   private static Duration round(Head head) {

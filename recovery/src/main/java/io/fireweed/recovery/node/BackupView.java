@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.format.schema.MemberRow;
@@ -58,6 +59,16 @@ public interface BackupView {
 
   default Repository repository() {
     return catalog().repository();
+  }
+
+  /// {@return the revision at which the ticks of a folder end by now; or 0}
+  default long ticked(Folder folder) throws IOException {
+    return repository().store().list(folder.path()).stream()
+        .flatMap(entry -> ObjectName.parse(entry.name().substring(folder.path().length())).stream())
+        .filter(name -> name.kind() == ObjectKind.TICK)
+        .mapToLong(ObjectName::to)
+        .max()
+        .orElse(0);
   }
 
   /// {@return the heads as they are now, by their paths}

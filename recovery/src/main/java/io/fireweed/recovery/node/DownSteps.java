@@ -46,7 +46,10 @@ final class DownSteps {
           Step.DOWN,
           seat.name(),
           new Barrier(node, plan)
-              .marked(Plan.stopping(Plan.blank(), seat.voter()).with("time", node.now())));
+              .marked(
+                  Plan.stopping(Plan.blank(), seat.voter())
+                      .with("time", node.now())
+                      .with("machine", node.machine().id())));
       renewed = Optional.of(now);
       node.remember();
     }
@@ -64,6 +67,20 @@ final class DownSteps {
       }
     }
     return new OldQuorum.Electorate(voters, stopped, before);
+  }
+
+  /// {@return by the ids of machines, the members that they have told to be down or stopped}
+  Map<String, Set<String>> told() throws IOException {
+    Map<String, Set<String>> told = new HashMap<>();
+    for (String name : plan.opening().names()) {
+      Optional<Label> step = plan.find(plan.has(Step.REPORT, name) ? Step.REPORT : Step.DOWN, name);
+      step.flatMap(label -> label.find("machine"))
+          .ifPresent(
+              machine ->
+                  told.computeIfAbsent(machine, _ -> new HashSet<>())
+                      .addAll(Plan.stoppedBy(step.get(), plan.opening().oldVoters())));
+    }
+    return told;
   }
 
   private boolean isFresh(String name, Label step) {

@@ -123,14 +123,19 @@ record OldQuorum(Node node, RollCall call) {
       return new Finding.Gone();
     }
     if (fresh.isPresent()) {
-      return new Finding.Recent(
-          "expected no quorum, found that a backup has just read from one",
-          "if it has died since, run the command again in "
-              + (fresh.get().toSeconds() + 1)
-              + " s. Else "
-              + HEAL);
+      return recent(fresh.get());
     }
     return silent.isEmpty() ? new Finding.CalledLost() : new Finding.Unknown(List.copyOf(silent));
+  }
+
+  /// @param fresh how long the last read of a backup will still count
+  static Finding.Recent recent(Duration fresh) {
+    return new Finding.Recent(
+        "expected no quorum, found that a backup has just read from one",
+        "if it has died since, run the command again in "
+            + (fresh.toSeconds() + 1)
+            + " s. Else "
+            + HEAL);
   }
 
   /// A kubelet starts a member that fails again and again, and its port is open for a while each

@@ -7,6 +7,7 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.ReplacedBackups;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
@@ -31,11 +32,7 @@ record Revival(Node node, Plan plan) {
   Label stamped(Label report) throws IOException {
     return report
         .with(TIME, node.now())
-        .withAll(READ, heads().stream().map(Revival::readOf).toList());
-  }
-
-  private static String readOf(Head head) {
-    return head.history() + " " + head.reached().toEpochMilli();
+        .withAll(READ, heads().stream().map(ReplacedBackups::readOf).toList());
   }
 
   private List<Head> heads() throws IOException {
@@ -94,7 +91,7 @@ record Revival(Node node, Plan plan) {
       Optional<Label> report =
           plan.find(Step.REPORT, name).filter(label -> label.find(TIME).isPresent());
       for (Head head : report.isPresent() ? heads : List.<Head>of()) {
-        if (!report.get().all(READ).contains(readOf(head))
+        if (!report.get().all(READ).contains(ReplacedBackups.readOf(head))
             && head.reached().isAfter(report.get().time(TIME).plus(CLOCK_SLACK))
             && isOfPlan(head)) {
           return Optional.of("a backup has read from their quorum after " + name + " reported");
@@ -119,7 +116,7 @@ record Revival(Node node, Plan plan) {
   }
 
   /// A clone that the operator has passed over with `--history` may go on backing up.
-  private boolean isOfPlan(Head head) throws IOException {
+  boolean isOfPlan(Head head) throws IOException {
     return new Lines(node.backups().catalog())
         .choose(new Moment.Latest(), Optional.of(plan.opening().history())).folders().stream()
             .anyMatch(folder -> folder.history().equals(head.history()));

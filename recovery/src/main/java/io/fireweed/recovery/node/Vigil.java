@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.object.Head;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Opening;
@@ -9,8 +10,12 @@ import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Waits until no quorum of the old cluster can live, or refuses because one does.
@@ -101,13 +106,78 @@ final class Vigil {
                 electorates,
                 census.silent(Census.Subject.of(plan), call),
                 lost(),
-                pulse.findFresh(node.now()));
+                pulse.findFresh(node.now(), ticksLive()));
     if (finding instanceof OldQuorum.Finding.Gone
         || finding instanceof OldQuorum.Finding.CalledLost) {
 
       new Revival(node, plan).requireNone(call);
     }
     return finding;
+  }
+
+  /// {@return the machines whose new ticks show a quorum} Those of the plan upload their spools.
+  private Predicate<String> ticksLive() throws IOException {
+    Set<String> taking = takingPart();
+    List<Peer> voters = plan.opening().oldVoters();
+    if (voters.stream().anyMatch(lost().member())) {
+      Whereabouts.all(node.backups().catalog())
+          .forEach(
+              (machine, seen) -> {
+                if (voters.stream().filter(lost().member().negate()).anyMatch(seen::isOf)) {
+                  taking.add(machine);
+                }
+              });
+    }
+    return machine -> !taking.contains(machine);
+  }
+
+  private Set<String> takingPart() throws IOException {
+    Set<String> taking = new HashSet<>(down.told().keySet());
+    taking.add(node.machine().id());
+    return taking;
+  }
+
+  /// {@return the fresh backups that the machines' word does not outweigh}
+  ///
+  /// A machine that has never backed up a member may be a clone, with the original running on. One
+  /// that has made such a backup itself would still see that quorum.
+  private Optional<BackupReads.Pulse> findUnanswered() throws IOException {
+    Map<String, Head> heads = pulse.freshHeads();
+    Set<String> taking = takingPart();
+    node.backups().catalog().folders().stream()
+        .filter(folder -> taking.contains(folder.machine()))
+        .forEach(folder -> heads.remove(folder.headPath()));
+    if (heads.isEmpty() || isWatchNeedless()) {
+      return Optional.empty();
+    }
+    Map<String, Whereabouts> seen = Whereabouts.all(node.backups().catalog());
+    List<Peer> voters = plan.opening().oldVoters();
+    List<Peer> open = new ArrayList<>(voters);
+    down.told()
+        .forEach(
+            (machine, names) ->
+                open.removeIf(
+                    voter ->
+                        names.contains(voter.name())
+                            && Optional.ofNullable(seen.get(machine))
+                                .filter(one -> one.isOf(voter))
+                                .isPresent()));
+    if (!OldQuorum.Electorate.of(voters).hasQuorumOf(open)) {
+      return Optional.empty();
+    }
+    Revival revival = new Revival(node, plan);
+    for (Map.Entry<String, Head> one : Map.copyOf(heads).entrySet()) {
+      if (!plan.opening().oldClusters().contains(one.getValue().clusterId())
+          || !revival.isOfPlan(one.getValue())) {
+        heads.remove(one.getKey());
+      }
+    }
+    return heads.isEmpty() ? Optional.empty() : Optional.of(pulse.pulseOf(heads));
+  }
+
+  /// Whoever has reported has watched already, and a copy never changes.
+  private boolean isWatchNeedless() {
+    return !plan.having(Step.REPORT).isEmpty() || node.orders().access() == Orders.Access.COPY;
   }
 
   private OldQuorum.Lost lost() {
@@ -122,13 +192,23 @@ final class Vigil {
     Patience patience = node.patience();
     switch (finding) {
       case OldQuorum.Finding.Gone _ -> {
-        return true;
+        Optional<BackupReads.Pulse> backups = findUnanswered().filter(one -> !one.hasEnded());
+        if (backups.isEmpty()) {
+          return true;
+        }
+        // A run that read before the quorum died may still have had to write.
+        if (backups.get().last().compareTo(RECENT_GRACE) > 0) {
+          OldQuorum.Finding.Recent recent = OldQuorum.recent(backups.get().fresh());
+          throw retreat(
+              seat,
+              recent.evidence(),
+              "if these machines are clones, give them a copy of the repository; " + recent.hint());
+        }
+        patience.pause(
+            "for the time of one backup: one has just read from a quorum, and too few of these machines have backed up their members to tell them from clones");
       }
       case OldQuorum.Finding.CalledLost _ -> {
-        // Whoever has reported has watched already, and a copy never changes.
-        if (pulse.hasWatchedEnough()
-            || !plan.having(Step.REPORT).isEmpty()
-            || node.orders().access() == Orders.Access.COPY) {
+        if (pulse.hasWatchedEnough() || isWatchNeedless()) {
           return true;
         }
         patience.pause(

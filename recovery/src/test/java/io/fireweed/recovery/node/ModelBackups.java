@@ -34,6 +34,7 @@ final class ModelBackups implements BackupView {
   private ObjectName base;
   private String history;
   Holding saved = Holding.BLANK;
+  Duration every = Duration.ofSeconds(2);
 
   ModelBackups(ModelWorld world) {
     this.world = world;
@@ -75,7 +76,7 @@ final class ModelBackups implements BackupView {
           Head.begin(history, ModelWorld.FIRST_CLUSTER_ID)
               .after(base, label)
               .seeing(holding.revision(), holding.index(), "")
-              .reaching(world.now(), world.now(), Duration.ofSeconds(2));
+              .reaching(world.now(), world.now(), every);
       head =
           new Whereabouts(
                   machine.name,
@@ -96,10 +97,34 @@ final class ModelBackups implements BackupView {
     catalog = Catalog.read(world.repository, "");
   }
 
+  /// Lets every machine's agent read from a quorum again, and find nothing new.
+  void readAgain() throws IOException {
+    for (Map.Entry<String, Head> one : heads().entrySet()) {
+      Head head =
+          one.getValue()
+              .reaching(world.now(), world.now(), every)
+              .withTick(Optional.of(Duration.ofMillis(500)));
+      world.store.put(one.getKey(), head.label(world.now(), "").encode(Keys.NONE));
+    }
+    catalog = Catalog.read(world.repository, "");
+  }
+
+  /// Stores a tick in the first folder.
+  void tick() throws IOException {
+    world.store.put(
+        catalog.folders().getFirst().path() + name("tick", saved.revision() + 1),
+        Bytes.ofUtf8("rows"));
+  }
+
   private ObjectName name(String kind, long revision) {
     return ObjectName.parse(
-            "%s-%012d-%012d-1-20260101t000000.000z-aaaaaaaa-%032x.zst"
-                .formatted(kind, 1, revision, world.nextNumber()))
+            "%s-%012d-%012d-1-20260101t000000.000z-%s-%032x.zst"
+                .formatted(
+                    kind,
+                    1,
+                    revision,
+                    kind.equals("tick") ? "aaaaaaaa.bbbbbbbb.cccccccc" : "aaaaaaaa",
+                    world.nextNumber()))
         .orElseThrow();
   }
 

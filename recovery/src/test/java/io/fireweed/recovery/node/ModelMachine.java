@@ -45,6 +45,9 @@ final class ModelMachine {
   final Map<Path, Directories.Note> notes = new HashMap<>();
   final Map<String, Bytes> workFiles = new HashMap<>();
 
+  /// Its `machine-id`, which a clone or a replacement does not share.
+  String id;
+
   String configuredName;
   Path configuredData = DATA;
 
@@ -71,6 +74,7 @@ final class ModelMachine {
   ModelMachine(ModelWorld world, String host, String name) {
     this.world = world;
     this.host = host;
+    this.id = host;
     this.name = name;
     this.configuredName = name;
   }
@@ -82,7 +86,7 @@ final class ModelMachine {
 
   Machine machine() {
     return new Machine(
-        host,
+        id,
         new Settings.Cluster(
             ModelWorld.CLUSTER, ClientOptions.of(world.endpoints.toArray(String[]::new))),
         new Settings.Member(

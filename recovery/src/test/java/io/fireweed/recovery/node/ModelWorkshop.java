@@ -93,7 +93,7 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
                 Set.of()));
     folder.mark =
         Optional.of(
-            new RecoveryMark(plan.id(), node.machine().name(), machine.host, plan.expected()));
+            new RecoveryMark(plan.id(), node.machine().name(), machine.id, plan.expected()));
     long hash = Integer.toUnsignedLong(writes.hashCode());
     return new Staged(put(folder), hash, hash);
   }

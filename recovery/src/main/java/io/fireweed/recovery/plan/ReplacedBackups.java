@@ -1,0 +1,76 @@
+package io.fireweed.recovery.plan;
+
+import io.fireweed.archive.catalog.Alarms;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Label;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnsupportedException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// A cluster that a plan has replaced, and that is still backed up. Both may take writes, and the
+/// guard keeps the old members from starting again.
+public record ReplacedBackups(String text, String hint) {
+  /// A run that read before the quorum died may write its head after the reports.
+  private static final Duration CLOCK_SLACK = Duration.ofSeconds(5);
+
+  /// {@return the first in a catalog} Plans that cannot be read are left to `doctor`.
+  public static Optional<ReplacedBackups> find(Catalog catalog, String cluster, Instant now)
+      throws IOException {
+    try {
+      Map<Long, Plan> replaced = new Plans(catalog.repository(), cluster).replaced();
+      for (Folder folder : catalog.folders()) {
+        Optional<Head> head =
+            folder
+                .head()
+                .filter(one -> one.reached().plus(Alarms.silence(one.every())).isAfter(now));
+        Optional<Plan> plan = head.map(Head::clusterId).map(replaced::get);
+        if (plan.isPresent() && hasReadSince(plan.get(), head.orElseThrow())) {
+          return Optional.of(
+              new ReplacedBackups(
+                  "expected the cluster that plan %s has replaced to stay stopped, found that %s still backs it up: two clusters may take writes, and the guard refuses the old one's members"
+                      .formatted(plan.get().id(), folder.told()),
+                  "stop the old members, and bring their machines in: fireweed node join. Or, if that plan was a rehearsal: "
+                      + plan.get().howToAbandon()));
+        }
+      }
+    } catch (CorruptException
+        | NotFoundException
+        | RefusedException
+        | UnsupportedException unread) {
+      // The backups are told of all the same.
+    }
+    return Optional.empty();
+  }
+
+  private static boolean hasReadSince(Plan plan, Head head) throws IOException {
+    List<Label> reports = new ArrayList<>();
+    for (String name : plan.having(Step.REPORT)) {
+      plan.find(Step.REPORT, name)
+          .filter(label -> label.find("time").isPresent())
+          .ifPresent(reports::add);
+    }
+    Instant stopped =
+        reports.stream()
+            .map(report -> report.time("time"))
+            .max(Comparator.naturalOrder())
+            .orElse(plan.opening().time());
+    return head.reached().isAfter(stopped.plus(CLOCK_SLACK))
+        && reports.stream().noneMatch(report -> report.all("read").contains(readOf(head)));
+  }
+
+  /// {@return how a report notes the last read of a head}
+  public static String readOf(Head head) {
+    return head.history() + " " + head.reached().toEpochMilli();
+  }
+}

@@ -1,0 +1,204 @@
+package io.fireweed.recovery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.ReplacedBackups;
+import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// What a recovery makes of backups that go on while it waits.
+class WatchedBackupsTest {
+  private static final Duration RUN = Duration.ofSeconds(30);
+
+  private final ModelWorld world = new ModelWorld();
+  private final List<String> said = new ArrayList<>();
+
+  /// Happens once in each second that a command waits.
+  private interface Meanwhile {
+    void at(long second) throws IOException;
+  }
+
+  /// {@return the first machine, after the last has backed up and all have stopped}
+  private ModelMachine begin(int size) throws IOException {
+    for (int i = 1; i <= size; i++) {
+      world.endpoints.addAll(world.add("m" + i).peer(0).clientUrls());
+    }
+    world.founders = world.machines.stream().map(one -> one.peer(world.nextNumber())).toList();
+    Holding holding = Holding.founded(ModelWorld.FIRST_LIFE, world.founders).with(1);
+    for (int i = 0; i < size; i++) {
+      world
+          .machines
+          .get(i)
+          .folders
+          .put(
+              ModelMachine.DATA,
+              new ModelMachine.Folder(
+                  new WalMetadata(world.founders.get(i).id(), ModelWorld.FIRST_CLUSTER_ID),
+                  holding));
+    }
+    world.backups.every = RUN;
+    world.backups.save(holding, List.of(world.machines.getLast()));
+    world.backups.readAgain();
+    return world.machines.getFirst();
+  }
+
+  private ModelMachine stranger() throws IOException {
+    ModelMachine machine = begin(1);
+    machine.id = "new";
+    return machine;
+  }
+
+  /// {@return how long it took}
+  private Duration recover(ModelMachine machine, List<String> lost, Meanwhile meanwhile)
+      throws IOException {
+    long began = world.nanos;
+    Patience patience =
+        new Patience(
+            Duration.ofMinutes(3),
+            said::add,
+            new Patience.Time() {
+              @Override
+              public long nanos() {
+                return world.nanos;
+              }
+
+              @Override
+              public void pause(Duration length) throws IOException {
+                world.nanos += Duration.ofSeconds(1).toNanos();
+                meanwhile.at(Duration.ofNanos(world.nanos - began).toSeconds());
+              }
+            });
+    Outcome _ =
+        new NodeRecovery(
+                new Node(
+                    machine.machine(),
+                    new Orders(
+                        Orders.Role.RECOVER,
+                        Optional.empty(),
+                        Optional.empty(),
+                        new Decisions(lost, lost, UncommittedTail.KEEP),
+                        Orders.Directory.ASK,
+                        List.of(),
+                        Orders.Access.SHARED,
+                        Orders.Kin.OF_THE_BACKUPS),
+                    world.backups,
+                    new Plans(world.repository, ModelWorld.CLUSTER),
+                    machine.directories(),
+                    machine.files(),
+                    machine.process(),
+                    Optional.empty(),
+                    new ModelNetwork(machine),
+                    node -> new ModelWorkshop(node, machine),
+                    patience,
+                    world::now))
+            .carryOut();
+    return Duration.ofNanos(world.nanos - began);
+  }
+
+  private void requireRefused(ModelMachine machine, List<String> lost, Meanwhile meanwhile)
+      throws IOException {
+    assertThatThrownBy(() -> recover(machine, lost, meanwhile), "%s", said)
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("a backup has just read");
+    assertThat(world.plans().getLast().having(Step.REPORT)).isEmpty();
+    assertThat(world.plans().getLast().state(world.now())).isEqualTo(Plan.State.CANCELLED);
+  }
+
+  @Test
+  void aCloneIsRefusedWhileTheOriginalIsBackedUp() throws IOException {
+    requireRefused(
+        stranger(),
+        List.of(),
+        second -> {
+          if (second % RUN.toSeconds() == 8) {
+            world.backups.readAgain();
+          }
+        });
+  }
+
+  @Test
+  void aReplacementGoesOnAfterOneRun() throws IOException {
+    assertThat(recover(stranger(), List.of(), _ -> {})).isBetween(RUN, RUN.plusSeconds(10));
+  }
+
+  @Test
+  void aRunThatEndsAfterTheClusterOnlyDelaysAReplacement() throws IOException {
+    Meanwhile late =
+        second -> {
+          if (second == 2) {
+            world.backups.readAgain();
+          }
+        };
+    assertThat(recover(stranger(), List.of(), late)).isBetween(RUN, RUN.plusSeconds(10));
+  }
+
+  @Test
+  void aReplacementDoesNotWaitAfterAnOldBackup() throws IOException {
+    ModelMachine machine = stranger();
+    world.nanos += Duration.ofMinutes(2).toNanos();
+    assertThat(recover(machine, List.of(), _ -> {})).isLessThan(Duration.ofSeconds(5));
+  }
+
+  @Test
+  void aMachineThatHasBackedUpItsMemberDoesNotWait() throws IOException {
+    assertThat(recover(begin(1), List.of(), _ -> {})).isLessThan(Duration.ofSeconds(5));
+  }
+
+  @Test
+  void theOnlyMachineThatBacksUpSparesTheOthersTheWait() throws IOException {
+    ModelMachine first = begin(3);
+    for (ModelMachine machine : List.of(world.machines.getLast(), first)) {
+      Meanwhile interrupt =
+          _ -> {
+            throw new InterruptedIOException();
+          };
+      assertThatThrownBy(() -> recover(machine, List.of(), interrupt))
+          .isInstanceOf(InterruptedIOException.class);
+    }
+    assertThat(world.plans().getLast().having(Step.REPORT)).containsExactly("m1");
+  }
+
+  @Test
+  void aNewTickOutweighsTheOperatorWhateverItsClockSays() throws IOException {
+    ModelMachine machine = begin(3);
+    machine.side = 1;
+    world.nanos += Duration.ofHours(1).toNanos();
+    requireRefused(
+        machine,
+        List.of("m2", "m3"),
+        second -> {
+          if (second == 5) {
+            world.backups.tick();
+          }
+        });
+  }
+
+  @Test
+  void aReplacedClusterThatIsStillBackedUpIsAnAlarm() throws IOException {
+    recover(begin(1), List.of(), _ -> {});
+    world.nanos += RUN.toNanos();
+    assertThat(ReplacedBackups.find(world.backups.catalog(), ModelWorld.CLUSTER, world.now()))
+        .isEmpty();
+    world.backups.readAgain();
+    assertThat(
+            ReplacedBackups.find(world.backups.catalog(), ModelWorld.CLUSTER, world.now())
+                .orElseThrow()
+                .text())
+        .contains(world.plans().getLast().id(), "machine h1");
+    world.nanos += Duration.ofHours(1).toNanos();
+    assertThat(ReplacedBackups.find(world.backups.catalog(), ModelWorld.CLUSTER, world.now()))
+        .isEmpty();
+  }
+}
