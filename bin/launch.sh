@@ -311,6 +311,13 @@ choose_flags() {
       export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
       ;;
     long) tuning="$tool_heap -XX:InlineSmallCode=500 $no_log" ;;
+    recovery)
+      # Many passes, each for a second or two: what a loop would gain, its compiler has taken before.
+      choose_flags long
+      tuning="$tuning -XX:FreqInlineSize=100 -XX:LoopUnrollLimit=0 -XX:-PartialPeelLoop -XX:-LoopUnswitching
+        -XX:-SplitIfBlocks -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500
+        -XX:Tier3CompileThreshold=6000"
+      ;;
     server)
       tuning='-XX:+UseG1GC -Xms32m -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError
         -XX:TrimNativeHeapInterval=10000 -Dio.netty.leakDetection.level=disabled'

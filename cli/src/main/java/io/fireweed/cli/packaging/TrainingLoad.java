@@ -9,13 +9,19 @@ import io.fireweed.api.rpc.RequestOp;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
+import io.fireweed.net.tls.TlsFiles;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/// `TrainingLoad ENDPOINT ROUNDS`: many clients that put, read, compare and delete under `/load/`.
+/// `TrainingLoad ENDPOINTS ROUNDS CERTIFICATE KEY`: many clients that put, read, compare and delete
+/// under `/load/`.
 ///
 /// Counted and not timed, so that a slow builder makes the same methods hot as a fast one.
 final class TrainingLoad {
@@ -28,12 +34,30 @@ final class TrainingLoad {
 
   static void main(String[] args) {
     int rounds = Integer.parseInt(args[1]);
-    try (EtcdClient client = EtcdClient.open(ClientOptions.of(args[0]).withCallLimit(PATIENCE));
-        ExecutorService threads = Executors.newFixedThreadPool(CLIENTS)) {
+    Path certificate = Path.of(args[2]);
+    TlsFiles tls =
+        new TlsFiles(
+            Optional.of(certificate),
+            Optional.of(new TlsFiles.Identity(certificate, Path.of(args[3]))));
+    List<EtcdClient> clients =
+        Stream.of(args[0].split(","))
+            .map(
+                endpoint ->
+                    endpoint.startsWith("https:")
+                        ? ClientOptions.of(endpoint).withTls(tls)
+                        : ClientOptions.of(endpoint))
+            .map(options -> EtcdClient.open(options.withCallLimit(PATIENCE)))
+            .toList();
+    try (ExecutorService threads = Executors.newFixedThreadPool(CLIENTS)) {
       IntStream.range(0, CLIENTS)
-          .mapToObj(id -> CompletableFuture.runAsync(() -> work(client, id, rounds), threads))
+          .mapToObj(
+              id ->
+                  CompletableFuture.runAsync(
+                      () -> work(clients.get(id % clients.size()), id, rounds), threads))
           .toList()
           .forEach(CompletableFuture::join);
+    } finally {
+      clients.forEach(EtcdClient::close);
     }
   }
 

@@ -89,8 +89,7 @@ final class KeyForms {
   private static Optional<PrivateKey> findPrivate(byte[] pkcs8) {
     for (String algorithm : ALGORITHMS) {
       try {
-        return Optional.of(
-            KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8)));
+        return Optional.of(factory(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8)));
       } catch (GeneralSecurityException otherAlgorithm) {
         // The next one may do.
       }
@@ -101,13 +100,18 @@ final class KeyForms {
   private static Optional<PublicKey> findPublic(byte[] info) {
     for (String algorithm : ALGORITHMS) {
       try {
-        return Optional.of(
-            KeyFactory.getInstance(algorithm).generatePublic(new X509EncodedKeySpec(info)));
+        return Optional.of(factory(algorithm).generatePublic(new X509EncodedKeySpec(info)));
       } catch (GeneralSecurityException otherAlgorithm) {
         // The next one may do.
       }
     }
     return Optional.empty();
+  }
+
+  /// Without a named provider, a key of another form makes the JDK load all the others, for which
+  /// it opens every jar.
+  private static KeyFactory factory(String algorithm) throws GeneralSecurityException {
+    return KeyFactory.getInstance(algorithm, KeyFactory.getInstance(algorithm).getProvider());
   }
 
   private static byte[] envelope(byte[] algorithm, byte[] key) {

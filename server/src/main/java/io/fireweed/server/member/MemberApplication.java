@@ -12,6 +12,7 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import io.fireweed.format.wire.ProtoReader;
+import io.fireweed.net.port.AnswerBatch;
 import io.fireweed.raft.ReadState;
 import io.fireweed.raft.RoleName;
 import io.fireweed.raft.SoftState;
@@ -224,8 +225,10 @@ final class MemberApplication implements Application {
     if (!readsAlone && leads && last.term() == term && last.index() >= aloneFrom && isApart()) {
       readsAlone = true;
     }
-    for (int i = 0; i < entries.size(); i++) {
-      tell(entries.get(i), answers.get(i));
+    try (AnswerBatch _ = AnswerBatch.open()) {
+      for (int i = 0; i < entries.size(); i++) {
+        tell(entries.get(i), answers.get(i));
+      }
     }
     takeSnapshotIfDue();
   }
@@ -352,7 +355,9 @@ final class MemberApplication implements Application {
 
   @Override
   public void readable(List<ReadState> reads) {
-    barriers.passed(loop.orElseThrow(), reads, nanoClock.getAsLong());
+    try (AnswerBatch _ = AnswerBatch.open()) {
+      barriers.passed(loop.orElseThrow(), reads, nanoClock.getAsLong());
+    }
   }
 
   @Override

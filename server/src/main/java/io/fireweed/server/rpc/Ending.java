@@ -2,6 +2,7 @@ package io.fireweed.server.rpc;
 
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.net.port.AnswerBatch;
 import io.fireweed.server.state.NoRoomException;
 import io.fireweed.server.state.RefusedCall;
 import io.grpc.Status;
@@ -11,6 +12,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,11 +39,12 @@ public final class Ending {
   /// Sends the reply that is made of what `done` brings, or why there is none.
   static <T, R> void after(
       CompletableFuture<T> done, StreamObserver<R> call, Function<T, R> reply) {
+    Executor caller = AnswerBatch.caller();
     var _ =
         done.whenComplete(
             (result, failure) -> {
               if (failure == null) {
-                guarded(call, () -> with(call, reply.apply(result)));
+                caller.execute(() -> guarded(call, () -> with(call, reply.apply(result))));
               } else {
                 refuse(call, failure);
               }

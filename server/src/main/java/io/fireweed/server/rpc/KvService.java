@@ -8,6 +8,7 @@ import io.fireweed.api.rpc.KVGrpc;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.TxnRequest;
+import io.fireweed.net.port.AnswerBatch;
 import io.fireweed.server.auth.Rights;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.state.AnswerRoom;
@@ -197,7 +198,10 @@ public final class KvService {
   private void read(
       boolean serializable, boolean isLong, Supplier<Reply> read, StreamObserver<Reply> call) {
     afterBarrier(
-        serializable, isLong ? workers : Runnable::run, call, () -> Ending.with(call, read.get()));
+        serializable,
+        isLong ? workers : AnswerBatch.caller(),
+        call,
+        () -> Ending.with(call, read.get()));
   }
 
   /// Runs what answers a read once the state is as new as the client wants it.

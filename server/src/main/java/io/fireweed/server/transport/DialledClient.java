@@ -26,6 +26,9 @@ public final class DialledClient implements PeerClient {
   /// for a question that meets the closing gets no answer and may have been heard.
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /// What only reads is asked again then. So a probe every 4 s needs no new handshake.
+  private static final long READ_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(4700);
+
   private static final int MAX_IDLE = 32;
 
   /// For a single read or write: each question has one for all of it.
@@ -49,7 +52,8 @@ public final class DialledClient implements PeerClient {
   public Answer ask(Question question, Duration limit) throws IOException {
     PortUrl url = url(question.url());
     long until = System.nanoTime() + limit.toNanos();
-    Optional<Connection> kept = take(url);
+    Optional<Connection> kept =
+        take(url, question.method().equals("GET") ? READ_IDLE_NANOS : IDLE_NANOS);
     if (kept.isPresent()) {
       try {
         return ask(kept.get(), url, question, until);
@@ -164,11 +168,11 @@ public final class DialledClient implements PeerClient {
     return first;
   }
 
-  private synchronized Optional<Connection> take(PortUrl url) {
+  private synchronized Optional<Connection> take(PortUrl url, long maxIdleNanos) {
     Deque<Idle> known = idle.get(url);
     while (known != null && !known.isEmpty()) {
       Idle latest = known.removeLast();
-      boolean isFresh = System.nanoTime() - latest.sinceNanos() < IDLE_NANOS;
+      boolean isFresh = System.nanoTime() - latest.sinceNanos() < maxIdleNanos;
       if (isFresh && !latest.connection().isClosed()) {
         return Optional.of(latest.connection());
       }
@@ -179,7 +183,7 @@ public final class DialledClient implements PeerClient {
 
   /// The watchdog closes what nobody asks for again.
   private synchronized void keep(PortUrl url, Connection connection) {
-    connection.endAfter(Duration.ofNanos(2 * IDLE_NANOS));
+    connection.endAfter(Duration.ofNanos(READ_IDLE_NANOS));
     Deque<Idle> known = idle.computeIfAbsent(url, ignored -> new ArrayDeque<>());
     known.removeIf(each -> each.connection().isClosed());
     if (known.size() < MAX_IDLE) {
