@@ -3,7 +3,7 @@ package io.fireweed.net.port;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class AnswerBatch implements AutoCloseable {
   private static final ThreadLocal<@Nullable AnswerBatch> OPEN = new ThreadLocal<>();
 
-  private final Map<EventExecutor, List<Runnable>> answers = new IdentityHashMap<>();
+  private final Map<EventExecutor, List<Runnable>> answers = new HashMap<>();
   private final @Nullable AnswerBatch outer = OPEN.get();
 
   private AnswerBatch() {}
