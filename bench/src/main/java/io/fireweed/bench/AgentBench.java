@@ -6,6 +6,7 @@ import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.host.Waiting;
+import io.fireweed.testkit.SnapshotGenerator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +23,9 @@ import java.util.function.DoubleSupplier;
 
 /// How far the agent is behind, and what it costs; `docs/benchmarks.md` has the method.
 final class AgentBench {
-  /// The last two run only when they are named; `flat` takes half an hour.
-  static final List<String> PARTS = List.of("lag", "cost", "latency", "idle", "flat", "visitor");
+  /// The last three run only when they are named; `flat` takes half an hour.
+  static final List<String> PARTS =
+      List.of("lag", "cost", "latency", "idle", "flat", "visitor", "standby");
 
   private static final int KEYS = 100_000;
   private static final int VALUE_BYTES = 1_000;
@@ -60,6 +62,7 @@ final class AgentBench {
         case "idle" -> idle();
         case "flat" -> flat();
         case "visitor" -> visitor();
+        case "standby" -> standby();
         default -> throw new IllegalArgumentException(part);
       }
     }
@@ -155,15 +158,53 @@ final class AgentBench {
     }
   }
 
+  /// One agent backs up a million keys, and keeps their standby too.
+  private void standby() throws IOException {
+    IO.println(
+        "\n| writes/s | the standby behind the store: median, ms | most | % of a core | resident MB |");
+    IO.println("|" + "---:|".repeat(5));
+    installation.remove("");
+    Files.createDirectories(installation.folder());
+    int keys = SnapshotGenerator.Shape.LARGE.keys();
+    history = new GeneratedHistory(keys, GeneratedRepository.VALUE_BYTES);
+    try (BusyCluster cluster = installation.startCluster(1, history, keys, MEMORY_LOCKED);
+        AgentProcess agent =
+            new AgentProcess(
+                installation, configure("file:store", cluster, "standby: {dir: standby}\n"));
+        StandbyArrivals kept = new StandbyArrivals(installation.folder().resolve("standby"))) {
+      for (int rate : List.of(1_000, 5_000)) {
+        try (Arrivals arrivals = new Arrivals(historyIn("store"))) {
+          Duration before = agent.cpu();
+          long start = System.nanoTime();
+          double _ =
+              cluster.write(
+                  rate * WINDOW_SECONDS * rounds, rate, history::nextPut, arrivals::acknowledged);
+          double share = 100.0 * agent.cpu().minus(before).toNanos() / (System.nanoTime() - start);
+          double[] lags = kept.lagsBehind(arrivals.stored());
+          IO.println(
+              "| %,d | %.0f | %.0f | %.0f | %.0f |"
+                  .formatted(
+                      rate,
+                      lags[lags.length / 2],
+                      lags[lags.length - 1],
+                      share,
+                      agent.residentMegabytes()));
+        }
+      }
+    }
+  }
+
+  private Path historyIn(String store) throws IOException {
+    return installation.files(store).keySet().stream()
+        .filter(file -> String.valueOf(file.getFileName()).startsWith("base-"))
+        .findFirst()
+        .orElseThrow()
+        .resolveSibling("");
+  }
+
   private void lagRow(String store, BusyCluster cluster, String folder, int rate)
       throws IOException {
-    Path saved =
-        installation.files(folder).keySet().stream()
-            .filter(file -> String.valueOf(file.getFileName()).startsWith("base-"))
-            .findFirst()
-            .orElseThrow()
-            .resolveSibling("");
-    try (Arrivals arrivals = new Arrivals(saved)) {
+    try (Arrivals arrivals = new Arrivals(historyIn(folder))) {
       long start = System.nanoTime();
       int count = rate * WINDOW_SECONDS * rounds;
       double _ = cluster.write(count, rate, history::nextPut, arrivals::acknowledged);

@@ -61,18 +61,28 @@ final class Arrivals implements AutoCloseable {
     }
   }
 
-  /// {@return the lag of each write in milliseconds, ascending, once all are stored}
-  double[] lags() {
+  /// {@return when the store first had each revision that ends a file, once all writes are stored}
+  NavigableMap<Long, Long> stored() {
     Eventually.within(
         PATIENCE,
         () -> "the last write in the store",
         () -> storedNanos.ceilingKey(acknowledgedNanos.lastKey()) != null);
-    return acknowledgedNanos.entrySet().stream()
+    return storedNanos;
+  }
+
+  /// {@return the lag of each write in milliseconds, ascending, once all are stored}
+  double[] lags() {
+    return lags(acknowledgedNanos, stored());
+  }
+
+  /// {@return how much later each revision was in a second place, in milliseconds, ascending}
+  static double[] lags(NavigableMap<Long, Long> firstNanos, NavigableMap<Long, Long> secondNanos) {
+    return firstNanos.entrySet().stream()
         .mapToDouble(
             write ->
                 Math.max(
                         0,
-                        Objects.requireNonNull(storedNanos.ceilingEntry(write.getKey())).getValue()
+                        Objects.requireNonNull(secondNanos.ceilingEntry(write.getKey())).getValue()
                             - write.getValue())
                     / 1e6)
         .sorted()

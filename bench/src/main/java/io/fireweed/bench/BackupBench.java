@@ -70,7 +70,10 @@ final class BackupBench {
               SMALL.revisions() + REVISIONS);
         }
         case "tenfold" -> fromDisk("46 MB + 10 M revisions", SMALL, 10 * REVISIONS, SMALL.keys());
-        case "file" -> fromDisk("1.2 GB + 1 M revisions", LARGE, REVISIONS, LARGE.keys());
+        case "file" -> {
+          fromDisk("1.2 GB + 1 revision", LARGE, 1, LARGE.keys());
+          fromDisk("1.2 GB + 1 M revisions", LARGE, REVISIONS, LARGE.keys());
+        }
         case "s3" -> fromS3();
         case "base" -> base();
         default -> throw new IllegalArgumentException(part);
@@ -187,7 +190,7 @@ final class BackupBench {
                 series.medianCpu().toMillis() / 1e3,
                 heap,
                 series.peakAnonymousBytes() >> 20,
-                revisions == 0
+                revisions <= 1
                     ? ""
                     : "%,d".formatted(revisions / series.median().toMillis() * 1000)));
   }

@@ -54,10 +54,11 @@ public final class Bench {
       int seconds = words.size() > 2 ? Integer.parseInt(words.get(2)) : 4;
       List<String> rows = words.size() > 3 ? words.subList(3, words.size()) : List.of();
       Path folder = work.resolve(words.getFirst());
+      Path ours = root.resolve(System.getenv().getOrDefault("FIREWEED_INSTALLATION", "."));
       if (words.getFirst().equals("member")) {
-        new MemberBench(root, folder, rounds, Duration.ofSeconds(seconds), rows).run();
+        new MemberBench(ours, folder, rounds, Duration.ofSeconds(seconds), rows).run();
       } else {
-        new ClusterBench(root, folder, rounds, Duration.ofSeconds(seconds), rows).run();
+        new ClusterBench(ours, folder, rounds, Duration.ofSeconds(seconds), rows).run();
       }
       System.exit(0); // the threads of connections linger
     }
@@ -120,7 +121,7 @@ public final class Bench {
                ./dev bench start|undo|ui [rounds [installation]]  or
                ./dev bench recover [rounds [installation] [guide|lost|survive|standby...]]  or
                ./dev bench backup [rounds [installation] [runs|harm|replay|tenfold|file|s3|base...]]  or
-               ./dev bench agent [rounds [installation] [lag|cost|latency|idle|flat|visitor...]]  or
+               ./dev bench agent [rounds [installation] [lag|cost|latency|idle|flat|visitor|standby...]]  or
                ./dev bench member|cluster [rounds [seconds [row...]]]
         """);
     System.exit(2);

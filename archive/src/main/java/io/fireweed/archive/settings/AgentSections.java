@@ -43,7 +43,17 @@ final class AgentSections {
                     .filter(_ -> capture == AgentSettings.Capture.OFF)),
         top.find("pins").map(AgentSections::pins).orElse(usual.pins()),
         top.find("ui").flatMap(AgentSections::page),
-        top.find("standby").map(part -> Section.of(part, "dir|directory").require("dir").path()));
+        top.find("standby").filter(part -> !isOff(part)).map(AgentSections::standby));
+  }
+
+  private static Path standby(Setting setting) {
+    if (isOn(setting)) {
+      throw setting.mistake("a folder, as in standby: {dir: /var/lib/fireweed/standby}");
+    }
+    return (setting.node() instanceof ScalarNode
+            ? setting
+            : Section.of(setting, "dir|directory").require("dir"))
+        .path();
   }
 
   private static boolean isOff(Setting setting) {

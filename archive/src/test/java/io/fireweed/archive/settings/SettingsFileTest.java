@@ -71,6 +71,17 @@ class SettingsFileTest {
   }
 
   @Test
+  void aStandbyIsAFolderHoweverThatIsWritten() throws IOException {
+    for (String text : List.of("{dir: spare}", "{Directory: ./spare}", "spare")) {
+      assertThat(read(LEAST + "standby: " + text).agent().standby())
+          .contains(folder.resolve("spare"));
+    }
+    assertThat(read(LEAST + "standby: off").agent().standby()).isEmpty();
+    assertThatThrownBy(() -> read(LEAST + "standby: yes"))
+        .hasMessageContaining("line 5: standby: expected a folder");
+  }
+
+  @Test
   void pathsStartAtTheFileAndValuesStayAsTyped() throws IOException {
     Path named = write("named", "from a file\r\n");
     Settings settings =
