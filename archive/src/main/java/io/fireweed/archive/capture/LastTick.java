@@ -1,6 +1,7 @@
 package io.fireweed.archive.capture;
 
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -20,7 +21,7 @@ import java.util.function.LongSupplier;
 ///
 /// @param from the head, if the tick's link goes on from there and so stands for all rows between
 public record LastTick(ObjectName name, Optional<Position> from) {
-  /// {@return that of a folder, unless a base or segment has come as far}
+  /// {@return that of a folder, unless its head or a base has come as far}
   public static Optional<LastTick> find(Folder folder) {
     return folder.all(ObjectKind.TICK).reversed().stream()
         .findFirst()
@@ -29,7 +30,19 @@ public record LastTick(ObjectName name, Optional<Position> from) {
             tick ->
                 new LastTick(
                     tick,
-                    folder.head().filter(head -> leadsTo(tick, head, folder)).map(Head::position)));
+                    folder.head().filter(head -> leadsTo(tick, head, folder)).map(Head::position)))
+        .or(() -> findWithoutHead(folder));
+  }
+
+  /// A run that died between a segment and its head has left that segment like a tick.
+  private static Optional<LastTick> findWithoutHead(Folder folder) {
+    Optional<Head> head = folder.head().filter(one -> one.revision() < folder.savedRevision());
+    return head.flatMap(_ -> new Reach(folder).findFurthest())
+        .filter(
+            route ->
+                route.revision() == folder.savedRevision()
+                    && route.needed().contains(head.orElseThrow().newest()))
+        .map(route -> new LastTick(route.needed().getLast(), head.map(Head::position)));
   }
 
   /// A base after a hole begins another chain than the ticks before it have.

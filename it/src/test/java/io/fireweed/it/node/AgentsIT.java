@@ -289,6 +289,35 @@ class AgentsIT extends Scenarios {
     m1.node("join").ends(4, "reads differently");
   }
 
+  /// Both sides end with the same delete, so only the link tells them apart.
+  @Test
+  void aSegmentWhoseHeadWasNotWrittenIsComparedLikeATick() throws IOException {
+    site.begin();
+    List<Box> copied = List.of(m2, m3);
+    for (Box box : copied) {
+      box.signal("STOP");
+      Site.run("cp", "-a", box.data, box.home.resolve("image"));
+      box.signal("CONT");
+    }
+    Path head = site.store().resolve(site.catalog().folders().getFirst().headPath());
+    byte[] before = Files.readAllBytes(head);
+    site.write("saved");
+    site.backup(m1);
+    Files.write(head, before);
+    // The true cluster goes on from it.
+    site.backup(m3);
+    new LocalDisk().deleteTree(head.resolveSibling("").resolveSibling(m3.home.getFileName()));
+    site.lose(m1, m2, m3);
+    for (Box box : copied) {
+      Site.run("mv", box.home.resolve("image"), box.data);
+      box.start();
+    }
+    site.write("other");
+    site.write("more");
+
+    m2.fireweed("backup").ends(3, "found another at revision");
+  }
+
   @Test
   void theFirstBackupOfOldCopiesThatHavePassedTheTicksContradictsThem() throws IOException {
     startCopiesThatAreBehindTheTicks();
