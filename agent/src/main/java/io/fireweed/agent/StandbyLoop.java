@@ -118,7 +118,7 @@ final class StandbyLoop {
         if (kept.isBuilt() && ++failureCount < TRIES) {
           return Optional.empty();
         }
-        if (!mayBuild) {
+        if (kept.isBuilt() && !mayBuild) {
           throw odd;
         }
         place.log().accept("note: the standby is built again: " + odd.getMessage());
@@ -137,8 +137,10 @@ final class StandbyLoop {
   }
 
   private Standby.State succeeded(Standby.State state) {
-    failureCount = 0;
-    boolean _ = failing.succeeded();
+    if (state.isUsable()) {
+      failureCount = 0;
+      boolean _ = failing.succeeded();
+    }
     return state;
   }
 

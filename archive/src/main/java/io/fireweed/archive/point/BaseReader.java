@@ -7,6 +7,7 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Waiting;
@@ -57,15 +58,19 @@ final class BaseReader implements AutoCloseable {
             reads.computeIfAbsent(route.base(), _ -> thread.submit(() -> read(repository, route))));
   }
 
-  /// {@return a base that was wanted, if it has been read}
-  ///
-  /// @throws CorruptException if it is damaged; it is read again when it is wanted next
-  Optional<Read> find(ObjectName base) throws IOException {
+  /// Tells why a base that was wanted could not be read. Unless it is damaged, it is read again.
+  void requireNoFailure(ObjectName base) throws IOException {
     Future<Read> read = Objects.requireNonNull(reads.get(base));
-    if (read.state() == Future.State.FAILED) {
-      reads.remove(base);
+    if (read.state() != Future.State.FAILED) {
+      return;
     }
-    return read.isDone() ? Optional.of(Waiting.on(read)) : Optional.empty();
+    if (read.exceptionNow() instanceof CorruptException damaged) {
+      throw new UnavailableException(
+          String.valueOf(damaged.getMessage()),
+          "the standby is of no use until the next base; see what holds with: fireweed verify REPO");
+    }
+    reads.remove(base);
+    Read _ = Waiting.on(read);
   }
 
   /// {@return a base, if it has been read and is sound}
@@ -77,7 +82,7 @@ final class BaseReader implements AutoCloseable {
 
   private Read read(Repository repository, Route route) throws IOException {
     String where = repository.where(route.folder().path() + route.base());
-    try (Scratch scratch = new Scratch(parent)) {
+    try (Scratch scratch = new Scratch(parent, StandbyFolder.ROOM_HINT)) {
       UnpackedBase base =
           UnpackedBase.of(repository, route.folder(), route.base(), scratch, 0, Progress.NONE);
       route.folder().requireOwn(base.label(), where);

@@ -43,7 +43,7 @@ final class FromMember extends Shortcut {
         || assembly.request().moment() instanceof Moment.Proven
         || witnesses.isEmpty()
         || witnesses.getLast().to() > route.revision()
-        || witnesses.stream().anyMatch(name -> name.has(Witness.Verdict.DIFFERS))) {
+        || !areOfTheSavedRows(witnesses)) {
       return Optional.empty();
     }
     try {
@@ -56,6 +56,14 @@ final class FromMember extends Shortcut {
       // A salvage tells what is wrong with the db, and a build from the store what is with that.
       return Optional.empty();
     }
+  }
+
+  /// A hash that no run has compared may be that of this very db. And only a second member
+  /// outweighs what such a hash may have against the saved rows.
+  private static boolean areOfTheSavedRows(List<ObjectName> witnesses) {
+    return witnesses.stream().noneMatch(name -> name.has(Witness.Verdict.DIFFERS))
+        && (witnesses.getLast().has(Witness.Verdict.EQUAL)
+            || witnesses.stream().noneMatch(name -> name.has(Witness.Verdict.OPEN)));
   }
 
   private Optional<BuiltPoint> replay(Assembly assembly, Way way, ObjectName witness)

@@ -20,11 +20,18 @@ public final class Scratch implements AutoCloseable {
   private static final String LOCK = "lock";
 
   private final Disk disk = LocalDisk.allowingShares();
+  private final String roomHint;
   private final Path root;
   private final DiskFile lock;
   private final Thread atExit = new Thread(this::removeQuietly);
 
   public Scratch(Path parent) throws IOException {
+    this(parent, ROOM_HINT);
+  }
+
+  /// @param roomHint what to do if its disk is too small
+  Scratch(Path parent, String roomHint) throws IOException {
+    this.roomHint = roomHint;
     try (DirectoryStream<Path> others = Files.newDirectoryStream(parent, PREFIX + "*")) {
       others.forEach(this::removeIfLeft);
     }
@@ -63,7 +70,7 @@ public final class Scratch implements AutoCloseable {
   }
 
   void requireRoom(long bytes, String what) throws IOException {
-    Room.require(root.resolveSibling(""), bytes, what, ROOM_HINT);
+    Room.require(root.resolveSibling(""), bytes, what, roomHint);
   }
 
   private void removeQuietly() {

@@ -63,7 +63,7 @@ public final class Standby implements AutoCloseable {
     this.folder = folder;
     this.presence = folder.occupy();
     try {
-      this.scratch = new Scratch(folder.path());
+      this.scratch = new Scratch(folder.path(), StandbyFolder.ROOM_HINT);
     } catch (IOException | RuntimeException failure) {
       presence.close();
       throw failure;
@@ -106,6 +106,7 @@ public final class Standby implements AutoCloseable {
   /// Moves the db on to the newest point.
   ///
   /// @param catalog of the same cluster, whose repository must stay open between the calls
+  /// @throws UnavailableException if it has the newest rows, and their base is damaged
   /// @throws Fault if that cannot be done now; unless it still [#isBuilt], it never can
   public State advance(Catalog catalog) throws IOException {
     return held.orElseThrow().advance(catalog);
@@ -177,7 +178,7 @@ public final class Standby implements AutoCloseable {
       Optional<BaseRest> base =
           isFirst(way.route())
               ? Optional.of(firstBase)
-              : bases.find(way.route().base()).map(BaseReader.Read::rest);
+              : bases.findSound(way.route().base()).map(BaseReader.Read::rest);
       Set<String> evidence = base.isPresent() ? Checkpoint.evidence(line, way) : Set.of();
       if (!endsOf(way).equals(reached) || !evidence.equals(point.evidence())) {
         Strides.Stride stride =
@@ -185,6 +186,9 @@ public final class Standby implements AutoCloseable {
         try (DiskFile _ = folder.lock(LockMode.EXCLUSIVE)) {
           move(catalog, line, way, stride, evidence);
         }
+      }
+      if (base.isEmpty()) {
+        bases.requireNoFailure(way.route().base());
       }
       return state(base.isPresent());
     }
@@ -277,7 +281,8 @@ public final class Standby implements AutoCloseable {
           route.witnesses().stream().filter(name -> !testimony.hasHeard(name)).toList();
       for (ObjectName name : unheard) {
         if (unheard.indexOf(name) >= unheard.size() - Testimony.ENOUGH
-            || name.has(Witness.Verdict.DIFFERS)) {
+            || name.has(Witness.Verdict.DIFFERS)
+            || name.has(Witness.Verdict.OPEN)) {
           Label label = catalog.repository().label(route.folder().path(), name);
           testimony.hear(name, Witness.of(label), ledger, name.text());
         } else {

@@ -30,6 +30,8 @@ import java.util.TreeMap;
 ///
 /// Whoever changes them holds the lock alone, and whoever copies them shares it.
 public final class StandbyFolder {
+  static final String ROOM_HINT = "free some, or name another disk as standby.dir";
+
   private static final String KIND = "standby";
   private static final Duration LOCK_PATIENCE = Duration.ofSeconds(20);
   private static final Duration LOCK_PAUSE = Duration.ofMillis(20);

@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.catalog.Catalog;
@@ -21,6 +22,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.Progress;
 import io.fireweed.host.verify.Examination;
@@ -172,6 +174,32 @@ class StandbyIT extends TickScene {
 
     assertThatThrownBy(() -> standby.advance(catalog(repo))).isInstanceOf(RefusedException.class);
     assertThatThrownBy(() -> describe(List.of(shortcut()))).isInstanceOf(RefusedException.class);
+  }
+
+  @Test
+  void aDamagedNewBaseIsToldAtEachRoundAndReadOnce() throws IOException {
+    RecordedCluster etcd = only("etcd").write(2);
+    TickingMachine a = agent(etcd, "a");
+    Standby standby = standby(repo);
+    Standby.State _ = standby.build(catalog(repo));
+    a.write(1).step(BackupJob.Scope.WITH_BASE);
+    Path base = repo.files("/base-").getLast();
+    byte[] sound = Files.readAllBytes(base);
+    byte[] damaged = sound.clone();
+    damaged[damaged.length - 30] ^= 1;
+    Files.write(base, damaged);
+    Catalog catalog = catalog(repo);
+    Eventually.within(
+        Duration.ofMinutes(2),
+        () -> "the base to fail",
+        () -> catchThrowable(() -> standby.advance(catalog)) != null);
+    Files.write(base, sound);
+
+    assertThatThrownBy(() -> standby.advance(catalog)).isInstanceOf(UnavailableException.class);
+
+    a.write(1).step(BackupJob.Scope.WITH_BASE);
+    catchUp(standby, repo);
+    requireAsFromTheStore(true);
   }
 
   @Test

@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.Trouble.Kind;
+import io.fireweed.api.rpc.AuthUserAddRequest;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.point.PointBuilder;
+import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.Slow;
@@ -131,6 +137,46 @@ class AgentsIT extends Scenarios {
       site.backup(m1);
       spare.await(keeps(kept -> kept.revision() == last));
     }
+  }
+
+  @Test
+  void theNextPlanDoesWithoutAStandbyWhoseBaseOthersCannotRead() throws IOException {
+    site.begin();
+    m1.ask(
+        client ->
+            client.ask(
+                Rpc.USER_ADD,
+                AuthUserAddRequest.newBuilder().setName("new").setPassword("x").build()));
+    site.backup(m1);
+    long last = site.write("newest");
+    site.backup(m1);
+    site.backup(m2);
+    m3.settings = "capture: off\ndrill: off\nstandby: {dir: standby}";
+    try (RunningAgent spare = new RunningAgent(m3.configure(), Map.of())) {
+      spare.await(keeps(kept -> kept.revision() == last));
+    }
+    site.lose(m1, m2, m3);
+    Route chosen =
+        PointBuilder.locate(
+                site.catalog(),
+                new PointRequest(
+                    new Moment.Latest(),
+                    Optional.empty(),
+                    PointRequest.Shape.COMPACTED,
+                    PointRequest.Dissent.REFUSED))
+            .route();
+    Path base = site.store().resolve(chosen.folder().path() + chosen.base());
+    byte[] bytes = Files.readAllBytes(base);
+    bytes[bytes.length - 30] ^= 1;
+    Files.write(base, bytes);
+    m1.fireweed("recover").ends(0);
+    m1.fireweed("recover cancel").ends(0);
+
+    assertThat(site.recover())
+        .doesNotContain("comes from the standby")
+        .contains("after a cancelled plan");
+
+    site.requireRecovered();
   }
 
   private static Predicate<Coverage> keeps(Predicate<Coverage.Mark> standby) {

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.AuthUserAddRequest;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.StoredObject;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +97,26 @@ class LargeDisksIT extends Scenarios {
 
     assertThat(site.recover()).doesNotContain(SPARED);
     site.requireRecovered();
+  }
+
+  /// A run without its ledger stores what a member says, and cannot compare it.
+  @Test
+  void aDiskIsNotComparedWithAHashThatOnlyItHasGiven() throws IOException {
+    beginLarge();
+    site.all().forEach(Box::kill);
+    Folder folder = site.catalog().folders().getFirst();
+    ObjectName witness = folder.all(ObjectKind.WITNESS).getLast();
+    Repository repository = site.catalog().repository();
+    Label label = repository.label(folder.path(), witness);
+    Files.delete(site.store().resolve(folder.path() + witness));
+    StoredObject _ =
+        repository.put(
+            folder.path(),
+            label.with("verdict", "open"),
+            InputStream.nullInputStream(),
+            site.folder);
+
+    assertThat(site.recover()).doesNotContain(SPARED);
   }
 
   @Test

@@ -39,7 +39,7 @@ public final class Backups implements BackupView {
   private final Progress progress;
   private final OtherRepository other;
   private final Optional<Shortcut> standby;
-  private Disks disks = Optional::empty;
+  private Shortcuts shortcuts = configured -> configured.stream().toList();
   private Catalog catalog;
   private Optional<BuiltPoint> built = Optional.empty();
 
@@ -74,13 +74,13 @@ public final class Backups implements BackupView {
     return other;
   }
 
-  /// Tells of a member's db that may spare the base, whenever a point is built.
-  interface Disks {
-    Optional<Shortcut> find() throws IOException;
+  /// Chooses the dbs that may spare the base, whenever a point is built.
+  interface Shortcuts {
+    List<Shortcut> beside(Optional<Shortcut> standby) throws IOException;
   }
 
-  void use(Disks surviving) {
-    disks = surviving;
+  void use(Shortcuts chosen) {
+    shortcuts = chosen;
   }
 
   Scratch scratch() {
@@ -119,9 +119,8 @@ public final class Backups implements BackupView {
 
   private BuiltPoint build(Catalog from, Moment moment, Optional<String> history)
       throws IOException {
-    List<Shortcut> shortcuts =
-        Stream.of(built.map(Shortcut::from), standby, disks.find())
-            .flatMap(Optional::stream)
+    List<Shortcut> all =
+        Stream.concat(built.map(Shortcut::from).stream(), shortcuts.beside(standby).stream())
             .toList();
     built = Optional.empty();
     built =
@@ -135,7 +134,7 @@ public final class Backups implements BackupView {
                         PointRequest.Dissent.REFUSED),
                     scratch,
                     progress)
-                .build(shortcuts));
+                .build(all));
     return built.get();
   }
 

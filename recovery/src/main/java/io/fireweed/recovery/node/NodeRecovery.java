@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,19 +45,22 @@ public final class NodeRecovery {
       InstantSource clock)
       throws IOException {
     this(Node.of(disk, machine, orders, backups, patience, clock));
-    backups.use(this::findShortcut);
+    backups.use(this::shortcuts);
   }
 
-  /// A machine that takes its keys from its disk does not notice a damaged base, which another may
-  /// need. So after a cancelled plan, all build from the store.
-  private Optional<Shortcut> findShortcut() throws IOException {
-    boolean isSecondTry =
-        plans.all().reversed().stream().limit(2).anyMatch(plan -> plan.has(Step.CANCELLED, ""));
-    return isSecondTry
-            || orders.directory() == Orders.Directory.IGNORE
-            || node.directories().isInUse()
-        ? Optional.empty()
-        : Optional.of(Shortcut.fromMember(machine.place().db(), node.patience()::say));
+  /// A machine with a shortcut does not notice a damaged base, which another may need. So after a
+  /// cancelled plan, all build from the store.
+  private List<Shortcut> shortcuts(Optional<Shortcut> standby) throws IOException {
+    if (plans.all().reversed().stream().limit(2).anyMatch(plan -> plan.has(Step.CANCELLED, ""))) {
+      standby.ifPresent(
+          _ -> node.patience().say("the standby is passed over after a cancelled plan"));
+      return List.of();
+    }
+    List<Shortcut> all = new ArrayList<>(standby.stream().toList());
+    if (orders.directory() != Orders.Directory.IGNORE && !node.directories().isInUse()) {
+      all.add(Shortcut.fromMember(machine.place().db(), node.patience()::say));
+    }
+    return all;
   }
 
   NodeRecovery(Node node) {
