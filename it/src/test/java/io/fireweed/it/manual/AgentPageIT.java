@@ -58,7 +58,7 @@ class AgentPageIT {
         listing("Prometheus")
             + "drill: {etcd: "
             + Kind.GO_3_4.programs().etcd()
-            + "}\npins: {deletes: 3}\n",
+            + "}\npins: {deletes: 3}\nstandby: {dir: standby}\n",
         "");
     Files.writeString(
         folder.resolve("prometheus.yml"),
@@ -75,6 +75,7 @@ class AgentPageIT {
             Map.of())) {
       prometheus.awaitLog("Server is ready");
       awaitSeries("fireweed_drill_success == 1");
+      awaitSeries("fireweed_standby_revision");
       assertThat(Monitoring.metricsIn(query("{job=\"fireweed\"}")))
           .containsAll(Monitoring.documentedMetrics())
           .containsAll(Monitoring.metrics());
