@@ -10,6 +10,7 @@ import io.fireweed.archive.store.Persistence;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.Closeable;
 import java.io.IOException;
@@ -36,6 +37,9 @@ final class StandbyLoop {
   /// How long it may fail without an alarm, beyond `backup.every`.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+  /// It may work without a result for so many times as long, since a large base takes minutes.
+  private static final int STALL_FACTOR = 10;
+
   private final Place place;
   private final Path dir;
   private final Worker worker = new Worker("standby", this::round, this::release);
@@ -45,6 +49,7 @@ final class StandbyLoop {
   private int failureCount;
   private OptionalLong builtNanos = OptionalLong.empty();
   private volatile Optional<Coverage.Mark> reached = Optional.empty();
+  private volatile long reachedNanos = System.nanoTime();
 
   StandbyLoop(Place place, Path dir) {
     this.place = place;
@@ -70,11 +75,13 @@ final class StandbyLoop {
 
   /// {@return a coverage with how the standby stands}
   Coverage into(Coverage coverage) {
+    Duration patience = place.settings().schedule().every().plus(PATIENCE);
     return coverage
         .withStandby(reached)
         .with(
             failing
-                .findLasting(place.settings().schedule().every().plus(PATIENCE))
+                .findLasting(patience)
+                .or(() -> findStall(since(reachedNanos), patience))
                 .map(
                     failure ->
                         Trouble.of(
@@ -83,6 +90,18 @@ final class StandbyLoop {
                             "check the store, and the disk of standby.dir; a recovery works without the standby"))
                 .stream()
                 .toList());
+  }
+
+  /// A read that hangs never fails, and neither does a db that is built again and again.
+  static Optional<Exception> findStall(Duration behind, Duration patience) {
+    Duration limit = patience.multipliedBy(STALL_FACTOR);
+    return behind.compareTo(limit) < 0
+        ? Optional.empty()
+        : Optional.of(
+            new UnavailableException(
+                "expected the standby to reach the newest point within %d minutes, found that it has not"
+                    .formatted(limit.toMinutes()),
+                "check the store, and restart the agent; a recovery works without the standby"));
   }
 
   private Duration round() {
@@ -139,6 +158,7 @@ final class StandbyLoop {
   private Standby.State succeeded(Standby.State state) {
     if (state.isUsable()) {
       failureCount = 0;
+      reachedNanos = System.nanoTime();
       boolean _ = failing.succeeded();
     }
     return state;

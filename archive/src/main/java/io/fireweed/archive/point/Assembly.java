@@ -129,7 +129,7 @@ record Assembly(
             way.route().folder().id(),
             base,
             made.end(),
-            Checkpoint.evidence(choice.line(), way),
+            scrutiny().evidence(choice.line(), way),
             hearing.proven(),
             hearing.agreed(),
             hash.hash(),

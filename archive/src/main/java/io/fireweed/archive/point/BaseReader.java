@@ -5,13 +5,10 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.BaseRest;
-import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.UnavailableException;
-import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Waiting;
-import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -81,21 +78,10 @@ final class BaseReader implements AutoCloseable {
   }
 
   private Read read(Repository repository, Route route) throws IOException {
-    String where = repository.where(route.folder().path() + route.base());
-    try (Scratch scratch = new Scratch(parent, StandbyFolder.ROOM_HINT)) {
-      UnpackedBase base =
-          UnpackedBase.of(repository, route.folder(), route.base(), scratch, 0, Progress.NONE);
-      route.folder().requireOwn(base.label(), where);
-      try (SnapshotImage image = SnapshotImage.open(scratch.disk(), base.file());
-          ReadTx tx = image.db().read()) {
-        Examination examined = Examination.of(tx);
-        if (!examined.isSound()) {
-          throw new CorruptException(where + ": " + examined.damage().getFirst());
-        }
-        return new Read(
-            BaseRest.of(route.base(), base.label(), tx),
-            Assembly.witnessOf(examined.requireSound().hashKv()));
-      }
+    try (Scratch scratch = new Scratch(parent, StandbyFolder.ROOM_HINT);
+        BaseRows base =
+            BaseRows.open(repository, route.folder(), route.base(), scratch, Progress.NONE)) {
+      return new Read(base.rest(route.base()), Assembly.witnessOf(base.hash()));
     }
   }
 

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.format.bbolt.Cursor;
@@ -13,6 +14,7 @@ import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wire.Origin;
 import io.fireweed.host.Progress;
 import io.fireweed.host.verify.Examination;
@@ -25,8 +27,11 @@ public final class BaseRows implements AutoCloseable {
   private final UnpackedBase base;
   private final SnapshotImage image;
   private final ReadTx tx;
+  private final HashKv hash;
 
-  private BaseRows(Scratch scratch, UnpackedBase base, SnapshotImage image) throws IOException {
+  private BaseRows(Scratch scratch, UnpackedBase base, SnapshotImage image, HashKv hash)
+      throws IOException {
+    this.hash = hash;
     this.scratch = scratch;
     this.base = base;
     this.image = image;
@@ -47,8 +52,8 @@ public final class BaseRows implements AutoCloseable {
         if (!examined.isSound()) {
           throw new CorruptException(where + ": " + examined.damage().getFirst());
         }
+        return new BaseRows(scratch, base, image, examined.requireSound().hashKv());
       }
-      return new BaseRows(scratch, base, image);
     } catch (IOException | RuntimeException failure) {
       image.close();
       throw failure;
@@ -58,6 +63,14 @@ public final class BaseRows implements AutoCloseable {
   /// {@return where the chain stands at its revision}
   public Position position() {
     return Position.of(base.label());
+  }
+
+  BaseRest rest(ObjectName name) {
+    return BaseRest.of(name, base.label(), tx);
+  }
+
+  HashKv hash() {
+    return hash;
   }
 
   /// Hands over what it has of the revisions after one and up to another, in order.

@@ -9,9 +9,6 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
-import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.fault.NotFoundException;
-import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.hash.HashKv;
 import java.io.IOException;
@@ -34,7 +31,7 @@ final class FromMember extends Shortcut {
   }
 
   @Override
-  Optional<BuiltPoint> find(Assembly assembly) throws IOException {
+  Optional<BuiltPoint> follow(Assembly assembly) throws IOException {
     Way way = assembly.choice().way();
     Route route = way.route();
     List<ObjectName> witnesses = route.witnesses();
@@ -46,16 +43,7 @@ final class FromMember extends Shortcut {
         || !areOfTheSavedRows(witnesses)) {
       return Optional.empty();
     }
-    try {
-      return replay(assembly, way, witnesses.getLast());
-    } catch (CorruptException
-        | UnsupportedException
-        | NotFoundException
-        | Unusable
-        | TickRows.Foreign unfit) {
-      // A salvage tells what is wrong with the db, and a build from the store what is with that.
-      return Optional.empty();
-    }
+    return replay(assembly, way, witnesses.getLast());
   }
 
   /// A hash that no run has compared may be that of this very db. And only a second member

@@ -2,12 +2,9 @@ package io.fireweed.archive.point;
 
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LockMode;
-import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.fault.UnsupportedException;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,7 +22,7 @@ final class FromStandby extends Shortcut {
   }
 
   @Override
-  Optional<BuiltPoint> find(Assembly assembly) throws IOException {
+  Optional<BuiltPoint> follow(Assembly assembly) throws IOException {
     Way way = assembly.choice().way();
     Path moved = assembly.scratch().fresh("moved.db");
     try {
@@ -40,11 +37,6 @@ final class FromStandby extends Shortcut {
               + ", at revision "
               + from.get().end().revision());
       return Optional.of(point);
-    } catch (CorruptException | UnsupportedException damaged) {
-      return passOver(
-          "it is damaged, or the newest backups do not go on from it: " + damaged.getMessage());
-    } catch (NotFoundException | Unusable | TickRows.Foreign unread) {
-      return passOver("the newest backups cannot be added to it");
     } finally {
       Files.deleteIfExists(moved);
     }
@@ -62,13 +54,13 @@ final class FromStandby extends Shortcut {
       return Optional.of(folder.copy(marked, target));
     } catch (NoSuchFileException | NotFoundException absent) {
       return passOver("it has no db yet");
-    } catch (RefusedException | FileSystemException unread) {
+    } catch (RefusedException unread) {
       return passOver("it cannot be read: " + unread.getMessage());
     }
   }
 
-  private <T> Optional<T> passOver(String why) {
+  @Override
+  void tell(String why) {
     notes.accept("the standby in " + dir + " is passed over, since " + why);
-    return Optional.empty();
   }
 }

@@ -108,11 +108,13 @@ public final class PointBuilder {
 
         replay.run(request.shape(), progress);
         Optional<String> dissent = scrutiny.judge(replay);
-        if (dissent.isEmpty() && request.history().isEmpty()) {
-          scrutiny.requireDescent(line, replay);
+        if (dissent.isEmpty()) {
+          scrutiny.requireDescent(line, way, replay.ledger());
         }
         Optional<Folder> stranger =
-            dissent.isPresent() ? Optional.empty() : scrutiny.findStranger(line, replay);
+            dissent.isPresent()
+                ? Optional.empty()
+                : scrutiny.findStranger(line, way, replay.ledger());
         if (stranger.isPresent()) {
           choice.part(route.folder(), stranger.get());
         } else if (request.moment() instanceof Moment.Proven

@@ -7,7 +7,6 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
-import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
@@ -16,6 +15,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Holds replayed rows against the witnesses of their route, and the hashes of the other machines.
 record Scrutiny(Catalog catalog, Lines lines, PointRequest request, Scratch scratch) {
@@ -24,10 +26,8 @@ record Scrutiny(Catalog catalog, Lines lines, PointRequest request, Scratch scra
     if (replay.testimony().findDissent(replay.route().revision()).isPresent()) {
       return false;
     }
-    if (request.history().isEmpty()) {
-      requireDescent(line, replay);
-    }
-    return findStranger(line, replay).isEmpty();
+    requireDescent(line, replay.way(), replay.ledger());
+    return findStranger(line, replay.way(), replay.ledger()).isEmpty();
   }
 
   /// {@return a dissent that the request accepts}
@@ -46,34 +46,49 @@ record Scrutiny(Catalog catalog, Lines lines, PointRequest request, Scratch scra
   }
 
   /// Under an old token any cluster has the id of the restored one. Only that has its rows.
-  void requireDescent(Line line, Replay replay) throws IOException {
-    Optional<HistoryRecord> record = line.findContinuation();
-    for (Folder parent : catalog.folders()) {
-      if (record.flatMap(HistoryRecord::continues).equals(Optional.of(parent.id()))
-          && sawOtherKeys(
-              parent,
-              Math.min(
-                  replay.route().revision(),
-                  record.flatMap(HistoryRecord::restore).orElseThrow().from()),
-              replay.ledger())) {
-        throw lines.contradiction(List.of(lines.lineOf(List.of(parent)), line));
-      }
+  void requireDescent(Line line, Way way, RowLedger ledger) throws IOException {
+    Optional<Parent> parent = findParent(line, way);
+    if (parent.isPresent() && sawOtherKeys(parent.get().folder(), parent.get().upTo(), ledger)) {
+      throw lines.contradiction(List.of(lines.lineOf(List.of(parent.get().folder())), line));
     }
   }
 
+  /// The history that a line was restored from, and how far the two have the same rows.
+  private record Parent(Folder folder, long upTo) {}
+
+  private Optional<Parent> findParent(Line line, Way way) {
+    return line.findContinuation()
+        .filter(_ -> request.history().isEmpty())
+        .flatMap(
+            record ->
+                catalog.folders().stream()
+                    .filter(folder -> record.continues().equals(Optional.of(folder.id())))
+                    .findFirst()
+                    .map(
+                        folder ->
+                            new Parent(
+                                folder,
+                                Math.min(
+                                    way.route().revision(),
+                                    record.restore().orElseThrow().from()))));
+  }
+
   /// Two clusters can have one row in common. The hashes that other machines took cover all keys.
-  Optional<Folder> findStranger(Line line, Replay replay) throws IOException {
-    Route route = replay.route();
+  Optional<Folder> findStranger(Line line, Way way, RowLedger ledger) throws IOException {
     for (Folder other : line.folders()) {
-      if (!other.path().equals(route.folder().path())
-          && sawOtherKeys(other, replay.revision(), replay.ledger())) {
+      if (!other.path().equals(way.route().folder().path())
+          && sawOtherKeys(other, way.revision(), ledger)) {
         return Optional.of(other);
       }
     }
-    // A machine without the identity could not look into these when it began.
-    for (Folder other : lines.unlinkedBefore(line, route.folder())) {
+    return findEarlierStranger(line, way, ledger);
+  }
+
+  /// A machine without the identity could not look into the folders that ended before it began.
+  Optional<Folder> findEarlierStranger(Line line, Way way, RowLedger ledger) throws IOException {
+    for (Folder other : lines.unlinkedBefore(line, way.route().folder())) {
       if (!new Survivors(catalog, scratch.disk(), scratch.fresh("earlier.db"))
-          .areOf(other, replay.ledger())
+          .areOf(other, ledger)
           .orElse(true)) {
         return Optional.of(other);
       }
@@ -81,7 +96,41 @@ record Scrutiny(Catalog catalog, Lines lines, PointRequest request, Scratch scra
     return Optional.empty();
   }
 
-  private boolean sawOtherKeys(Folder folder, long upTo, RowLedger ledger) throws IOException {
+  /// {@return names for the base of a way, and for all else that its rows are held against}
+  ///
+  /// Only a ledger with history can be compared with a hash. So a compacted db is worth as much as
+  /// one from the store only while no further hash has been stored.
+  Set<String> evidence(Line line, Way way) throws IOException {
+    Set<String> evidence = new TreeSet<>();
+    evidence.add(way.route().base().text());
+    line.folders().forEach(folder -> evidence.addAll(hashesOf(folder, way.revision())));
+    findParent(line, way)
+        .ifPresent(parent -> evidence.addAll(hashesOf(parent.folder(), parent.upTo())));
+    lines
+        .unlinkedBefore(line, way.route().folder())
+        .forEach(other -> evidence.add("rows " + other.id()));
+    return evidence;
+  }
+
+  private static List<String> hashesOf(Folder folder, long upTo) {
+    Optional<String> witness =
+        folder.all(ObjectKind.WITNESS).reversed().stream()
+            .filter(name -> name.to() <= upTo)
+            .findFirst()
+            .map(ObjectName::text);
+    Optional<String> fingerprint =
+        folder
+            .head()
+            .filter(head -> head.revision() <= upTo)
+            .flatMap(
+                head ->
+                    head.findFingerprint()
+                        .map(print -> "head " + folder.id() + " " + head.revision() + " " + print));
+    return Stream.concat(witness.stream(), fingerprint.stream()).toList();
+  }
+
+  /// {@return whether the newest hashes of a folder, up to a revision, are of other keys}
+  boolean sawOtherKeys(Folder folder, long upTo, RowLedger ledger) throws IOException {
     List<ObjectName> witnesses = folder.all(ObjectKind.WITNESS);
     if (witnesses.stream().anyMatch(name -> name.has(Witness.Verdict.DIFFERS))) {
       return false;
@@ -100,11 +149,11 @@ record Scrutiny(Catalog catalog, Lines lines, PointRequest request, Scratch scra
     return !agrees
         || folder
             .head()
-            .filter(head -> head.revision() <= upTo && hasOtherKeys(catalog, head, ledger))
+            .filter(head -> head.revision() <= upTo && hasOtherKeys(head, ledger))
             .isPresent();
   }
 
-  static boolean hasOtherKeys(Catalog catalog, Head head, RowLedger ledger) {
+  private boolean hasOtherKeys(Head head, RowLedger ledger) {
     return head.findFingerprint()
         .filter(
             print ->

@@ -1,6 +1,12 @@
 package io.fireweed.archive.point;
 
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.UnsupportedException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -29,5 +35,30 @@ public abstract sealed class Shortcut permits EarlierPoint, FromMember, FromStan
   }
 
   /// {@return the point that is chosen first, unless this cannot lead to it}
-  abstract Optional<BuiltPoint> find(Assembly assembly) throws IOException;
+  final Optional<BuiltPoint> find(Assembly assembly) throws IOException {
+    try {
+      return follow(assembly);
+    } catch (CorruptException | UnsupportedException damaged) {
+      return passOver(
+          "it is damaged, or the newest backups do not go on from it: " + damaged.getMessage());
+    } catch (NotFoundException | Unusable | TickRows.Foreign unread) {
+      return passOver("the newest backups cannot be added to it");
+    } catch (InterruptedIOException | ClosedByInterruptException interrupted) {
+      throw interrupted;
+    } catch (IOException | UncheckedIOException | InternalError unread) {
+      // The last is how a mapped file tells of a bad sector.
+      return passOver("it cannot be read: " + unread.getMessage());
+    }
+  }
+
+  /// {@return the same} What is wrong with the store, a build from there finds again.
+  abstract Optional<BuiltPoint> follow(Assembly assembly) throws IOException;
+
+  /// Tells why the db is not used, where the operator expects that it is.
+  void tell(String why) {}
+
+  final <T> Optional<T> passOver(String why) {
+    tell(why);
+    return Optional.empty();
+  }
 }

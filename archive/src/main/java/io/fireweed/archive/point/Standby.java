@@ -56,7 +56,7 @@ public final class Standby implements AutoCloseable {
   /// How a standby stands.
   ///
   /// @param isUsable false while it has the rows of the newest point, but still reads its base
-  public record State(long revision, long provenRevision, boolean isUsable) {}
+  public record State(long revision, boolean isUsable) {}
 
   /// @throws RefusedException if another agent keeps it
   public Standby(StandbyFolder folder) throws IOException {
@@ -141,7 +141,10 @@ public final class Standby implements AutoCloseable {
     private final Map<ObjectName, Testimony> testimonies = new HashMap<>();
 
     /// The witnesses and heads that the ledger has been held against.
-    private final Set<String> compared = new HashSet<>();
+    private Set<String> compared;
+
+    /// The folders from which a way has come.
+    private final Set<String> routed = new HashSet<>();
 
     private Checkpoint point;
     private List<ObjectName> reached;
@@ -159,11 +162,14 @@ public final class Standby implements AutoCloseable {
       this.reached = endsOf(built.way());
       this.compactedCount = ledger.rowCount();
       testimonies.put(firstBase.name(), replayed.testimony());
-      compared.addAll(point.evidence());
+      this.compared = point.evidence();
+      routed.add(point.history());
     }
 
     State advance(Catalog catalog) throws IOException {
-      Choice choice = new Choice(catalog, new Lines(catalog), NEWEST.moment(), NEWEST.history());
+      Lines lines = new Lines(catalog);
+      Scrutiny scrutiny = new Scrutiny(catalog, lines, NEWEST, scratch);
+      Choice choice = new Choice(catalog, lines, NEWEST.moment(), NEWEST.history());
       Way way = choice.way();
       Line line = choice.line();
       if (!idsOf(line).equals(folders)) {
@@ -179,12 +185,12 @@ public final class Standby implements AutoCloseable {
           isFirst(way.route())
               ? Optional.of(firstBase)
               : bases.findSound(way.route().base()).map(BaseReader.Read::rest);
-      Set<String> evidence = base.isPresent() ? Checkpoint.evidence(line, way) : Set.of();
+      Set<String> evidence = base.isPresent() ? scrutiny.evidence(line, way) : Set.of();
       if (!endsOf(way).equals(reached) || !evidence.equals(point.evidence())) {
         Strides.Stride stride =
             strides.read(catalog.repository(), way, db.end(), base.orElse(point.base()), scratch);
         try (DiskFile _ = folder.lock(LockMode.EXCLUSIVE)) {
-          move(catalog, line, way, stride, evidence);
+          move(scrutiny, line, way, stride, evidence);
         }
       }
       if (base.isEmpty()) {
@@ -194,14 +200,14 @@ public final class Standby implements AutoCloseable {
     }
 
     private void move(
-        Catalog catalog, Line line, Way way, Strides.Stride stride, Set<String> evidence)
+        Scrutiny scrutiny, Line line, Way way, Strides.Stride stride, Set<String> evidence)
         throws IOException {
+      Catalog catalog = scrutiny.catalog();
       Route route = way.route();
       try {
         folder.unmark();
         SmallBuckets _ = db.move(stride);
-        compare(catalog, line, way);
-        compared.retainAll(Checkpoint.evidence(line, way));
+        compare(scrutiny, line, way);
         for (Route one : routes(line, way)) {
           hear(catalog, one, !evidence.isEmpty() && one.base().equals(route.base()));
         }
@@ -240,24 +246,22 @@ public final class Standby implements AutoCloseable {
       return route.base().equals(firstBase.name());
     }
 
-    /// Holds the rows against the newest hashes of every machine.
-    private void compare(Catalog catalog, Line line, Way way) throws IOException {
-      long revision = way.revision();
-      for (Folder one : line.folders()) {
-        Optional<ObjectName> witness = Checkpoint.findLastWitness(one, revision);
-        if (witness.isPresent() && compared.add(witness.get().text())) {
+    /// Holds the rows against all that a build from the store would, and their own machine's
+    /// hashes.
+    private void compare(Scrutiny scrutiny, Line line, Way way) throws IOException {
+      Set<String> evidence = scrutiny.evidence(line, way);
+      if (!compared.containsAll(evidence)) {
+        scrutiny.requireDescent(line, way, ledger);
+        for (Folder one : line.folders()) {
           requireAgreed(
-              witness.get().has(Witness.Verdict.DIFFERS)
-                  ? Optional.of(false)
-                  : ledger.agreesWith(
-                      Witness.of(catalog.repository().label(one.path(), witness.get()))),
-              witness.get());
+              Optional.of(!scrutiny.sawOtherKeys(one, way.revision(), ledger)), one.path());
         }
-        if (Checkpoint.findFingerprint(one, revision).filter(compared::add).isPresent()) {
-          requireAgreed(
-              Optional.of(!Scrutiny.hasOtherKeys(catalog, one.head().orElseThrow(), ledger)),
-              one.headPath());
-        }
+      }
+      compared = evidence;
+      if (routed.add(way.route().folder().id())) {
+        scrutiny
+            .findEarlierStranger(line, way, ledger)
+            .ifPresent(other -> requireAgreed(Optional.of(false), other.path()));
       }
     }
 
@@ -313,7 +317,7 @@ public final class Standby implements AutoCloseable {
     }
 
     State state(boolean isUsable) {
-      return new State(point.end().revision(), point.provenRevision(), isUsable);
+      return new State(point.end().revision(), isUsable);
     }
   }
 

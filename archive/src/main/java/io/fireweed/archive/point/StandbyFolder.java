@@ -15,6 +15,7 @@ import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -90,7 +91,7 @@ public final class StandbyFolder {
   ///
   /// @throws RefusedException if another program holds it for too long
   DiskFile lock(LockMode mode) throws IOException {
-    long deadline = System.nanoTime() + LOCK_PATIENCE.toNanos();
+    Retry retry = Retry.every(LOCK_PAUSE).within(LOCK_PATIENCE);
     while (true) {
       DiskFile file = disk.openRead(path.resolve("lock"));
       try {
@@ -98,11 +99,11 @@ public final class StandbyFolder {
         return file;
       } catch (RefusedException held) {
         file.close();
-        if (System.nanoTime() - deadline > 0) {
+        if (retry.isOver()) {
           throw held;
         }
       }
-      Waiting.pause(LOCK_PAUSE);
+      Waiting.pause(retry.nextPause());
     }
   }
 

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 /// Reads and checks what a way has beyond a point, each object once.
 ///
 /// The point may have come by the objects of another machine. Where the two overlap, their rows are
-/// compared. The point is not changed here, so a stride that fails can be tried again.
+/// compared. That each segment goes on from the one before, [Reach] has seen by their names. The
+/// point is not changed here, so a stride that fails can be tried again.
 final class Strides {
   private final RowLedger ledger;
   private final Map<ObjectName, Passed> passed = new HashMap<>();

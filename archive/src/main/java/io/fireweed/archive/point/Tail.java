@@ -243,6 +243,7 @@ public final class Tail implements AutoCloseable {
     ObjectName last = point.route().needed().getLast();
     Path folder = Files.createDirectory(scratch.fresh("tail"));
     if (compactRevision > last.to() || !accounts(tx).equals(accounts(pointTx))) {
+      scratch.requireRoom(tx.sizeBytes(), "a snapshot of the surviving disk");
       return Optional.of(
           storeBase(
               repository,

@@ -89,6 +89,13 @@ public final class RowLedger implements AutoCloseable {
     for (Cursor rows = tx.requireBucket(EtcdBucket.KEY.bytes()).cursor(); rows.next(); ) {
       MemorySegment key = rows.key();
       MemorySegment value = rows.value();
+      if (key.byteSize() > RevisionKey.TOMBSTONE_LENGTH) {
+        throw new CorruptException(
+            tx.file()
+                + ": bucket key expected a revision, found a key of "
+                + key.byteSize()
+                + " bytes");
+      }
       int keyBytes = (int) key.byteSize();
       int valueBytes = Row.requireFit(value.byteSize());
       if (keyBytes + valueBytes > bytes.length) {

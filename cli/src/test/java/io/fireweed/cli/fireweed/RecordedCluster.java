@@ -58,6 +58,12 @@ final class RecordedCluster implements AutoCloseable {
     return this;
   }
 
+  RecordedCluster put(String key, String value) {
+    client.put(Bytes.ofUtf8(key), Bytes.ofUtf8(value));
+    note();
+    return this;
+  }
+
   RecordedCluster lease(long id) {
     client.put(
         Bytes.ofUtf8("leased"), Bytes.ofUtf8(name), client.grantLease(id, Duration.ofHours(1)));

@@ -29,6 +29,7 @@ import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -174,6 +175,43 @@ class StandbyIT extends TickScene {
 
     assertThatThrownBy(() -> standby.advance(catalog(repo))).isInstanceOf(RefusedException.class);
     assertThatThrownBy(() -> describe(List.of(shortcut()))).isInstanceOf(RefusedException.class);
+  }
+
+  /// The witness of the old cluster comes late, as from a spool.
+  @Test
+  void doesNotKeepAClusterThatOnlyHasTheIdOfARestoredOne() throws IOException {
+    RecordedCluster old = only("old").put("old", "1").put("same", "1");
+    repo.save(old, "a", BackedUp.Due.WITNESS);
+    Path witness = repo.files("/witness-").getLast();
+    repo.save(old.put("old", "2"), "a");
+    repo.restore("rev:3", plan, folder.resolve("unused"), "--bump=none", "--token=etcd-cluster")
+        .requireExit(0);
+    repo.save(only("refilled").put("new", "1").put("same", "1").write(4), "a");
+    Path late = Files.move(witness, folder.resolve("late"));
+    Standby standby = standby(repo);
+    Standby.State _ = standby.build(catalog(repo));
+
+    Files.move(late, witness);
+
+    assertThatThrownBy(() -> describe(List.of())).isInstanceOf(RefusedException.class);
+    assertThatThrownBy(() -> describe(List.of(shortcut()))).isInstanceOf(RefusedException.class);
+    assertThatThrownBy(() -> standby.advance(catalog(repo))).isInstanceOf(RefusedException.class);
+  }
+
+  @Test
+  void aDbThatCannotBeReadIsPassedOver() throws IOException {
+    RecordedCluster etcd = only("etcd").write(2);
+    agent(etcd, "a").write(1);
+    Standby.State _ = standby(repo).build(catalog(repo));
+
+    for (String name : List.of("db", "mark", "surroundings")) {
+      Path file = dir().resolve("prod").resolve(name);
+      Path sound = Files.move(file, folder.resolve(name));
+      // Opens, and fails when it is read.
+      Files.createDirectory(file);
+      requireAsFromTheStore(false);
+      Files.move(sound, file, StandardCopyOption.REPLACE_EXISTING);
+    }
   }
 
   @Test

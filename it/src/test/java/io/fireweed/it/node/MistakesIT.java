@@ -10,6 +10,8 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -93,6 +95,29 @@ class MistakesIT extends Scenarios {
     site.recover();
     site.requireRecovered();
     site.requireBackupsGoOn();
+  }
+
+  @Test
+  @Slow
+  void aLateDiskThatCannotBeReadIsTold() throws IOException {
+    site.etcdFlags = "--snapshot-count 5";
+    site.begin();
+    Map<String, String> saved = Map.copyOf(site.acknowledged);
+    site.write("newer");
+    m1.kill();
+    site.lose(m2, m3);
+    Files.writeString(m1.db(), "rubbish".repeat(5000));
+    for (Path file : new LocalDisk().list(m1.walDir())) {
+      try (FileChannel log = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        log.write(ByteBuffer.allocate(200), 120);
+      }
+    }
+    site.onEach(List.of(m2, m3), "recover --without m1", 0);
+
+    m1.node("join").ends(3, "missing").says("fireweed salvage " + m1.kept().getFirst());
+
+    site.forgetAllBut(saved);
+    site.requireRecovered();
   }
 
   @Test

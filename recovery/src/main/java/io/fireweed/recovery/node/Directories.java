@@ -66,6 +66,9 @@ interface Directories {
   /// {@return the member's files, if any is left}
   Optional<MemberDir> findRemains() throws IOException;
 
+  /// {@return whether a directory has a log, or a db that was used}
+  boolean hasRemains(MemberDir at) throws IOException;
+
   /// {@return the data directories around this one, but for those that plans have put aside}
   List<MemberDir> neighbours() throws IOException;
 

@@ -156,7 +156,7 @@ final class DiskDirectories implements Directories {
 
   @Override
   public Optional<MemberDir> findRemains() throws IOException {
-    if (segments(disk, place).isEmpty() && (!disk.exists(place.db()) || isDbUnused())) {
+    if (!hasRemains(place)) {
       return Optional.empty();
     }
     // A log on another disk may be all that is left.
@@ -165,12 +165,17 @@ final class DiskDirectories implements Directories {
     return Optional.of(place);
   }
 
+  @Override
+  public boolean hasRemains(MemberDir at) throws IOException {
+    return !segments(disk, at).isEmpty() || (disk.exists(at.db()) && !isDbUnused(at));
+  }
+
   /// An etcd that finds no cluster to join leaves a db in which nothing was ever written.
-  private boolean isDbUnused() throws IOException {
-    if (disk.list(place.snapDir()).size() > 1) {
+  private boolean isDbUnused(MemberDir at) throws IOException {
+    if (disk.list(at.snapDir()).size() > 1) {
       return false;
     }
-    try (DbFile file = DbFile.open(disk, place.db());
+    try (DbFile file = DbFile.open(disk, at.db());
         ReadTx tx = file.read()) {
       for (EtcdBucket bucket : List.of(EtcdBucket.KEY, EtcdBucket.MEMBERS)) {
         if (tx.findBucket(bucket.bytes()).filter(rows -> rows.cursor().first()).isPresent()) {

@@ -164,7 +164,12 @@ final class OldDirectory {
         continue;
       }
       long reached = best.whole().revision();
-      if (!isOfJoin(other)) {
+      if (node.orders().directory() == Orders.Directory.ASK && findRevision(other).isEmpty()) {
+        best =
+            best.told(
+                best.disk(),
+                List.of(other.dataDir() + " cannot be read, and may have later revisions"));
+      } else if (!isOfJoin(other)) {
         requireNotFurther(other, reached);
       } else if (findRevision(other).orElse(0L) > reached) {
         Report kept = node.workshop().report(plan, Optional.of(other), stopped);
@@ -292,6 +297,11 @@ final class OldDirectory {
     }
     Optional<Verdict> verdict = plan.findVerdict();
     if (verdict.isPresent()) {
+      if (isLate && place.isPresent() && isNeededAndUnread(place.get())) {
+        missing.add(
+            "the old directory came too late for the point, and cannot be read alone; it may have later writes; "
+                + howToSalvage(place.get()));
+      }
       if (missing.isEmpty() && counts(place) && isUncompared(verdict.get(), isLate)) {
         findOtherWrites(place.orElseThrow(), verdict.get()).ifPresent(missing::add);
       }
@@ -301,6 +311,18 @@ final class OldDirectory {
       new Successors(node).findMissing(plan, verdict.get()).ifPresent(missing::add);
     }
     return missing;
+  }
+
+  /// {@return whether a directory may have writes that the point lacks, and cannot tell}
+  private boolean isNeededAndUnread(MemberDir old) throws IOException {
+    Optional<MemberDir> place = Optional.of(old);
+    boolean mayBeOld =
+        findCluster(place).isPresent()
+            ? counts(place) && successor(place).id().equals(plan.id())
+            : isWanted() && node.directories().hasRemains(old);
+    return mayBeOld
+        && !Verdict.hasQuorumOfLogs(plan.reports().values(), plan.opening().oldVoters().size())
+        && findRevision(old).isEmpty();
   }
 
   /// {@return what a directory has beyond the newest backup, from which the point's cluster was
@@ -407,9 +429,12 @@ final class OldDirectory {
   }
 
   private boolean counts(Optional<MemberDir> place) throws IOException {
-    return plan.opening().at().isEmpty()
-        && node.orders().directory() != Orders.Directory.IGNORE
+    return isWanted()
         && findCluster(place).filter(plan.opening().oldClusters()::contains).isPresent();
+  }
+
+  private boolean isWanted() {
+    return plan.opening().at().isEmpty() && node.orders().directory() != Orders.Directory.IGNORE;
   }
 
   /// {@return how far a directory is with all of its log; nothing if that cannot be read}

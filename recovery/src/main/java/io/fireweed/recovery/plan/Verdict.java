@@ -47,9 +47,7 @@ public record Verdict(
     Collection<Report> all = reports.values();
     long committed =
         all.stream().mapToLong(report -> report.committed().revision()).max().orElseThrow();
-    boolean hasQuorum =
-        all.stream().flatMap(report -> report.witness().stream()).distinct().count()
-            > oldVoterCount / 2;
+    boolean hasQuorum = hasQuorumOfLogs(all, oldVoterCount);
     boolean drops = wish == UncommittedTail.DROP && !hasQuorum;
     Map.Entry<String, Offer> whole = best(reports, Report::whole, committed);
     Map.Entry<String, Offer> taken = drops ? best(reports, Report::committed, committed) : whole;
@@ -72,6 +70,12 @@ public record Verdict(
         all.stream().mapToLong(Report::startRevision).max().orElseThrow(),
         voters,
         all.stream().map(Report::release).min(Comparator.naturalOrder()).orElseThrow());
+  }
+
+  /// {@return whether most voters have reported whole logs, so that no other disk has more}
+  public static boolean hasQuorumOfLogs(Collection<Report> reports, int oldVoterCount) {
+    return reports.stream().flatMap(report -> report.witness().stream()).distinct().count()
+        > oldVoterCount / 2;
   }
 
   /// {@return what a disk has, and the log of the source up to a revision lacks}

@@ -67,6 +67,11 @@ record ModelDirectories(ModelMachine machine, MemberDir place) implements Direct
   }
 
   @Override
+  public boolean hasRemains(MemberDir at) {
+    return find(at).isPresent();
+  }
+
+  @Override
   public List<MemberDir> neighbours() {
     return machine.folders.keySet().stream()
         .filter(
