@@ -5,6 +5,8 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.RestoreRecord;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// What a capture must know from outside its own cluster's folder.
 public interface Elsewhere {
@@ -28,7 +30,9 @@ public interface Elsewhere {
   Optional<Restored> findRestore(long clusterId);
 
   /// A restore, and the id of the cluster whose backups it took.
-  record Restored(RestoreRecord record, long originId) {
+  ///
+  /// @param seenIds those of all clusters whose backups the operator could choose from
+  record Restored(RestoreRecord record, long originId, Set<Long> seenIds) {
     public static Optional<Restored> find(Catalog catalog, long clusterId) throws IOException {
       return catalog.restores().sequencedValues().reversed().stream()
           .filter(record -> record.clusterId() == clusterId)
@@ -38,7 +42,14 @@ public interface Elsewhere {
                   catalog.origins(record).stream()
                       .findFirst()
                       .flatMap(Folder::findClusterId)
-                      .map(origin -> new Restored(record, origin)));
+                      .map(origin -> new Restored(record, origin, seenBy(record, catalog))));
+    }
+
+    private static Set<Long> seenBy(RestoreRecord record, Catalog catalog) {
+      return catalog.folders().stream()
+          .filter(folder -> record.saw().contains(folder.id()))
+          .flatMap(folder -> folder.findClusterId().stream())
+          .collect(Collectors.toUnmodifiableSet());
     }
   }
 }

@@ -212,29 +212,47 @@ final class Lineage {
     // Else this may be a rehearsal, which must not take its place on the day that it is down.
     List<Folder> origins = catalog.origins(restore);
     long known = origins.stream().mapToLong(Folder::knownRevision).max().orElse(0);
-    if (known > restore.reached() && origins.stream().noneMatch(new Lines(catalog)::isReplaced)) {
-      if (parent
-          .filter(_ -> !isParentAdopted)
-          .filter(
-              head ->
-                  restore.saw().contains(head.history())
-                      || origins.stream()
-                          .anyMatch(
-                              folder ->
-                                  folder.findClusterId().equals(Optional.of(head.clusterId()))))
-          .isEmpty()) {
-        origins.forEach(folder -> replaced.remove(folder.id()));
-      } else if (restore.lacks(known)) {
-        problems.add(
-            new Problem(
-                "expected a cluster that was restored from the newest revision, %d, found one from %d: the old one went on after that restore"
-                    .formatted(known, restore.revision()),
-                "this is told only once. Those writes are still in the backups, at @rev:"
-                    + known
-                    + "; see: fireweed points REPO"));
-      }
+    boolean goesOver =
+        parent
+            .filter(_ -> !isParentAdopted)
+            .filter(
+                head ->
+                    restore.saw().contains(head.history())
+                        || origins.stream()
+                            .anyMatch(
+                                folder ->
+                                    folder.findClusterId().equals(Optional.of(head.clusterId()))))
+            .isPresent();
+    if (known > restore.reached()
+        && !goesOver
+        && origins.stream().noneMatch(new Lines(catalog)::isReplaced)) {
+      origins.forEach(folder -> replaced.remove(folder.id()));
+    } else {
+      tellOfLaterWrites(restore, origins);
     }
     return replaced;
+  }
+
+  /// Ticks count, also those that come late. The first history that finds them tells.
+  private void tellOfLaterWrites(RestoreRecord restore, List<Folder> origins) {
+    long last = origins.stream().mapToLong(Folder::lastRevision).max().orElse(0);
+    boolean isTold =
+        catalog.folders().stream()
+            .flatMap(folder -> folder.record().stream())
+            .anyMatch(
+                record ->
+                    origins.stream()
+                        .anyMatch(
+                            origin -> record.replaces().getOrDefault(origin.id(), 0L) >= last));
+    if (restore.lacks(last) && !isTold) {
+      problems.add(
+          new Problem(
+              "expected a cluster that was restored from the newest revision, %d, found one from %d: the old one went on after that restore"
+                  .formatted(last, restore.revision()),
+              "this is told only once. Those writes are still in the backups, at @rev:"
+                  + last
+                  + "; see: fireweed points REPO"));
+    }
   }
 
   /// {@return that nothing shows the cluster to be the one of the earlier backups, if that is so}

@@ -26,7 +26,8 @@ final class OtherRestore {
       return own;
     }
     RestoreRecord restore = made.get().record();
-    // Histories have other ids here. Those that began after the restore could not be chosen.
+    // Histories have other ids here. Those that began after the restore could not be chosen,
+    // nor could a later cluster that only this repository has.
     List<Folder> seen =
         own.folders().stream()
             .filter(
@@ -34,6 +35,10 @@ final class OtherRestore {
                     folder
                         .record()
                         .filter(record -> record.time().isBefore(restore.time()))
+                        .filter(
+                            record ->
+                                made.get().seenIds().contains(record.clusterId())
+                                    || folder.lastRevision() <= restore.revision())
                         .isPresent())
             .toList();
     Optional<Folder> origin =

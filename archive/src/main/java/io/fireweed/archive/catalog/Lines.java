@@ -457,7 +457,7 @@ public final class Lines {
       if (keys.isPresent()) {
         return keys.get()
             + " keys"
-            + (folder.findNewest().orElseThrow().to() == name.to() ? "" : " in its last base");
+            + (folder.lastRevision() == name.to() ? "" : " in its last base");
       }
     }
     return "keys unknown";

@@ -83,7 +83,11 @@ final class BackupVerb {
         } catch (Fault | IOException failure) {
           // The other clusters are saved all the same.
           call.terminal().err().println(name + ": the backup failed");
-          code = Failures.tell(failure, Dialect.FIREWEED, Hints.about(cluster.name(), call));
+          code =
+              Failures.tell(
+                  failure,
+                  Dialect.FIREWEED,
+                  Hints.advising(Hints.about(settings, cluster.name(), location, call)));
         }
         worst = worst == ExitCode.DONE ? code : worst;
       }
@@ -134,7 +138,9 @@ final class BackupVerb {
       report = new AgentCalls(backup, location).backUp(scope, progress, err::println);
     }
     report.notes().forEach(text -> err.println("note: " + text));
-    tell(report.problems(), err);
+    tell(
+        report.problems(),
+        Hints.advising(Hints.about(settings, cluster.name(), location, call)).err());
     return report;
   }
 

@@ -14,7 +14,6 @@ import io.fireweed.recovery.node.PodGuard;
 import io.fireweed.recovery.plan.Plan;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,13 +79,7 @@ final class GuardVerb {
       Invocation call, Settings settings, Machine machine) throws IOException {
     Guard guard = new Guard(machine);
     Map<String, List<Plan>> byPlace = plans(call, settings, machine.cluster().name());
-    // Within one repository numbers give the order, whatever the clocks were.
-    List<Plan> plans =
-        byPlace.values().stream()
-            .filter(some -> !some.isEmpty())
-            .sorted(Comparator.comparing(some -> some.getLast().opening().time()))
-            .flatMap(List::stream)
-            .toList();
+    List<Plan> plans = Guard.inOrder(byPlace.values());
     Optional<RefusedException> objection =
         guard
             .findObjection(plans, Instant.now())

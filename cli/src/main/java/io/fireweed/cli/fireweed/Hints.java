@@ -85,7 +85,8 @@ record Hints(Action verb) implements Action {
         call.terminal());
   }
 
-  private static Terminal advising(Invocation call) {
+  /// {@return the terminal of a call, on which hints become whole}
+  static Terminal advising(Invocation call) {
     Terminal plain = call.terminal();
     boolean showsData = !WITHOUT_DATA.contains(call.path().get(1).name());
     Advice advice =

@@ -215,10 +215,7 @@ final class NodeVerbs {
     Optional<String> copy = RecoverVerb.given(call, "from");
     Furnishing.ifNeeded(call, copy);
     Machine machine = controlledMachine(call);
-    OtherRepository other =
-        role == Orders.Role.JOIN
-            ? OtherRepository.NONE
-            : PlanReading.readOther(call, Configuration.read(call), machine.cluster().name());
+    Settings settings = Configuration.read(call);
     Orders orders =
         new Orders(
             role,
@@ -234,10 +231,14 @@ final class NodeVerbs {
             RepositoryFlags.open(
                 call,
                 copy,
-                Optional.of(Configuration.read(call)),
+                Optional.of(settings),
                 RepositoryFlags.patient(call, Persistence.Scope.DOWNLOADS));
+        OtherRepository other = OtherPlace.of(call, settings, access, machine.cluster().name());
         Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
+      if (role != Orders.Role.JOIN) {
+        OtherPlace.requireNoOpenPlan(call, other);
+      }
       outcome =
           new NodeRecovery(
                   new LocalDisk(),
@@ -249,7 +250,7 @@ final class NodeVerbs {
                       scratch,
                       progress,
                       other,
-                      Configuration.read(call)
+                      settings
                           .agent()
                           .standby()
                           .map(dir -> Shortcut.fromStandby(dir, patience::say))),
@@ -343,8 +344,10 @@ final class NodeVerbs {
 
   private static ExitCode await(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    Machine machine = machine(call, Configuration.read(call));
-    try (OpenRepository access = RepositoryFlags.open(call)) {
+    Settings settings = Configuration.read(call);
+    Machine machine = machine(call, settings);
+    try (OpenRepository access = RepositoryFlags.open(call);
+        OtherRepository other = OtherPlace.of(call, settings, access, machine.cluster().name())) {
       Optional<Plans> plans = findPlans(call, access, machine);
       Agreement agreement =
           new MemberWait(
@@ -354,7 +357,7 @@ final class NodeVerbs {
                       kin(call),
                       RecoverVerb.given(call, "history")),
                   patience(call))
-              .await(plans, InstantSource.system());
+              .await(plans, other, InstantSource.system());
       print(agreement, format, call.terminal().out());
     }
     return ExitCode.DONE;

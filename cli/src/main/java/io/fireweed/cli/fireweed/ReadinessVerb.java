@@ -7,6 +7,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.node.Machine;
+import io.fireweed.recovery.node.OtherRepository;
 import io.fireweed.recovery.node.Readiness;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
@@ -36,10 +37,11 @@ final class ReadinessVerb {
     Machine machine = NodeVerbs.machine(call, settings);
     List<Readiness.Item> items;
     try (OpenRepository access = RepositoryFlags.open(call);
+        OtherRepository other = OtherPlace.of(call, settings, access, machine.cluster().name());
         Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       items =
-          new Readiness(machine, access.repository(), settings.files(), Instant.now())
+          new Readiness(machine, access.repository(), other, settings.files(), Instant.now())
               .examine(
                   () -> RepositoryFlags.probe(call, access.repository().store()),
                   RecoverVerb.given(call, "history"),

@@ -16,6 +16,8 @@ import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.recovery.node.Backups;
 import io.fireweed.recovery.node.Decisions;
 import io.fireweed.recovery.node.Drafting;
+import io.fireweed.recovery.node.OtherRepository;
+import io.fireweed.recovery.node.Successors;
 import io.fireweed.recovery.plan.ConditionalWrite;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
@@ -254,10 +256,28 @@ final class RecoverVerb {
     }
     Optional<List<Peer>> members =
         call.isGiven("members") ? Optional.of(members(call)) : Optional.empty();
-    try (Scratch scratch = PointFlags.folders(call).newScratch();
+    try (OtherRepository other =
+            OtherPlace.beside(call, call.arguments().stream().findFirst(), plans.cluster());
+        Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      return new Drafting(new Backups(catalog, plans.cluster(), scratch, progress), plans)
-          .draft(moment, given(call, "history"), members, given(call, "founder"), Instant.now());
+      Backups backups =
+          new Backups(catalog, plans.cluster(), scratch, progress, other, Optional.empty());
+      Drafting.Draft draft =
+          new Drafting(backups, plans)
+              .draft(
+                  moment, given(call, "history"), members, given(call, "founder"), Instant.now());
+      new Successors(backups, plans)
+          .findSign(Optional.empty())
+          .ifPresent(
+              sign ->
+                  call.terminal()
+                      .err()
+                      .println(
+                          "warning: "
+                              + sign.message()
+                              + "; this plan goes on all the same\nhint: if that is not meant, end it: fireweed recover cancel REPO; and "
+                              + sign.advice()));
+      return draft;
     }
   }
 

@@ -118,15 +118,14 @@ final class RepositoryFlags {
       return Optional.of(Configuration.read(call))
           .filter(
               settings ->
-                  settings.repositories().stream()
-                      .anyMatch(
-                          place ->
-                              place
-                                  .replaceFirst("/+$", "")
-                                  .equals(location.replaceFirst("/+$", ""))));
+                  settings.repositories().stream().anyMatch(place -> isSame(place, location)));
     } catch (IOException | Fault | CommandFailure unusable) {
       return Optional.empty();
     }
+  }
+
+  static boolean isSame(String location, String other) {
+    return location.replaceFirst("/+$", "").equals(other.replaceFirst("/+$", ""));
   }
 
   /// Tries a store, and warns if it forbids deleting.

@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -105,6 +106,12 @@ final class RestoreVerb implements Action {
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     try (PointRestore restore = prepare(call)) {
+      Optional<PointName.InRepository> newest =
+          PointFlags.findInRepository(call, 0)
+              .filter(name -> name.moment() instanceof Moment.Latest && !call.isGiven("history"));
+      if (newest.isPresent()) {
+        OtherPlace.warnIfFurther(call, newest.get().location(), restore.built().orElseThrow());
+      }
       RestorePrinter printer = new RestorePrinter(call.terminal().out(), format, restore.built());
       RevisionWarning warning =
           new RevisionWarning(restore.plan().bump(), RevisionWarning.Words.FIREWEED);

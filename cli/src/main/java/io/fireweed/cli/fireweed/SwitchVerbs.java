@@ -1,5 +1,6 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -9,6 +10,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.node.MemberSwitch;
+import io.fireweed.recovery.node.OtherRepository;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.util.Optional;
@@ -69,16 +71,19 @@ final class SwitchVerbs {
   private static ExitCode start(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     Machine machine = NodeVerbs.controlledMachine(call);
-    Optional<RefusedException> objection =
-        GuardVerb.findObjection(call, Configuration.read(call), machine);
+    Settings settings = Configuration.read(call);
+    Optional<RefusedException> objection = GuardVerb.findObjection(call, settings, machine);
     if (objection.isPresent()) {
       throw objection.get();
     }
-    try (OpenRepository access = RepositoryFlags.open(call)) {
+    try (OpenRepository access = RepositoryFlags.open(call);
+        OtherRepository other = OtherPlace.of(call, settings, access, machine.cluster().name())) {
       NodeVerbs.print(
           new MemberSwitch(machine, NodeVerbs.patience(call))
               .start(
-                  NodeVerbs.findPlans(call, access, machine), RecoverVerb.given(call, "history")),
+                  NodeVerbs.findPlans(call, access, machine),
+                  other,
+                  RecoverVerb.given(call, "history")),
           format,
           call.terminal().out());
     }

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.Trouble.Kind;
 import io.fireweed.api.rpc.AuthUserAddRequest;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.store.ObjectStore;
@@ -102,6 +105,46 @@ class AgentsIT extends Scenarios {
     for (ObjectStore.Entry file : site.catalog().repository().store().list("plans/")) {
       assertThat(Files.readString(site.store().resolve(file.name()))).doesNotContain("tick-");
     }
+  }
+
+  @Test
+  void ticksAfterARestoreShowThatItIsNotTheNewestPoint() throws IOException {
+    site.size = 1;
+    begin(m1);
+    Path restored = m1.home.resolve("restored");
+    m1.fireweed(
+            "restore @latest --members m1=" + m1.peerUrl + " --format 3.4 --output-dir " + restored)
+        .ends(0);
+    long paid = ticked("paid");
+    m1.wipe();
+    stopAgents();
+    Site.run("mv", restored.resolve("m1"), m1.data);
+    m1.start();
+    m1.header();
+
+    m1.node("wait --all --timeout 1s").ends(6, "gone on to " + paid);
+    m1.fireweed("backup").ends(3, "the old one went on after that restore", "@rev:" + paid);
+    m1.fireweed("backup").ends(0);
+  }
+
+  /// As from an agent that was paused.
+  @Test
+  void aTickThatComesAfterTheRecoveryIsToldByItsMachine() throws IOException {
+    long paid = begin(m1);
+    site.lose(m1, m2, m3);
+    stopAgents();
+    Folder folder = site.catalog().folders().getFirst();
+    Path late = Files.createDirectory(site.folder.resolve("late"));
+    for (ObjectName tick : folder.all(ObjectKind.TICK)) {
+      Files.move(site.store().resolve(folder.path() + tick), late.resolve(tick.text()));
+    }
+    site.onEach(site.all(), "recover", 0);
+    site.backup(m2);
+
+    Site.run("cp", "-r", late + "/.", site.store().resolve(folder.path()));
+
+    m1.fireweed("backup").ends(3, "the old one went on after that restore", "@rev:" + paid);
+    m3.fireweed("backup").ends(0);
   }
 
   @Test

@@ -183,41 +183,6 @@ class OtherWritesIT extends Scenarios {
     site.requireOneCluster(site.all());
   }
 
-  private void beginAloneWithTwoRepositories() {
-    site.size = 1;
-    site.second = Optional.of("file:" + site.folder.resolve("far"));
-    site.begin();
-  }
-
-  @Test
-  void theRepositoryThatIsBehindIsNotTakenUnasked() throws IOException {
-    beginAloneWithTwoRepositories();
-    Path copy = site.folder.resolve("copy");
-    Site.run("cp", "-a", site.store(), copy);
-    site.write("paid");
-    site.backup();
-    m1.wipe();
-    Site.run("rm", "-r", site.store(), m1.home.resolve("work"));
-    Site.run("mv", copy, site.store());
-    site.awaitStaleBackup();
-    m1.node("recover").ends(4, "the other at 13", "with --second-repository");
-    m1.fireweed("recover").ends(0);
-    m1.node("recover").ends(3, "the other repository has revisions up to 13");
-  }
-
-  @Test
-  void aClusterThatTheOtherRepositoryHasMadeIsNotMadeAgain() throws IOException {
-    beginAloneWithTwoRepositories();
-    m1.kill();
-    site.awaitStaleBackup();
-    m2.fireweed(
-            "recover --second-repository --members m2=" + m2.peerUrl + " --lost m1 --without m1")
-        .ends(0);
-    m2.listed = Optional.of(List.of(m2));
-    m2.node("recover --second-repository").ends(0);
-    m1.node("recover").ends(4, "of the other repository has made one");
-  }
-
   @Test
   void aClusterThatWasRestoredSinceTheLastBackupMayRunElsewhere() throws IOException {
     site.size = 1;
@@ -480,7 +445,9 @@ class OtherWritesIT extends Scenarios {
 
   @Test
   void aClusterThatWasRestoredFromTheOtherRepositoryMayRunElsewhere() throws IOException {
-    beginAloneWithTwoRepositories();
+    site.size = 1;
+    site.second = Optional.of("file:" + site.folder.resolve("far"));
+    site.begin();
     m1.kill();
     site.awaitStaleBackup();
     restore(site.second.orElseThrow(), List.of(m2));

@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
-/// The linearizable reads that backups record, and the ticks that agents store: each shows a
-/// quorum.
+/// The linearizable reads that backups record in either repository, and the ticks that agents
+/// store: each shows a quorum.
 ///
 /// Their times are those of other machines' clocks. So one that appears while this machine
 /// watches is fresh, whatever its time.
@@ -64,15 +65,21 @@ final class BackupReads {
   /// @param isLive of a machine: whether a new tick there is one of now, and not from its spool
   Optional<Duration> findFresh(Instant now, Predicate<String> isLive) throws IOException {
     watched = patience.elapsed().minus(began);
+    Map<String, Head> latest = new HashMap<>(backups.heads());
     backups
+        .other()
         .heads()
         .forEach(
-            (path, head) -> {
-              Head before = heads.put(path, head);
-              if (before != null && !before.reached().equals(head.reached())) {
-                appeared.put(path, watched);
-              }
-            });
+            (path, head) ->
+                latest.merge(
+                    path, head, BinaryOperator.maxBy(Comparator.comparing(Head::reached))));
+    latest.forEach(
+        (path, head) -> {
+          Head before = heads.put(path, head);
+          if (before != null && !before.reached().equals(head.reached())) {
+            appeared.put(path, watched);
+          }
+        });
     if (watched.minus(listed).compareTo(LIST_PAUSE) >= 0) {
       listed = watched;
       lookForTicks(isLive);

@@ -73,10 +73,15 @@ public interface BackupView {
 
   /// {@return the heads as they are now, by their paths}
   default Map<String, Head> heads() throws IOException {
+    return headsOf(catalog());
+  }
+
+  static Map<String, Head> headsOf(Catalog catalog) throws IOException {
     Map<String, Head> heads = new HashMap<>();
-    for (Folder folder : catalog().folders()) {
+    for (Folder folder : catalog.folders()) {
       if (folder.head().isPresent()) {
-        repository()
+        catalog
+            .repository()
             .findLabel(folder.headPath(), Head.NAME)
             .ifPresent(label -> heads.put(folder.headPath(), Head.of(label)));
       }

@@ -19,7 +19,9 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 
 /// Whether a cluster that answers is the one of the backups, or was restored from them.
 ///
@@ -28,7 +30,11 @@ import java.util.function.LongPredicate;
 /// @param history the operator's choice, where the backups have several
 /// @param remembered the last head that this machine wrote, to whatever place
 record Descent(
-    Catalog catalog, List<Plan> plans, Optional<String> history, Optional<Head> remembered) {
+    Catalog catalog,
+    List<Plan> plans,
+    Optional<String> history,
+    Optional<Head> remembered,
+    OtherRepository other) {
   /// What a look has found.
   sealed interface Finding {
     /// @param doubt why no row could show it
@@ -60,6 +66,24 @@ record Descent(
   }
 
   Finding of(RollCall.Voice serving) throws IOException {
+    Finding own = byCatalog(serving);
+    // Histories have other ids in the other repository, so the operator's choice cannot be found
+    // there.
+    return own instanceof Finding.Continues && history.isEmpty()
+        ? new SecondOpinion(other, Successors.clustersOf(catalog, plans), restoredBy(catalog))
+            .of(serving)
+            .orElse(own)
+        : own;
+  }
+
+  /// {@return the clusters of whose restores a catalog has the records}
+  static Set<Long> restoredBy(Catalog catalog) throws IOException {
+    return catalog.restores().values().stream()
+        .map(RestoreRecord::clusterId)
+        .collect(Collectors.toSet());
+  }
+
+  private Finding byCatalog(RollCall.Voice serving) throws IOException {
     Optional<Long> revision = serving.findRevision();
     if (revision.isEmpty()) {
       return new Finding.Unknown();
@@ -91,7 +115,7 @@ record Descent(
     for (RestoreRecord restore :
         own.isEmpty() ? catalog.restores().values() : List.<RestoreRecord>of()) {
       long known =
-          catalog.origins(restore).stream().mapToLong(Folder::knownRevision).max().orElse(0);
+          catalog.origins(restore).stream().mapToLong(Folder::lastRevision).max().orElse(0);
       if (restore.clusterId() == cluster && restore.lacks(known) && !isPlanned(cluster)) {
         return Optional.of(
             "it was restored from revision "

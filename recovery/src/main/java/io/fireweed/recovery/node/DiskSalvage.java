@@ -155,7 +155,8 @@ final class DiskSalvage {
         witness,
         doubts,
         release,
-        AutoBump.of(backups.catalog(), highestRevision, now).revision(),
+        AutoBump.of(backups.catalog(), Math.max(highestRevision, backups.other().revision()), now)
+            .revision(),
         new Trace(cluster, voters, digests, traits));
   }
 

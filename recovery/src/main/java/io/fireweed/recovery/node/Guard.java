@@ -12,6 +12,8 @@ import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -54,6 +56,16 @@ public final class Guard {
       }
     }
     return plans.all();
+  }
+
+  /// {@return the plans of several repositories, the oldest first} Within one, numbers give the
+  /// order, whatever the clocks were.
+  public static List<Plan> inOrder(Collection<List<Plan>> byRepository) {
+    return byRepository.stream()
+        .filter(some -> !some.isEmpty())
+        .sorted(Comparator.comparing(some -> some.getLast().opening().time()))
+        .flatMap(List::stream)
+        .toList();
   }
 
   /// {@return why it may not}

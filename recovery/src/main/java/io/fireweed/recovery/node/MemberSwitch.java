@@ -26,7 +26,8 @@ public record MemberSwitch(Machine machine, Patience patience) {
   /// Starts the member, and its clients when it serves. The caller has asked the guard.
   ///
   /// @param plans nothing if the store is out of reach
-  public Agreement start(Optional<Plans> plans, Optional<String> history) throws IOException {
+  public Agreement start(Optional<Plans> plans, OtherRepository other, Optional<String> history)
+      throws IOException {
     try (Closeable _ = new WorkFiles.OnDisk(DISK, machine).lock()) {
       process().start();
       boolean isRecovering = plans.flatMap(all -> all.findOpen(Instant.now())).isPresent();
@@ -38,7 +39,7 @@ public record MemberSwitch(Machine machine, Patience patience) {
                       Orders.Kin.OF_THE_BACKUPS,
                       history),
                   patience)
-              .await(plans, InstantSource.system());
+              .await(plans, other, InstantSource.system());
       Optional<Clients> clients = MachineClients.find(machine, DISK, patience);
       if (clients.isPresent()) {
         clients.get().start();

@@ -70,11 +70,12 @@ public final class MemberWait {
 
   /// @param plans nothing if the store is out of reach: then the directory's mark tells whom to
   ///     expect
-  public Agreement await(Optional<Plans> plans, InstantSource clock) throws IOException {
+  public Agreement await(Optional<Plans> plans, OtherRepository other, InstantSource clock)
+      throws IOException {
     while (true) {
       Agreement.Look look;
       try {
-        look = look(plans, clock);
+        look = look(plans, other, clock);
       } catch (UnavailableException passing) {
         look = new Agreement.Look.Pending("for the store: " + passing.getMessage());
       }
@@ -97,7 +98,8 @@ public final class MemberWait {
     }
   }
 
-  private Agreement.Look look(Optional<Plans> plans, InstantSource clock) throws IOException {
+  private Agreement.Look look(Optional<Plans> plans, OtherRepository second, InstantSource clock)
+      throws IOException {
     if (plans.isPresent()) {
       plans.get().refresh();
     }
@@ -121,7 +123,11 @@ public final class MemberWait {
       if (isChecked && plans.isPresent()) {
         Descent descent =
             new Descent(
-                catalog(plans.get()), plans.get().all(), wish.history(), recollection.saved());
+                catalog(plans.get()),
+                plans.get().all(),
+                wish.history(),
+                recollection.saved(),
+                second);
         hasBackups = !descent.catalog().folders().isEmpty();
         if (!hasBackups && !hasWarned) {
           hasWarned = true;
@@ -136,11 +142,7 @@ public final class MemberWait {
         Descent.Finding finding =
             serving.isPresent() ? descent.of(serving.get()) : new Descent.Finding.Unknown();
         if (finding instanceof Descent.Finding.Breaks(String found, String hint)) {
-          return new Agreement.Look.Pending(
-              "for the cluster of the backups; found "
-                  + found
-                  + ". If that one is wanted, add --accept-other-history. Else, "
-                  + hint);
+          return forTheBackups(found, hint);
         }
         if (finding instanceof Descent.Finding.Continues(Optional<String> doubt)
             && doubt.isPresent()
@@ -162,7 +164,14 @@ public final class MemberWait {
                   + objection.get()
                   + ". If that one is wanted, add --accept-other-history. Else stop it, and check the store, repository and cluster.name");
         }
-        wanted = id -> serving.isPresent() && id == serving.get().clusterId();
+        Optional<Descent.Finding> there =
+            serving.isPresent() && plans.isEmpty() && wish.history().isEmpty()
+                ? SecondOpinion.alone(second).of(serving.get())
+                : Optional.empty();
+        if (there.orElse(null) instanceof Descent.Finding.Breaks(String found, String hint)) {
+          return forTheBackups(found, hint);
+        }
+        wanted = id -> there.isEmpty() && serving.isPresent() && id == serving.get().clusterId();
       }
       // Clients that know the same endpoints would write to both.
       String other = passedOver(call, replaced);
@@ -170,6 +179,14 @@ public final class MemberWait {
           ? Agreement.look(call, wanted, demand)
           : new Agreement.Look.Pending("for the new cluster alone" + other);
     }
+  }
+
+  private static Agreement.Look forTheBackups(String found, String hint) {
+    return new Agreement.Look.Pending(
+        "for the cluster of the backups; found "
+            + found
+            + ". If that one is wanted, add --accept-other-history. Else, "
+            + hint);
   }
 
   private Catalog catalog(Plans plans) throws IOException {

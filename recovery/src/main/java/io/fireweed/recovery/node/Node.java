@@ -72,7 +72,8 @@ record Node(
   }
 
   Descent descent() {
-    return new Descent(backups.catalog(), plans.all(), orders.history(), files.findLastHead());
+    return new Descent(
+        backups.catalog(), plans.all(), orders.history(), files.findLastHead(), backups.other());
   }
 
   /// Lets the guard know what the plans say now, for a start without the store.

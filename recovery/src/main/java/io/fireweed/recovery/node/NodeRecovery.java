@@ -7,6 +7,7 @@ import io.fireweed.archive.point.Shortcut;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.kubeadm.Certificates;
 import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.ConditionalWrite;
@@ -158,7 +159,11 @@ public final class NodeRecovery {
               .draft(new Moment.Latest(), orders.history(), Optional.empty(), founder, node.now())
               .opening();
       requireWorthOpening(opening);
-      new Successors(node).requireNone();
+      new Successors(node)
+          .requireNone(
+              node.directories().findWholeIdentity().map(WalMetadata::clusterId),
+              node.patience(),
+              node.now());
     } catch (RefusedException refusal) {
       // Faster machines may have begun meanwhile.
       plans.refresh();

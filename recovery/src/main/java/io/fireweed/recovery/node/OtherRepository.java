@@ -2,42 +2,236 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
-/// What the repository that a recovery does not use has of the same cluster.
+/// The repository of the configuration that a command does not use. It may know of a later cluster,
+/// of later writes, or of a quorum, so whatever asks the first about those asks it too.
 ///
-/// @param revision the highest that it has saved
-/// @param clusters by id, the highest revision of each that was saved there or restored from there
-/// @param switching how a command is made to use it: `with` or `without` the flag
-public record OtherRepository(
-    List<Plan> plans, long revision, Map<Long, Long> clusters, String switching) {
-  /// There is none, or it cannot be read.
-  public static final OtherRepository NONE = new OtherRepository(List.of(), 0, Map.of(), "");
+/// No question waits long for it. While it is silent, it knows nothing, and a warning says so.
+public final class OtherRepository implements Closeable {
+  /// The configuration has no second.
+  public static final OtherRepository NONE = new OtherRepository(Optional.empty(), "", "", _ -> {});
 
-  public OtherRepository {
-    plans = List.copyOf(plans);
-    clusters = Map.copyOf(clusters);
+  private static final Duration READ_LIMIT = Duration.ofSeconds(5);
+  private static final Duration LIST_LIMIT = Duration.ofMinutes(1);
+
+  /// For so long its plans and its list are believed.
+  private static final Duration LIFE = Duration.ofSeconds(10);
+
+  /// For so long it is left alone after it was silent.
+  private static final Duration REST = Duration.ofMinutes(1);
+
+  private final Optional<Callable<Repository>> opening;
+  private final String cluster;
+  private final String switching;
+  private final Consumer<String> warnings;
+  private final AtomicReference<Optional<Repository>> opened =
+      new AtomicReference<>(Optional.empty());
+  private final Kept<Plans> plans = new Kept<>();
+  private final Kept<Catalog> catalog = new Kept<>();
+  private Map<String, Head> heads = Map.of();
+  private OptionalLong silentNanos = OptionalLong.empty();
+
+  /// What it has saved.
+  ///
+  /// @param saved by id, the highest revision of each cluster
+  /// @param restored by id, the first revision of each cluster that was restored from there since
+  /// @param contested the clusters of which it has histories that contradict each other
+  record Holdings(Map<Long, Long> saved, Map<Long, Long> restored, Set<Long> contested) {
+    static final Holdings NONE = new Holdings(Map.of(), Map.of(), Set.of());
+
+    /// {@return the highest that it has saved of some clusters}
+    long revisionOf(LongPredicate clusters) {
+      return saved.entrySet().stream()
+          .filter(one -> clusters.test(one.getKey()))
+          .mapToLong(Map.Entry::getValue)
+          .max()
+          .orElse(0);
+    }
   }
 
-  public static OtherRepository of(List<Plan> plans, Catalog catalog, String switching)
-      throws IOException {
-    Map<Long, Long> clusters = new HashMap<>();
-    for (Folder folder : catalog.folders()) {
-      folder.findClusterId().ifPresent(id -> clusters.merge(id, folder.lastRevision(), Math::max));
-    }
-    for (RestoreRecord restore : Successors.restoredLast(catalog)) {
-      clusters.merge(restore.clusterId(), restore.startRevision(), Math::max);
-    }
-    return new OtherRepository(plans, revisionOf(catalog), clusters, switching);
+  /// @param switching how a command is made to use it: `with` or `without` the flag
+  public OtherRepository(
+      Callable<Repository> opening, String cluster, String switching, Consumer<String> warnings) {
+    this(Optional.of(opening), cluster, switching, warnings);
   }
 
-  /// {@return the highest revision that a repository has saved, or seen}
-  static long revisionOf(Catalog catalog) {
-    return catalog.folders().stream().mapToLong(Folder::lastRevision).max().orElse(0);
+  private OtherRepository(
+      Optional<Callable<Repository>> opening,
+      String cluster,
+      String switching,
+      Consumer<String> warnings) {
+    this.opening = opening;
+    this.cluster = cluster;
+    this.switching = switching;
+    this.warnings = warnings;
+  }
+
+  public String switching() {
+    return switching;
+  }
+
+  /// {@return the oldest first}
+  public List<Plan> plans() throws IOException {
+    return findPlans().map(Plans::all).orElse(List.of());
+  }
+
+  private Optional<Plans> findPlans() throws IOException {
+    return plans.find(
+        READ_LIMIT,
+        repository -> {
+          Plans read = new Plans(repository, cluster);
+          List<Plan> _ = Guard.read(read);
+          return read;
+        });
+  }
+
+  /// Its plans come first, since a store that hangs shows in those sooner.
+  private Optional<Catalog> findCatalog() throws IOException {
+    return findPlans().isEmpty()
+        ? Optional.empty()
+        : catalog.find(LIST_LIMIT, repository -> Catalog.read(repository, cluster + "/"));
+  }
+
+  /// {@return the highest that it has saved}
+  public long revision() throws IOException {
+    return holdings().revisionOf(_ -> true);
+  }
+
+  Holdings holdings() throws IOException {
+    Optional<Catalog> listed = findCatalog();
+    return listed.isEmpty()
+        ? Holdings.NONE
+        : ask(LIST_LIMIT, _ -> holdingsOf(listed.get())).orElse(Holdings.NONE);
+  }
+
+  private static Holdings holdingsOf(Catalog listed) throws IOException {
+    Map<Long, Long> saved = new HashMap<>();
+    for (Folder folder : listed.folders()) {
+      saved.merge(folder.findClusterId().orElse(0L), folder.lastRevision(), Math::max);
+    }
+    Map<Long, Long> restored = new HashMap<>();
+    for (RestoreRecord restore : Successors.restoredLast(listed)) {
+      restored.merge(restore.clusterId(), restore.startRevision(), Math::max);
+    }
+    Set<Long> seen = new HashSet<>();
+    Set<Long> contested = new HashSet<>();
+    for (Line line : new Lines(listed).current()) {
+      line.folders().stream()
+          .flatMap(folder -> folder.findClusterId().stream())
+          .distinct()
+          .filter(id -> !seen.add(id))
+          .forEach(contested::add);
+    }
+    return new Holdings(saved, restored, contested);
+  }
+
+  /// {@return its heads by their paths: as they are now, or as they were last read}
+  Map<String, Head> heads() throws IOException {
+    Optional<Catalog> listed = catalog.last.isPresent() ? catalog.last : findCatalog();
+    if (listed.isPresent()) {
+      heads = ask(READ_LIMIT, _ -> BackupView.headsOf(listed.get())).orElse(heads);
+    }
+    return heads;
+  }
+
+  /// What it says of a cluster that answers.
+  interface Judge {
+    Optional<Descent.Finding> of(Catalog catalog, Plans plans) throws IOException;
+  }
+
+  /// {@return nothing if it has no objection, or is silent}
+  Optional<Descent.Finding> findObjection(Judge judge) throws IOException {
+    Optional<Catalog> listed = findCatalog();
+    Optional<Plans> read = findPlans();
+    return listed.isEmpty() || read.isEmpty()
+        ? Optional.empty()
+        : ask(LIST_LIMIT, _ -> judge.of(listed.get(), read.get())).flatMap(found -> found);
+  }
+
+  private interface Question<T> {
+    T of(Repository repository) throws IOException;
+  }
+
+  /// An answer that is asked for again when it has grown old.
+  private final class Kept<T> {
+    private Optional<T> last = Optional.empty();
+    private long askedNanos;
+
+    Optional<T> find(Duration limit, Question<T> question) throws IOException {
+      if (opening.isPresent()
+          && (last.isEmpty() || System.nanoTime() - askedNanos > LIFE.toNanos())) {
+        last = ask(limit, question).or(() -> last);
+        askedNanos = System.nanoTime();
+      }
+      return last;
+    }
+  }
+
+  private <T> Optional<T> ask(Duration limit, Question<T> question) throws IOException {
+    if (silentNanos.stream().anyMatch(at -> System.nanoTime() - at < REST.toNanos())) {
+      return Optional.empty();
+    }
+    FutureTask<T> asking = new FutureTask<>(() -> question.of(repository()));
+    Thread.ofPlatform().daemon().name("other-repository").start(asking);
+    String why;
+    try {
+      return Optional.of(asking.get(limit.toNanos(), TimeUnit.NANOSECONDS));
+    } catch (TimeoutException silent) {
+      why = "no answer within " + limit.toSeconds() + " s";
+    } catch (ExecutionException failure) {
+      why = String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while the other repository was read");
+    }
+    if (silentNanos.isEmpty()) {
+      warnings.accept(
+          "warning: the other repository cannot be read, and may have later writes; make sure that no machine recovers by it: "
+              + why);
+    }
+    silentNanos = OptionalLong.of(System.nanoTime());
+    return Optional.empty();
+  }
+
+  private Repository repository() throws Exception {
+    if (opened.get().isEmpty()) {
+      opened.set(Optional.of(opening.orElseThrow().call()));
+    }
+    return opened.get().orElseThrow();
+  }
+
+  @Override
+  public void close() throws IOException {
+    Optional<Repository> last = opened.getAndSet(Optional.empty());
+    if (last.isPresent()) {
+      last.get().store().close();
+    }
   }
 }

@@ -52,6 +52,7 @@ public final class Readiness {
 
   private final Machine machine;
   private final Repository repository;
+  private final OtherRepository other;
   private final FileSelection files;
   private final Instant now;
   private final Network network = new SocketNetwork();
@@ -91,7 +92,13 @@ public final class Readiness {
     void run() throws IOException;
   }
 
-  public Readiness(Machine machine, Repository repository, FileSelection files, Instant now) {
+  public Readiness(
+      Machine machine,
+      Repository repository,
+      OtherRepository other,
+      FileSelection files,
+      Instant now) {
+    this.other = other;
     this.files = files;
     this.machine = machine;
     this.repository = repository;
@@ -214,7 +221,8 @@ public final class Readiness {
                   catalog.get(),
                   plans(catalog.get()),
                   history,
-                  new WorkFiles.OnDisk(new LocalDisk(), machine).findLastHead())
+                  new WorkFiles.OnDisk(new LocalDisk(), machine).findLastHead(),
+                  other)
               .of(serving)
           : new Descent.Finding.Unknown()) {
         case Descent.Finding.Breaks(String found, String hint) ->
@@ -505,7 +513,10 @@ public final class Readiness {
   private void examineGuard(Optional<Catalog> catalog) throws IOException {
     Optional<RefusedException> objection =
         new Guard(machine)
-            .findObjection(catalog.isPresent() ? plans(catalog.get()) : List.of(), now);
+            .findObjection(
+                Guard.inOrder(
+                    List.of(catalog.isPresent() ? plans(catalog.get()) : List.of(), other.plans())),
+                now);
     if (objection.isPresent()) {
       throw objection.get();
     }

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Head;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Finds out that old members have run again after their machines reported them stopped.
 ///
@@ -35,8 +37,16 @@ record Revival(Node node, Plan plan) {
         .withAll(READ, heads().stream().map(ReplacedBackups::readOf).toList());
   }
 
+  /// {@return those of the old clusters in both repositories}
   private List<Head> heads() throws IOException {
-    return node.backups().heads().values().stream()
+    return Stream.concat(
+            ofOldClusters(node.backups().heads()).stream(),
+            ofOldClusters(node.backups().other().heads()).stream())
+        .toList();
+  }
+
+  private List<Head> ofOldClusters(Map<String, Head> heads) {
+    return heads.values().stream()
         .filter(head -> plan.opening().oldClusters().contains(head.clusterId()))
         .toList();
   }
@@ -102,7 +112,9 @@ record Revival(Node node, Plan plan) {
     List<Report> whole =
         plan.reports().values().stream().filter(report -> report.witness().isPresent()).toList();
     for (Head head :
-        whole.size() > plan.opening().oldVoters().size() / 2 ? heads : List.<Head>of()) {
+        whole.size() > plan.opening().oldVoters().size() / 2
+            ? ofOldClusters(node.backups().heads())
+            : List.<Head>of()) {
       if (whole.stream()
               .allMatch(
                   report ->
@@ -115,10 +127,18 @@ record Revival(Node node, Plan plan) {
     return Optional.empty();
   }
 
-  /// A clone that the operator has passed over with `--history` may go on backing up.
+  /// A clone that the operator has passed over with `--history` may go on backing up. The histories
+  /// of the other repository have ids of their own, and count unless there was such a choice.
   boolean isOfPlan(Head head) throws IOException {
-    return new Lines(node.backups().catalog())
-        .choose(new Moment.Latest(), Optional.of(plan.opening().history())).folders().stream()
-            .anyMatch(folder -> folder.history().equals(head.history()));
+    Catalog catalog = node.backups().catalog();
+    Lines lines = new Lines(catalog);
+    if (catalog.folders().stream().noneMatch(folder -> folder.history().equals(head.history()))) {
+      return lines.current().size() == 1;
+    }
+    return lines
+        .choose(new Moment.Latest(), Optional.of(plan.opening().history()))
+        .folders()
+        .stream()
+        .anyMatch(folder -> folder.history().equals(head.history()));
   }
 }

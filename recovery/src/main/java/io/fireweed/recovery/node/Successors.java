@@ -3,16 +3,17 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
-import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,74 +24,102 @@ import java.util.Set;
 ///
 /// A machine that opens a plan by itself refuses on such a sign. A plan that the operator has
 /// written is their word that it does not count.
-record Successors(Node node) {
-  private static final String ALL_THE_SAME =
-      "write the plan yourself, and run this command again: fireweed recover REPO";
+public record Successors(BackupView backups, Plans plans) {
+  /// @param advice what to do if it counts
+  /// @param unless when it does not
+  public record Sign(String message, String advice, String unless) {}
 
-  void requireNone() throws IOException {
-    Catalog catalog = node.backups().catalog();
-    Set<Long> known = new HashSet<>();
-    catalog.folders().forEach(folder -> folder.findClusterId().ifPresent(known::add));
-    for (Plan plan : node.plans().all()) {
-      plan.findClusterId().ifPresent(known::add);
-    }
-    Optional<Long> own = node.directories().findWholeIdentity().map(WalMetadata::clusterId);
-    own.ifPresent(known::add);
-    Duration age = Duration.between(lastBackup(catalog), node.now());
+  Successors(Node node) {
+    this(node.backups(), node.plans());
+  }
+
+  /// @param own the cluster of this machine's disk
+  void requireNone(Optional<Long> own, Patience patience, Instant now) throws IOException {
+    Duration age = Duration.between(lastBackup(backups.catalog()), now);
     if (age.toDays() > 0) {
-      node.patience()
-          .say(
-              "warning: the last backup is %d days old; if there are later ones, stop this command, and correct repository and cluster.name"
-                  .formatted(age.toDays()));
+      patience.say(
+          "warning: the last backup is %d days old; if there are later ones, stop this command, and correct repository and cluster.name"
+              .formatted(age.toDays()));
     }
-    OtherRepository other = node.backups().other();
+    Optional<Sign> sign = findSign(own);
+    if (sign.isPresent()) {
+      throw new Flaw(
+              sign.get().message(),
+              "%s. %s, write the plan yourself, and run this command again: fireweed recover REPO"
+                  .formatted(sign.get().advice(), sign.get().unless()))
+          .refusal();
+    }
+  }
+
+  /// @param own the cluster of a disk that has survived, which may have all that the other has
+  public Optional<Sign> findSign(Optional<Long> own) throws IOException {
+    Catalog catalog = backups.catalog();
+    Set<Long> known = new HashSet<>(clustersOf(catalog, plans.all()));
+    own.ifPresent(known::add);
+    OtherRepository other = backups.other();
+    String noOther = "expected no cluster in place of this one, found that ";
+    String join = "join that cluster, or recover it: run the command " + other.switching();
     for (Plan plan : other.plans()) {
       if (plan.hasReplaced() && plan.findClusterId().filter(known::contains).isEmpty()) {
-        throw new RefusedException(
-            "expected no cluster in place of this one, found that plan "
-                + plan.id()
-                + " of the other repository has made one"
-                + OldQuorum.UNTOUCHED,
-            "join that cluster, or recover it: run the command "
-                + other.switching()
-                + ". If it is gone with all its writes, "
-                + ALL_THE_SAME);
+        return Optional.of(
+            new Sign(
+                noOther + "plan " + plan.id() + " of the other repository has made one",
+                join,
+                "If it is gone with all its writes"));
       }
     }
-    for (Map.Entry<Long, Long> there : other.clusters().entrySet()) {
-      if (!known.contains(there.getKey())
-          && there.getValue() >= OtherRepository.revisionOf(catalog)) {
-        throw new RefusedException(
-            "expected no cluster in place of this one, found that the other repository knows %s at revision %d, which may run elsewhere%s"
-                .formatted(new ClusterId(there.getKey()), there.getValue(), OldQuorum.UNTOUCHED),
-            "join that cluster, or recover it: run the command "
-                + other.switching()
-                + ". If it was a trial, or is gone, "
-                + ALL_THE_SAME);
+    OtherRepository.Holdings there = other.holdings();
+    Map<Long, Long> clusters = new HashMap<>(there.saved());
+    there.restored().forEach((id, revision) -> clusters.merge(id, revision, Math::max));
+    for (Map.Entry<Long, Long> one : clusters.entrySet()) {
+      if (one.getKey() != 0
+          && !known.contains(one.getKey())
+          && one.getValue() >= revisionOf(catalog)) {
+        return Optional.of(
+            new Sign(
+                noOther
+                    + "the other repository knows %s at revision %d, which may run elsewhere"
+                        .formatted(new ClusterId(one.getKey()), one.getValue()),
+                join,
+                "If it was a trial, or is gone"));
       }
     }
     for (RestoreRecord restore : restoredLast(catalog)) {
       if (!known.contains(restore.clusterId())) {
-        throw new RefusedException(
-            "expected no cluster in place of this one, found that %s was restored at %s, after the last write that was backed up, and may run elsewhere%s"
-                .formatted(
-                    new ClusterId(restore.clusterId()),
-                    restore.time().truncatedTo(ChronoUnit.SECONDS),
-                    OldQuorum.UNTOUCHED),
-            "if it runs, back it up and join it. If it was a trial, or is gone, " + ALL_THE_SAME);
+        return Optional.of(
+            new Sign(
+                noOther
+                    + "%s was restored at %s, after the last write that was backed up, and may run elsewhere"
+                        .formatted(
+                            new ClusterId(restore.clusterId()),
+                            restore.time().truncatedTo(ChronoUnit.SECONDS)),
+                "if it runs, back it up and join it",
+                "If it was a trial, or is gone"));
       }
     }
-    // A disk that survives may have all that the other has.
-    if (own.isEmpty() && other.revision() > OtherRepository.revisionOf(catalog)) {
-      throw new RefusedException(
-          "expected the repository with the newest writes, found that this one ends at revision %d and the other at %d%s"
-              .formatted(
-                  OtherRepository.revisionOf(catalog), other.revision(), OldQuorum.UNTOUCHED),
-          "run this command on every machine "
-              + other.switching()
-              + ". To go on with this one, "
-              + ALL_THE_SAME);
+    long furthest = there.revisionOf(_ -> true);
+    return Optional.of(
+            new Sign(
+                "expected the repository with the newest writes, found that this one ends at revision %d and the other at %d"
+                    .formatted(revisionOf(catalog), furthest),
+                "run this command on every machine " + other.switching(),
+                "To go on with this one"))
+        .filter(_ -> own.isEmpty() && furthest > revisionOf(catalog));
+  }
+
+  /// {@return the clusters that a repository has saved or planned}
+  static Set<Long> clustersOf(Catalog catalog, List<Plan> plans) throws IOException {
+    Set<Long> known = new HashSet<>();
+    catalog.folders().forEach(folder -> folder.findClusterId().ifPresent(known::add));
+    for (Plan plan : plans) {
+      plan.findClusterId().ifPresent(known::add);
     }
+    return known;
+  }
+
+  /// {@return the highest revision that a repository has saved, or seen}
+  private static long revisionOf(Catalog catalog) {
+    return catalog.folders().stream().mapToLong(Folder::lastRevision).max().orElse(0);
   }
 
   /// {@return the restores after which no write of their source was backed up}
@@ -102,12 +131,14 @@ record Successors(Node node) {
         .filter(
             restore ->
                 restore.time().isAfter(saved)
-                    || restore.reached()
-                        == catalog.origins(restore).stream()
-                            .mapToLong(Folder::knownRevision)
-                            .max()
-                            .orElse(0))
+                    || isAtTheEnd(restore.reached(), catalog.origins(restore)))
         .toList();
+  }
+
+  /// Ticks may have come since, which no run has followed.
+  private static boolean isAtTheEnd(long revision, List<Folder> folders) {
+    return folders.stream().allMatch(folder -> folder.knownRevision() <= revision)
+        && folders.stream().anyMatch(folder -> folder.lastRevision() >= revision);
   }
 
   private static Instant lastBackup(Catalog catalog) {
@@ -118,15 +149,31 @@ record Successors(Node node) {
   }
 
   /// {@return what only the other repository has, now that the point is fixed}
-  Optional<String> findMissing(Plan plan, Verdict verdict) {
-    long there = node.backups().other().revision();
+  Optional<String> findMissing(Plan plan, Verdict verdict) throws IOException {
     long here = Math.max(verdict.offer().revision(), verdict.droppedRevision());
-    boolean isNewest =
-        plan.opening().at().isEmpty()
-            && here >= OtherRepository.revisionOf(node.backups().catalog());
+    if (plan.opening().at().isPresent() || here < revisionOf(backups.catalog())) {
+      return Optional.empty();
+    }
+    // The cluster of this plan may be saved there by now, and one that was given up does not count.
+    Set<Long> passed = new HashSet<>();
+    for (Plan one : plans.all()) {
+      if (one.opening().number() >= plan.opening().number() || one.has(Step.ABANDONED, "")) {
+        one.findClusterId().ifPresent(passed::add);
+      }
+    }
+    OtherRepository other = backups.other();
+    OtherRepository.Holdings there = other.holdings();
+    long furthest = there.revisionOf(id -> !passed.contains(id));
+    if (furthest > here) {
+      return Optional.of(
+          "the other repository has revisions up to %d, and this point is %d; see them with fireweed changes, %s"
+              .formatted(furthest, here, other.switching()));
+    }
     return Optional.of(
-            "the other repository has revisions up to %d, and this point is %d; see them with fireweed changes, %s"
-                .formatted(there, here, node.backups().other().switching()))
-        .filter(_ -> isNewest && here < there && there < verdict.startRevision());
+            "the other repository has histories of this cluster that contradict each other; see them with fireweed points, "
+                + other.switching())
+        .filter(_ -> plan.opening().oldClusters().stream().anyMatch(there.contested()::contains))
+        .filter(
+            _ -> backups.catalog().folders().stream().noneMatch(backups.catalog()::isContradicted));
   }
 }

@@ -555,7 +555,10 @@ final class Night {
                   new MemberWait.Wish(
                       MemberWait.Scope.ALL, Orders.Kin.OF_THE_BACKUPS, Optional.empty()),
                   patience(machine, Duration.ZERO))
-              .await(Optional.of(new Plans(world.repository, ModelWorld.CLUSTER)), world::now);
+              .await(
+                  Optional.of(new Plans(world.repository, ModelWorld.CLUSTER)),
+                  OtherRepository.NONE,
+                  world::now);
       assertThat(
               world
                   .running()

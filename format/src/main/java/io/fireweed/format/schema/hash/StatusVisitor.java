@@ -38,6 +38,7 @@ public final class StatusVisitor implements DbVisitor, AutoCloseable {
   private final KeyRows keyRows;
   private Optional<LatestRows> latest = Optional.empty();
   private Optional<EtcdBucket> bucket = Optional.empty();
+  private String outer = "";
   private int hashBefore;
   private int historyHash;
   private long rowCount;
@@ -60,8 +61,10 @@ public final class StatusVisitor implements DbVisitor, AutoCloseable {
   public void enterBucket(int depth, Bytes name, BucketHeader header) {
     if (depth > BUCKET_DEPTH) {
       note(
-          new CorruptException(file + ": bucket " + name + " expected rows, found a bucket in it"));
+          new CorruptException(
+              file + ": " + outer + ": expected rows, found the bucket " + name + " in it"));
     }
+    outer = "bucket " + name + ", from page " + header.root().value();
     endBucket();
     bucket = EtcdBucket.find(name);
     hasher.feed(name);

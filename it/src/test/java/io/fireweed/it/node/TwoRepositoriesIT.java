@@ -1,0 +1,159 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// What only the repository that a command does not use knows of the cluster counts too.
+@Slow
+class TwoRepositoriesIT extends Scenarios {
+  private void begin() {
+    site.size = 1;
+    site.second = Optional.of("file:" + site.folder.resolve("far"));
+    site.begin();
+    Site.run("cp", "-a", site.store(), site.folder.resolve("copy"));
+  }
+
+  /// The first repository is as it was at the beginning.
+  private void rollBack() {
+    Site.run("rm", "-r", site.store(), m1.home.resolve("work"));
+    Site.run("mv", site.folder.resolve("copy"), site.store());
+  }
+
+  private void replaceByTheSecond() throws IOException {
+    m1.kill();
+    site.awaitStaleBackup();
+    m2.fireweed(
+            "recover --second-repository --members m2=" + m2.peerUrl + " --lost m1 --without m1")
+        .ends(0);
+    m2.listed = Optional.of(List.of(m2));
+    m2.node("recover --second-repository").ends(0);
+  }
+
+  @Test
+  void theRepositoryThatIsBehindIsNotTakenUnasked() throws IOException {
+    begin();
+    site.write("paid");
+    site.backup();
+    m1.wipe();
+    rollBack();
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(4, "the other at 13", "with --second-repository");
+
+    m1.fireweed(
+            "restore @latest --plan --members m1="
+                + m1.peerUrl
+                + " --output-dir "
+                + m1.home.resolve("out"))
+        .ends(0, "the other repository has up to 13");
+    m1.fireweed("recover").ends(0, "warning", "the other at 13");
+    m1.node("recover").ends(3, "the other repository has revisions up to 13");
+  }
+
+  @Test
+  void aClusterThatTheOtherRepositoryHasMadeIsNotMadeAgain() throws IOException {
+    begin();
+    replaceByTheSecond();
+
+    m1.node("recover").ends(4, "of the other repository has made one");
+  }
+
+  @Test
+  void aClusterThatTheOtherRepositoryHasReplacedIsNotTaken() throws IOException {
+    begin();
+    replaceByTheSecond();
+    m1.start();
+    m1.header();
+
+    m1.node("wait --all --timeout 1s").ends(6, "of the other repository has replaced");
+    m1.node("join").ends(4, "of the other repository has replaced");
+    m1.fireweed("doctor").ends(3, "of the other repository has replaced");
+    m2.node("wait --all --second-repository").ends(0);
+  }
+
+  @Test
+  void aPlanByHandTellsOfALaterClusterAndLeavesItsBackups() throws IOException {
+    begin();
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.node("recover --second-repository").ends(0);
+    long paid = site.write("paid");
+    site.backup();
+    m1.wipe();
+    rollBack();
+
+    m1.fireweed("recover --members m1=" + m1.peerUrl).ends(0, "warning", "has made one");
+    m1.node("recover").ends(3, "the other repository has revisions up to " + paid);
+
+    assertThat(m1.header().getRevision()).isGreaterThan(paid);
+    m1.fireweed("backup").ends(3, "fireweed points " + site.second.orElseThrow());
+    m1.fireweed("points --second-repository --max-age 1h").ends(3, "contradict");
+  }
+
+  @Test
+  void aBackupInTheOtherRepositoryShowsAQuorum() throws IOException {
+    begin();
+    site.awaitStaleBackup();
+    site.every = "1h";
+    site.backup();
+    m1.kill();
+    rollBack();
+    m2.fireweed("recover --members m2=" + m2.peerUrl + " --lost m1 --without m1").ends(0);
+    m2.listed = Optional.of(List.of(m2));
+
+    m2.node("recover --timeout 5s").ends(4, "a backup has just read from one");
+  }
+
+  @Test
+  void aClusterThatWasRolledBackWithTheFirstRepositoryIsNotTaken() throws IOException {
+    begin();
+    m1.kill();
+    Path old = m1.home.resolve("old");
+    Site.run("cp", "-a", m1.data, old);
+    m1.start();
+    site.write("paid");
+    site.backup();
+    m1.wipe();
+    Site.run("mv", old, m1.data);
+    rollBack();
+    m1.start();
+    m1.header();
+
+    m1.node("wait --all --timeout 1s").ends(6, "in the other repository", "reach revision 13");
+    m1.fireweed("doctor").ends(3, "in the other repository");
+    m1.node("wait --all --accept-other-history").ends(0);
+
+    List.of("new", "newer").forEach(site::write);
+    m1.fireweed("backup").ends(3);
+    m1.node("wait --all --timeout 1s").ends(6, "in the other repository");
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(3, "the other repository has histories of this cluster");
+  }
+
+  @Test
+  void theOtherRepositoryMayBeBehindOrAway() throws IOException {
+    begin();
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(0);
+    m1.node("wait --all").ends(0);
+
+    site.write("afterwards");
+    site.backup();
+    m1.node("wait --all").ends(0);
+    m1.node("wait --all --second-repository").ends(0);
+    m1.node("join").ends(0);
+
+    Site.run("rm", "-r", site.folder.resolve("far"));
+    Files.createFile(site.folder.resolve("far"));
+    m1.node("wait --all").ends(0, "warning", "the other repository");
+  }
+}

@@ -1,0 +1,79 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+
+/// What the other repository has against a cluster that answers. That may be behind, so only what
+/// it knows to be later counts.
+///
+/// @param known the clusters that the repository of the command knows
+/// @param restored those of them that were restored from there
+record SecondOpinion(OtherRepository other, Set<Long> known, Set<Long> restored) {
+  /// {@return that of a command whose own repository is out of reach}
+  static SecondOpinion alone(OtherRepository other) {
+    return new SecondOpinion(other, Set.of(), Set.of());
+  }
+
+  /// {@return nothing if it has no objection}
+  Optional<Descent.Finding> of(RollCall.Voice serving) throws IOException {
+    return other.findObjection((catalog, plans) -> of(serving, catalog, plans));
+  }
+
+  private Optional<Descent.Finding> of(RollCall.Voice serving, Catalog catalog, Plans plans)
+      throws IOException {
+    long id = serving.clusterId();
+    String found = "cluster " + new ClusterId(id) + " at " + serving.endpoint();
+    String there =
+        "see what it has: fireweed points " + ShellWord.of(catalog.repository().store().location());
+    Optional<Plan> replacing = Optional.ofNullable(plans.replaced().get(id));
+    if (replacing.isPresent()) {
+      return breaks(
+          found + ", which plan " + replacing.get().id() + " of the other repository has replaced",
+          "stop its members, and run the command " + other.switching());
+    }
+    long revision = serving.findRevision().orElse(Long.MAX_VALUE);
+    Optional<Long> later =
+        new Lines(catalog)
+            .current().stream()
+                .flatMap(line -> line.folders().stream())
+                .filter(folder -> folder.lastRevision() > revision)
+                .flatMap(folder -> folder.findClusterId().stream())
+                .filter(one -> one != id && !known.contains(one))
+                .findFirst();
+    if (later.isPresent()) {
+      return breaks(
+          found + ", and the later " + new ClusterId(later.get()) + " in the other repository",
+          there);
+    }
+    boolean isSavedThere =
+        catalog.folders().stream()
+            .anyMatch(folder -> folder.findClusterId().equals(Optional.of(id)));
+    // Until it has the record of a restore, it takes that cluster for a stranger.
+    if (!isSavedThere || (restored.contains(id) && !Descent.restoredBy(catalog).contains(id))) {
+      return Optional.empty();
+    }
+    return switch (new Descent(
+            catalog, plans.all(), Optional.empty(), Optional.empty(), OtherRepository.NONE)
+        .of(serving)) {
+      case Descent.Finding.Continues _ -> Optional.empty();
+      case Descent.Finding.Unknown unknown -> Optional.of(unknown);
+      case Descent.Finding.Breaks(String why, _) ->
+          breaks(
+              "in the other repository " + why,
+              there
+                  + "; to go back to that, stop etcd on every machine, and run fireweed node recover "
+                  + other.switching());
+    };
+  }
+
+  private static Optional<Descent.Finding> breaks(String found, String hint) {
+    return Optional.of(new Descent.Finding.Breaks(found, hint));
+  }
+}
