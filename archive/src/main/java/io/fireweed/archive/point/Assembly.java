@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
@@ -67,7 +68,15 @@ record Assembly(
       Examination.Contents _ = written.requireSound();
       long routed = way.route().revision();
       return finish(
-          new Made(way, ticks, stride.end(), stride.course(), small, written, ledger),
+          new Made(
+              way,
+              ticks,
+              stride.end(),
+              stride.course(),
+              small,
+              written,
+              ledger,
+              OptionalInt.empty()),
           new Hearing(
               Math.min(routed, from.provenRevision()),
               Math.min(routed, from.agreedRevision()),
@@ -84,6 +93,17 @@ record Assembly(
   ///
   /// @param dissent one that the request accepts
   BuiltPoint write(Replay replay, Optional<String> dissent) throws IOException {
+    return write(replay, dissent, OptionalInt.empty());
+  }
+
+  /// {@return the same for a replay that has begun with a member's db}
+  BuiltPoint writeFromMember(Replay replay) throws IOException {
+    return write(
+        replay, Optional.empty(), OptionalInt.of(replay.ledger().checksum(replay.revision())));
+  }
+
+  private BuiltPoint write(Replay replay, Optional<String> dissent, OptionalInt source)
+      throws IOException {
     Way way = replay.way();
     SmallBuckets small =
         new SmallBuckets(replay.course(), replay.ledger(), way.revision(), request.shape());
@@ -91,7 +111,14 @@ record Assembly(
     long routed = way.route().revision();
     return finish(
         new Made(
-            way, replay.ticks(), replay.end(), replay.course(), small, written, replay.ledger()),
+            way,
+            replay.ticks(),
+            replay.end(),
+            replay.course(),
+            small,
+            written,
+            replay.ledger(),
+            source),
         new Hearing(
             replay.testimony().provenUpTo(routed),
             replay.testimony().agreedUpTo(routed),
@@ -107,7 +134,8 @@ record Assembly(
       Course course,
       SmallBuckets small,
       Examination written,
-      RowLedger ledger) {}
+      RowLedger ledger,
+      OptionalInt source) {}
 
   /// What the witnesses have said of it.
   ///
@@ -152,7 +180,8 @@ record Assembly(
         choice.splits(way.revision()),
         losses,
         warnings,
-        Optional.of(checkpoint).filter(_ -> canMove));
+        Optional.of(checkpoint).filter(_ -> canMove),
+        made.source());
   }
 
   private HashKv requireAsReplayed(Made made) {

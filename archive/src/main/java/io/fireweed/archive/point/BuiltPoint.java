@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// A point as a snapshot file, and what it is worth.
 ///
@@ -20,6 +21,7 @@ import java.util.Optional;
 /// @param losses what is known to be missing; the point is not what was asked for
 /// @param warnings what was damaged or guessed, without a loss of revisions
 /// @param checkpoint if a later point can be made from its file
+/// @param sourceChecksum of the rows that led to it, if a member's db gave the first of them
 public record BuiltPoint(
     Path file,
     Line line,
@@ -33,7 +35,8 @@ public record BuiltPoint(
     List<String> splits,
     List<String> losses,
     List<String> warnings,
-    Optional<Checkpoint> checkpoint) {
+    Optional<Checkpoint> checkpoint,
+    OptionalInt sourceChecksum) {
 
   public BuiltPoint {
     splits = List.copyOf(splits);

@@ -78,7 +78,7 @@ final class FromMember extends Shortcut {
             || !assembly.scrutiny().isContent(assembly.choice().line(), replay)) {
           return Optional.empty();
         }
-        BuiltPoint point = assembly.write(replay, Optional.empty());
+        BuiltPoint point = assembly.writeFromMember(replay);
         notes.accept(
             db
                 + " equals the backups at revision "

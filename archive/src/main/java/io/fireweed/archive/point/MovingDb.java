@@ -47,7 +47,7 @@ final class MovingDb implements AutoCloseable {
     try (DiskFile whole = disk.openWrite(file)) {
       whole.truncate(size);
     }
-    this.db = Db.open(disk, file, DbOptions.existing().with(DbOptions.Durability.BY_CALLER));
+    this.db = Db.open(disk, file, DbOptions.copy());
     this.ledger = ledger;
     this.end = end;
   }

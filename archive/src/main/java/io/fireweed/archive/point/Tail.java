@@ -26,6 +26,7 @@ import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.format.schema.hash.RowChecksum;
 import io.fireweed.format.schema.hash.StatusHash;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
@@ -93,7 +94,9 @@ public final class Tail implements AutoCloseable {
       return Relation.BEHIND;
     }
     if (compactRevision <= point.revision()) {
-      return livingHash(tx).equals(pointHash()) ? Relation.CONTINUES : Relation.CONTRADICTS;
+      return hasRowsOfPoint() || livingHash(tx).equals(pointHash())
+          ? Relation.CONTINUES
+          : Relation.CONTRADICTS;
     }
     Bucket saved = pointTx.requireBucket(EtcdBucket.KEY.bytes());
     Relation relation = Relation.UNCOMPARED;
@@ -120,6 +123,11 @@ public final class Tail implements AutoCloseable {
     // The row of a bump has no key.
     unsaved.remove(Bytes.EMPTY);
     return unsaved.isEmpty() && pointHadKeys() ? relation : Relation.CONTRADICTS;
+  }
+
+  private boolean hasRowsOfPoint() {
+    return point.sourceChecksum().stream()
+        .anyMatch(crc -> crc == RowChecksum.of(tx, point.revision()));
   }
 
   private boolean pointHadKeys() {

@@ -17,6 +17,10 @@ final class NewestPlaces implements AutoCloseable {
   private int bits = FIRST_BITS;
   private long keyCount;
 
+  /// Keeps the compiler from dropping the reads of [#fetch].
+  @SuppressWarnings("UnusedVariable")
+  private long fetched;
+
   /// {@return the place that the key had before; -1 if it is new}
   int put(long keyHash, int keyCrc, int place) {
     long before = swap(keyHash, ((long) keyCrc << Integer.SIZE) | (place + 1L));
@@ -24,6 +28,16 @@ final class NewestPlaces implements AutoCloseable {
       grow();
     }
     return (int) before - 1;
+  }
+
+  /// Brings a key's slot into the processor's cache. Several of these wait for memory at once,
+  /// which puts cannot.
+  void fetch(long keyHash) {
+    fetched += word(slots, 2 * slotOf(keyHash));
+  }
+
+  private long slotOf(long keyHash) {
+    return (keyHash * 0x9e3779b97f4a7c15L) >>> (Long.SIZE - bits);
   }
 
   void clear() {
@@ -34,7 +48,7 @@ final class NewestPlaces implements AutoCloseable {
   }
 
   private long swap(long first, long second) {
-    long slot = (first * 0x9e3779b97f4a7c15L) >>> (Long.SIZE - bits);
+    long slot = slotOf(first);
     long found = word(slots, 2 * slot + 1);
     while (found != 0
         && (((found ^ second) >>> Integer.SIZE) | (word(slots, 2 * slot) ^ first)) != 0) {

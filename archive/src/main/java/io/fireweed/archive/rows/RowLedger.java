@@ -42,6 +42,7 @@ import java.util.zip.CRC32C;
 public final class RowLedger implements AutoCloseable {
   private static final int ENTRY_BYTES = 40;
   private static final int BLOCK_ROWS = 1 << 14;
+  private static final int PLACED_AT_ONCE = 64;
   private static final int MAIN = 0;
   private static final int LEASE = 8;
   private static final int KEY_HASH = 16;
@@ -199,6 +200,15 @@ public final class RowLedger implements AutoCloseable {
       }
     }
     return OptionalInt.of(crc);
+  }
+
+  /// {@return the checksum of all its rows up to a revision, as [RowChecksum] gives that of a db}
+  public int checksum(long revision) {
+    int crc = 0;
+    for (int i = 0, end = countUpTo(revision); i < end; i++) {
+      crc = joiner.join(crc, intAt(i, CRC), Math.abs(intAt(i, LENGTH)));
+    }
+    return crc;
   }
 
   /// {@return whether a member has these rows; nothing if its hash cannot tell}
@@ -382,10 +392,19 @@ public final class RowLedger implements AutoCloseable {
       lastLiving.clear();
     }
     while (placedCount < end) {
-      place(placedCount++);
+      placeSome(Math.min(end, placedCount + PLACED_AT_ONCE));
     }
     lastLivingEnd = end;
     return lastLiving;
+  }
+
+  private void placeSome(int end) {
+    for (int row = placedCount; row < end; row++) {
+      newest.fetch(longAt(row, KEY_HASH));
+    }
+    while (placedCount < end) {
+      place(placedCount++);
+    }
   }
 
   private void place(int row) {

@@ -16,6 +16,7 @@ import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.format.schema.hash.RowChecksum;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +64,23 @@ class RowLedgerPropertyTest {
               }
               ledger.compact(random.nextLong(compacted + 1));
             }
+          }
+        });
+  }
+
+  @Test
+  void checksumIsThatOfADbWithTheSameRowsUpToARevision() {
+    SeededRandom.check(
+        100,
+        random -> {
+          List<Row> rows = history(random);
+          long revision = rows.get(random.nextInt(rows.size())).main();
+          try (SnapshotImage image = db(rows);
+              ReadTx tx = image.db().read();
+              RowLedger ledger = ledger(rows)) {
+            assertThat(RowChecksum.of(tx, revision))
+                .isEqualTo(ledger.checksum(revision))
+                .isNotEqualTo(ledger.checksum(revision - 1));
           }
         });
   }

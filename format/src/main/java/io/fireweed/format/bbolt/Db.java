@@ -68,7 +68,10 @@ public final class Db implements AutoCloseable {
       MemorySegment bytes = mapping.bytes();
       this.meta = DbOpening.newestMeta(file.path(), bytes);
       this.pageSize = meta.pageSize();
-      this.freelist = DbOpening.freelist(pages(), meta);
+      this.freelist =
+          options.origin() == DbOptions.Origin.COPY
+              ? new Freelist(pages().file())
+              : DbOpening.freelist(pages(), meta);
       if (options.origin() == DbOptions.Origin.EXISTING
           && options.durability() == Durability.EACH_COMMIT) {
         DbOpening.renew(file, bytes, meta);
@@ -92,7 +95,7 @@ public final class Db implements AutoCloseable {
   /// @throws CorruptException if an existing file is no sound db
   public static Db open(Disk disk, Path path, DbOptions options) throws IOException {
     return switch (options.origin()) {
-      case EXISTING -> over(disk.openWrite(path), options);
+      case EXISTING, COPY -> over(disk.openWrite(path), options);
       case CREATE -> create(disk, path, options);
     };
   }

@@ -16,7 +16,10 @@ public record DbOptions(
     /// It must not exist; it is made with mode 0600.
     CREATE,
     /// It must exist and hold a db.
-    EXISTING
+    EXISTING,
+    /// The same for a copy that takes a few changes, and is then examined or thrown away. The pages
+    /// that are free in it are not looked for, which takes a walk over all, and stay unused.
+    COPY
   }
 
   /// When a commit is durable.
@@ -46,6 +49,12 @@ public record DbOptions(
   public static DbOptions existing() {
     return new DbOptions(
         Origin.EXISTING, DEFAULT_PAGE_SIZE, FreelistStorage.NONE, Durability.EACH_COMMIT);
+  }
+
+  /// {@return those of an [Origin#COPY], which nobody forces}
+  public static DbOptions copy() {
+    return new DbOptions(
+        Origin.COPY, DEFAULT_PAGE_SIZE, FreelistStorage.NONE, Durability.BY_CALLER);
   }
 
   public DbOptions withPageSize(int bytes) {

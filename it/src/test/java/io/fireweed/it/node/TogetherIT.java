@@ -45,12 +45,13 @@ class TogetherIT extends Scenarios {
       site.age();
       site.lose(m2, m3);
       site.awaitStaleBackup();
-      site.finish(
-          order
-              .chars()
-              .mapToObj(digit -> site.all().get(digit - '0').node("recover").says("waiting for"))
-              .toList(),
-          0);
+      List<Call> calls = new ArrayList<>();
+      for (char digit : order.toCharArray()) {
+        // The last may find nothing to wait for.
+        calls.forEach(call -> call.says("waiting for"));
+        calls.add(site.all().get(digit - '0').node("recover"));
+      }
+      site.finish(calls, 0);
       site.requireRecovered();
       new LocalDisk().deleteTree(m1.kept().getFirst());
     }

@@ -13,6 +13,7 @@ import io.fireweed.format.wal.WalFinding;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.salvage.BaseCandidate.Lineage;
 import io.fireweed.recovery.salvage.BaseCandidate.Source;
+import io.fireweed.storage.apply.Footprint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -225,6 +226,22 @@ public record Inquest(
         }
       }
     }
+  }
+
+  /// {@return the keys that any entry after an index names, whichever plan takes it}
+  Footprint footprintAfter(long index) throws IOException {
+    Footprint footprint = new Footprint();
+    for (LogFragment fragment : fragments()) {
+      if (fragment.last() > index) {
+        try (EntryCursor cursor =
+            piece(fragment).read(disk, Math.max(index + 1, fragment.first()), fragment.last())) {
+          while (cursor.next()) {
+            footprint.add(cursor.entry());
+          }
+        }
+      }
+    }
+    return footprint;
   }
 
   /// {@return the piece of a log that a fragment stands for}

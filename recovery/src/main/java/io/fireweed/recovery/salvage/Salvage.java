@@ -31,6 +31,7 @@ import io.fireweed.recovery.salvage.SalvageReport.Replayed;
 import io.fireweed.storage.apply.Applier;
 import io.fireweed.storage.apply.ApplyRules;
 import io.fireweed.storage.apply.ApplyRules.FailingReads;
+import io.fireweed.storage.apply.Footprint;
 import io.fireweed.storage.auth.PasswordHasher;
 import java.io.Closeable;
 import java.io.IOException;
@@ -55,7 +56,8 @@ public final class Salvage {
   /// Entries in one transaction of the copy.
   private static final int BATCH = 10_000;
 
-  /// Up to so many entries are replayed in memory, where they may add so many bytes.
+  /// Up to so many entries need no index of all keys. A trial replays them in memory, where they
+  /// may add so many bytes.
   private static final long FEW_ENTRIES = 2_000;
 
   private static final long FEW_ENTRIES_BYTES = 8L << 30;
@@ -246,9 +248,7 @@ public final class Salvage {
     /// A member's db lacks the entries of a tenth of a second, which change few of its pages.
     private Optional<DiskFile> findPrivateCopy(SalvagePlan plan) throws IOException {
       Optional<DbEvidence.Whole> base = plan.base().source().state();
-      long last =
-          inquest.logs().stream().mapToLong(log -> log.survey().log().lastIndex()).max().orElse(0);
-      if (base.isEmpty() || last - plan.base().index() > FEW_ENTRIES) {
+      if (base.isEmpty() || !isShort(inquest, plan)) {
         return Optional.empty();
       }
       try (DbFile source = DbFile.open(disk, base.get().path());
@@ -298,13 +298,22 @@ public final class Salvage {
           (base.isPresent() ? DbOptions.existing() : DbOptions.create())
               .with(DbOptions.Durability.BY_CALLER);
       this.db =
-          inMemory.isPresent() ? Db.over(inMemory.get(), options) : Db.open(disk, work, options);
+          inMemory.isPresent()
+              ? Db.over(inMemory.get(), DbOptions.copy())
+              : Db.open(disk, work, options);
       try {
         if (plan.base().source() instanceof Source.Snapshot(_, Lineage lineage)
             && lineage == Lineage.RESTORED) {
           RestoredState.settle(db, inquest.founding(), plan.base().index());
         }
-        this.applier = Applier.open(db, rules(version), hasher);
+        this.applier =
+            Applier.open(
+                db,
+                rules(version),
+                hasher,
+                isShort(inquest, plan)
+                    ? inquest.footprintAfter(plan.base().index())
+                    : Footprint.everything());
       } catch (IOException | RuntimeException failure) {
         db.close();
         throw failure;
@@ -335,6 +344,12 @@ public final class Salvage {
         applier.close();
       }
     }
+  }
+
+  /// {@return whether the logs have only a few entries beyond the base}
+  private static boolean isShort(Inquest inquest, SalvagePlan plan) {
+    return inquest.logs().stream()
+        .allMatch(log -> log.survey().log().lastIndex() - plan.base().index() <= FEW_ENTRIES);
   }
 
   private static ApplyRules rules(EtcdVersion version) {

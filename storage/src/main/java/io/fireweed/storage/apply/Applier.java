@@ -79,6 +79,7 @@ public final class Applier implements AutoCloseable {
   private final Answering answering;
   private final AnswerBudget budget = new AnswerBudget();
   private final Compaction compaction;
+  private Footprint footprint = Footprint.everything();
   private long consistentIndex;
   private long term;
   private long withoutReads;
@@ -126,13 +127,20 @@ public final class Applier implements AutoCloseable {
   /// @param hasher for the passwords in logs of 3.4
   /// @throws CorruptException if a row that is needed is malformed
   public static Applier open(Db db, ApplyRules rules, PasswordHasher hasher) throws IOException {
+    return open(db, rules, hasher, Footprint.everything());
+  }
+
+  /// The same for none but the entries of a footprint. [#liveKeys] then counts only their keys.
+  public static Applier open(Db db, ApplyRules rules, PasswordHasher hasher, Footprint footprint)
+      throws IOException {
     DirectBackend backend = Backend.open(db);
     KeyStore store = null;
     try {
-      store = KeyStore.open(backend);
+      store = KeyStore.open(backend, footprint.filter(() -> AuthStore.open(backend).isEnabled()));
       Compactor compactor = new Compactor(backend, store, rules.tombstones());
       Applier applier =
           new Applier(backend, store, rules, hasher, Answering.NONE, compactor::compact);
+      applier.footprint = footprint;
       compactor.resume();
       return applier;
     } catch (IOException | RuntimeException refused) {
@@ -258,6 +266,7 @@ public final class Applier implements AutoCloseable {
               + Long.toUnsignedString(entry.index()));
     }
     Request request = CommandDecoder.read(entry);
+    footprint.requireCovered(request.command());
     consistentIndex = entry.index();
     term = entry.term();
     failed = true;

@@ -17,21 +17,21 @@ final class KeyIndexLoader {
   private final KeyValueView view = new KeyValueView();
   private final Origin where;
   private final long limit;
-  private final KeyRange range;
+  private final KeyFilter keys;
   private long lastMain;
 
-  private KeyIndexLoader(KeyIndex index, Origin where, long limit, KeyRange range) {
+  private KeyIndexLoader(KeyIndex index, Origin where, long limit, KeyFilter keys) {
     this.index = index;
     this.where = where;
     this.limit = limit;
-    this.range = range;
+    this.keys = keys;
   }
 
   /// {@return the largest main revision of a row, 0 if there is none}
-  static long load(Backend backend, KeyIndex index) throws IOException {
+  static long load(Backend backend, KeyIndex index, KeyFilter keys) throws IOException {
     try (ReadTx tx = backend.readCommitted()) {
       Origin where = backend.origin(EtcdBucket.KEY);
-      KeyIndexLoader loader = new KeyIndexLoader(index, where, Long.MAX_VALUE, KeyRange.all());
+      KeyIndexLoader loader = new KeyIndexLoader(index, where, Long.MAX_VALUE, keys);
       loader.scan(tx);
       return loader.lastMain;
     }
@@ -40,7 +40,7 @@ final class KeyIndexLoader {
   /// Takes over the rows of keys in `range` up to main revision `limit`.
   static void load(ReadTx tx, KeyIndex index, long limit, KeyRange range) {
     Origin where = new Origin(tx.file() + ": bucket " + EtcdBucket.KEY.label(), 0);
-    new KeyIndexLoader(index, where, limit, range).scan(tx);
+    new KeyIndexLoader(index, where, limit, range::contains).scan(tx);
   }
 
   private void scan(ReadTx tx) {
@@ -75,7 +75,7 @@ final class KeyIndexLoader {
       view.require(value, 0, value.byteSize(), row);
     }
     lastMain = main;
-    if (!range.contains(bytes, view.keyOffset(), view.keyLength())) {
+    if (!keys.contains(bytes, view.keyOffset(), view.keyLength())) {
       return;
     }
     if (keyLength == RevisionKey.TOMBSTONE_LENGTH) {

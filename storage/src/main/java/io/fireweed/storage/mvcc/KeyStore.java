@@ -61,7 +61,13 @@ public final class KeyStore implements AutoCloseable {
   ///
   /// @throws io.fireweed.format.fault.CorruptException if a row of the bucket is malformed
   public static KeyStore open(Backend backend) throws IOException {
-    return open(backend, History.NEWEST_ONLY, RowSource.of(backend));
+    return open(backend, KeyFilter.ALL);
+  }
+
+  /// The same for a caller that names no other keys than some, and does not compact. A compaction
+  /// that was cut off needs all.
+  public static KeyStore open(Backend backend, KeyFilter keys) throws IOException {
+    return open(backend, History.NEWEST_ONLY, RowSource.of(backend), keys);
   }
 
   /// Opens a store. Reads every row once to build the index.
@@ -69,11 +75,16 @@ public final class KeyStore implements AutoCloseable {
   /// @param rows what was written and not compacted; readers on other threads go through it too
   /// @throws io.fireweed.format.fault.CorruptException if a row of the bucket is malformed
   public static KeyStore open(Backend backend, History history, RowSource rows) throws IOException {
+    return open(backend, history, rows, KeyFilter.ALL);
+  }
+
+  private static KeyStore open(Backend backend, History history, RowSource rows, KeyFilter keys)
+      throws IOException {
     KeyIndex index = new KeyIndex(history);
     try {
-      long last = KeyIndexLoader.load(backend, index);
       long scheduled = Revisions.compaction(backend, MetaKey.SCHEDULED_COMPACT);
       long finished = Revisions.compaction(backend, MetaKey.FINISHED_COMPACT);
+      long last = KeyIndexLoader.load(backend, index, scheduled > finished ? KeyFilter.ALL : keys);
       long compacted = Math.max(scheduled, finished);
       long revision = Math.max(Math.max(last, compacted), EMPTY_STORE_REVISION);
       long compactRevision = compacted == 0 ? NEVER_COMPACTED : compacted;

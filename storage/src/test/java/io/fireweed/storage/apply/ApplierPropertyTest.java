@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Gatherers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,32 @@ class ApplierPropertyTest {
             }
             assertThat(DbRows.of(path)).as("cut after %d", cut).isEqualTo(whole);
           }
+        });
+  }
+
+  @Test
+  void anIndexOfTheKeysThatEntriesNameIsEnoughForThem() {
+    SeededRandom.check(
+        TestTier.rounds(3, 40),
+        random -> {
+          List<Entry> entries = compare(random, "3.5.30", 200);
+          Path path = work.resolve("pieces");
+          Files.deleteIfExists(path);
+          try (Db db = Replay.create(path)) {
+            for (List<Entry> few :
+                entries.stream().gather(Gatherers.windowFixed(1 + random.nextInt(3))).toList()) {
+              Footprint footprint = new Footprint();
+              few.forEach(footprint::add);
+              try (Applier applier =
+                  Applier.open(db, Replay.rules("3.5.30"), _ -> Replay.HASH, footprint)) {
+                for (Entry entry : few) {
+                  ApplyResult _ = applier.apply(entry);
+                }
+                applier.commit();
+              }
+            }
+          }
+          assertThat(DbRows.of(path)).isEqualTo(DbRows.of(work.resolve("db")));
         });
   }
 

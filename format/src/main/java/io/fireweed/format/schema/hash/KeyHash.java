@@ -7,14 +7,14 @@ import java.lang.foreign.ValueLayout;
 ///
 /// Sixteen bytes a step: both halves are mixed with constants and multiplied to 128 bits, whose
 /// halves are folded together. Equal hashes do not mean equal keys.
-final class KeyHash {
+public final class KeyHash {
   private static final long MIX_A = 0x9e3779b97f4a7c15L;
   private static final long MIX_B = 0xd1b54a32d192ed03L;
   private static final int STEP = 2 * Long.BYTES;
 
   private KeyHash() {}
 
-  static long of(MemorySegment bytes, long offset, long length) {
+  public static long of(MemorySegment bytes, long offset, long length) {
     long hash = length * MIX_A;
     long at = offset;
     long end = offset + length;
