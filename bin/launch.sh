@@ -518,11 +518,14 @@ add_cache_flags() {
 
 # Adds to tuning, for a run with a cache. What has a profile there is compiled as soon as the JVM
 # first looks at its counters, which would be half of a start's work, for code that never runs again.
-# So the JVM looks later: after 2^N calls or turns of a loop. Tools have no profiles.
+# So the JVM looks later: after 2^N calls or turns of a loop. The profiles of the tools come from a small
+# db. They help a recovery, with its many short passes, and slow a single long one down.
 delay_compilers() {
   first='-XX:Tier0InvokeNotifyFreqLog=10 -XX:Tier0BackedgeNotifyFreqLog=12'
   case $mode in
     short | timer) tuning="$tuning $first -XX:-AOTReplayTraining" ;;
+    agent | long) tuning="$tuning -XX:-AOTReplayTraining" ;;
+    recovery) tuning="$tuning $first" ;;
     server) tuning="$tuning $first -XX:Tier2InvokeNotifyFreqLog=14 -XX:Tier2BackedgeNotifyFreqLog=19" ;;
   esac
 }
