@@ -1,5 +1,6 @@
 package io.fireweed.archive.point;
 
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
@@ -20,6 +21,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.Revision;
@@ -60,9 +62,13 @@ public final class Tail implements AutoCloseable {
     /// It has the point's rows, and perhaps more.
     CONTINUES,
     CONTRADICTS,
-    /// It is further, and a compaction has taken every row that both would have.
+    /// It is further, and a compaction has taken the rows that would show it to have the point's
+    /// last writes.
     UNCOMPARED
   }
+
+  /// Of the newest keys of the point, so many are looked for in a db that has compacted them.
+  private static final int MAX_SOUGHT = 10_000;
 
   private final BuiltPoint point;
   private final SnapshotImage pointImage;
@@ -99,7 +105,7 @@ public final class Tail implements AutoCloseable {
           : Relation.CONTRADICTS;
     }
     Bucket saved = pointTx.requireBucket(EtcdBucket.KEY.bytes());
-    Relation relation = Relation.UNCOMPARED;
+    long shared = 0;
     // A put that nothing has replaced up to the compaction lived at the point, which must have it.
     Set<Bytes> unsaved = new HashSet<>();
     Origin where = new Origin(tx.file().toString(), 0);
@@ -115,14 +121,50 @@ public final class Tail implements AutoCloseable {
         if (value.get().mismatch(row.value()) >= 0) {
           return Relation.CONTRADICTS;
         }
-        relation = Relation.CONTINUES;
+        shared = RevisionKey.mainAt(row.key(), 0);
       } else if (!RevisionKey.decode(row.key(), where).isTombstone()) {
         unsaved.add(KeyValue.decode(row.value(), where).key());
       }
     }
     // The row of a bump has no key.
     unsaved.remove(Bytes.EMPTY);
-    return unsaved.isEmpty() && pointHadKeys() ? relation : Relation.CONTRADICTS;
+    if (!unsaved.isEmpty() || !pointHadKeys()) {
+      return Relation.CONTRADICTS;
+    }
+    return shared > 0 && hasKeysCreatedAfter(shared) ? Relation.CONTINUES : Relation.UNCOMPARED;
+  }
+
+  /// A key that the point has gained since the last row that both have, and of which the db has no
+  /// trace, was deleted since; or the db is an old copy that never had it.
+  private boolean hasKeysCreatedAfter(long shared) {
+    Origin where = new Origin(tx.file().toString(), 0);
+    Set<Map.Entry<Long, Bytes>> created = new HashSet<>();
+    Cursor saved = pointTx.requireBucket(EtcdBucket.KEY.bytes()).cursor();
+    for (boolean found = saved.last();
+        found && RevisionKey.mainAt(saved.key(), 0) > shared && created.size() < MAX_SOUGHT;
+        found = saved.previous()) {
+      KeyValue put = KeyValue.decode(saved.value(), where);
+      if (put.createRevision() > shared) {
+        created.add(Map.entry(put.createRevision(), put.key()));
+      }
+    }
+    KeyValueView view = new KeyValueView();
+    for (Cursor row = keys(); !created.isEmpty() && row.next(); ) {
+      view.require(row.value(), 0, row.value().byteSize(), where);
+      if (view.createRevision() > shared) {
+        created.remove(Map.entry(view.createRevision(), Bytes.of(view.key())));
+      }
+    }
+    return created.isEmpty();
+  }
+
+  /// {@return whether it has other rows at the revision of a head than that was saved with}
+  public boolean contradicts(Head head, Keys secrets) throws IOException {
+    return head.revision() <= revision
+        && head.revision() >= compactRevision
+        && !Chain.tip(secrets, new DbRows(tx), head.revision(), () -> compactRevision)
+            .hasRowsOf(head.position())
+            .orElse(true);
   }
 
   private boolean hasRowsOfPoint() {

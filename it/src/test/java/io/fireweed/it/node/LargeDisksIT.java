@@ -11,6 +11,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.StoredObject;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -92,8 +93,11 @@ class LargeDisksIT extends Scenarios {
 
     Call survivor = m3.node("recover");
     assertThat(site.onEach(List.of(m1, m2), "recover", 3)).contains("fireweed recover cancel");
+    Eventually.within(Site.PATIENCE, site::lastWords, () -> !site.catalog().restores().isEmpty());
     m1.fireweed("recover cancel").ends(0);
     assertThat(survivor.exitCode()).isNotZero();
+    // As if it had been cancelled a moment sooner.
+    Site.run("find", site.store().resolve("plans"), "-name", "*-built-*", "-delete");
 
     assertThat(site.recover()).doesNotContain(SPARED);
     site.requireRecovered();

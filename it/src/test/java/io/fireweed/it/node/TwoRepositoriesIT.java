@@ -2,7 +2,11 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.api.rpc.AuthUserAddRequest;
+import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,6 +140,90 @@ class TwoRepositoriesIT extends Scenarios {
     m1.kill();
     site.awaitStaleBackup();
     m1.node("recover").ends(3, "the other repository has histories of this cluster");
+  }
+
+  @Test
+  void aDiskThatContradictsTheOtherRepositoryIsTold() throws IOException {
+    begin();
+    m1.kill();
+    Path old = m1.home.resolve("old");
+    Site.run("cp", "-a", m1.data, old);
+    m1.start();
+    m1.ask(client -> client.put(Bytes.ofUtf8("paid"), Bytes.EMPTY));
+    site.backup();
+    m1.wipe();
+    Site.run("mv", old, m1.data);
+    rollBack();
+    m1.start();
+    site.write("other");
+    m1.kill();
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(3, "contradicts the backups in the other repository");
+  }
+
+  @Test
+  void usersThatOnlyTheOtherRepositoryHasAreMissed() throws IOException {
+    site.size = 1;
+    site.second = Optional.of("file:" + site.folder.resolve("far"));
+    // 3.4 does not tell how often its users have changed.
+    m1.kind = Kind.GO_3_5;
+    m1.start();
+    addUser("first");
+    begin();
+    addUser("hired");
+    site.backup();
+    m1.wipe();
+    rollBack();
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(4, "later changes of users", "with --second-repository");
+
+    m1.fireweed("recover").ends(0);
+    m1.node("recover").ends(3, "later changes of users");
+  }
+
+  private void addUser(String name) {
+    m1.ask(
+        client ->
+            client.ask(
+                Rpc.USER_ADD,
+                AuthUserAddRequest.newBuilder().setName(name).setPassword("x").build()));
+  }
+
+  @Test
+  void aRestoreThatOnlyTheOtherRepositoryHasOutdatedIsNotTaken() throws IOException {
+    begin();
+    Path out = m1.home.resolve("out");
+    m1.fireweed("restore @latest --format 3.4 --members m1=" + m1.peerUrl + " --output-dir " + out)
+        .ends(0);
+    Site.run("cp", "-a", site.store() + "/.", site.folder.resolve("copy"));
+    site.write("paid");
+    site.backup();
+    m1.wipe();
+    rollBack();
+    Site.run("mv", out.resolve("m1"), m1.data);
+    m1.start();
+    m1.header();
+
+    m1.node("wait --all --timeout 1s").ends(6, "the other repository has gone on to 13");
+  }
+
+  @Test
+  void aMachineThatComesAfterTheFirstBackupHearsOfTheOtherRepositoryToo() throws IOException {
+    site.second = Optional.of("file:" + site.folder.resolve("far"));
+    site.begin();
+    Site.run("cp", "-a", site.store(), site.folder.resolve("copy"));
+    site.write("paid");
+    site.backup();
+    site.lose(m1, m2, m3);
+    rollBack();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --without m3 --members " + site.initialCluster(m1)).ends(0);
+    site.onEach(List.of(m1, m2), "recover", 3);
+    m1.fireweed("backup").exitCode();
+
+    m3.node("join").ends(3, "the other repository has revisions up to 13");
   }
 
   @Test

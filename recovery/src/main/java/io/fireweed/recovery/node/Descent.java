@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
@@ -69,11 +70,20 @@ record Descent(
     Finding own = byCatalog(serving);
     // Histories have other ids in the other repository, so the operator's choice cannot be found
     // there.
-    return own instanceof Finding.Continues && history.isEmpty()
-        ? new SecondOpinion(other, Successors.clustersOf(catalog, plans), restoredBy(catalog))
-            .of(serving)
-            .orElse(own)
-        : own;
+    if (!(own instanceof Finding.Continues) || history.isPresent()) {
+      return own;
+    }
+    long id = serving.clusterId();
+    boolean isSaved =
+        catalog.folders().stream()
+            .anyMatch(folder -> folder.findClusterId().equals(Optional.of(id)));
+    return new SecondOpinion(
+            other,
+            Successors.clustersOf(catalog, plans),
+            restoredBy(catalog),
+            isSaved || isPlanned(id) ? Optional.empty() : Elsewhere.Restored.find(catalog, id))
+        .of(serving)
+        .orElse(own);
   }
 
   /// {@return the clusters of whose restores a catalog has the records}

@@ -307,11 +307,28 @@ final class DiskSalvage {
                   .map(Peer::of)
                   .toList();
         }
+        if (listedAfter == Long.MAX_VALUE) {
+          compareWithOtherRepository(tail, keys);
+        }
         if (tail.revision() > listedAfter) {
           list(tail, listedAfter);
         }
       }
       return new Found(relation, tail.revision(), authRevision, offer, losses);
+    }
+  }
+
+  /// That may have revisions which this one lacks, and the directory has otherwise.
+  private void compareWithOtherRepository(Tail tail, Keys keys) throws IOException {
+    for (Head head : backups.other().heads().values()) {
+      if (head.clusterId() == cluster
+          && head.revision() > point.revision()
+          && tail.contradicts(head, keys)) {
+        doubts.add(
+            "its directory %s in the other repository, at revision %d; see them with fireweed changes, %s"
+                .formatted(Report.CONTRADICTION, head.revision(), backups.other().switching()));
+        return;
+      }
     }
   }
 
@@ -350,7 +367,7 @@ final class DiskSalvage {
               + point.revision()
               + (hasLeftEarly
                   ? "; expected their last writes in it, found it forced before the last backup, and compacted since"
-                  : "; expected a row that both have, found all compacted"),
+                  : "; expected their last writes in it, found those compacted"),
           "look at it: fireweed ls "
               + ShellWord.of(examined)
               + ". If it is the cluster that you want, run the command again with --directory use; else with --directory ignore, which leaves its writes out");

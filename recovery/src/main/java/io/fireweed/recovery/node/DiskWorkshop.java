@@ -170,7 +170,8 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
               UncommittedTail.DROP,
               tx ->
                   DiskSalvage.isOfOneLife(HashKv.currentRevision(tx), point.revision())
-                      && !Tail.leadsTo(tx, fixed))
+                      && (!Tail.leadsTo(tx, fixed)
+                          || Tail.authRevisionOf(tx) > Math.max(1, Tail.authRevisionOf(fixed))))
           .orElse(false);
     }
   }

@@ -299,7 +299,11 @@ final class Gathering {
         && node.directories().findWholeIdentity().isEmpty()) {
       throw new Flaw(
               "expected the repository that this machine saved to, found that " + found.get(),
-              "correct repository: if it names an old copy, or mount its disk. To go on without those writes, run the command again with --directory use")
+              (node.backups().other().revision() > saved.revision()
+                      ? "the other repository has more: fireweed recover cancel REPO; then this command on every machine "
+                          + node.backups().other().switching()
+                      : "correct repository: if it names an old copy, or mount its disk")
+                  + ". To go on without those writes, run the command again with --directory use")
           .refusal();
     }
     return found;

@@ -211,7 +211,11 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
 
   /// Refuses a directory of another cluster that has writes of its own.
   private void requireNothingOwn(long cluster) throws IOException {
-    if (node.plans().replaced().containsKey(cluster) || isAbandoned(cluster)) {
+    if (node.plans().replaced().containsKey(cluster)) {
+      requireNothingUnreported();
+      return;
+    }
+    if (isAbandoned(cluster)) {
       return;
     }
     Optional<RestoreRecord> restore =
@@ -225,6 +229,15 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
     if (restore.isPresent()) {
       if (here > restore.get().revision()) {
         throw lacking(here, "that it was restored from revision " + restore.get().revision());
+      }
+      Optional<Long> differing =
+          findEnding().flatMap(ending -> findDiffering(ending, Standing.LISTED));
+      if (differing.isPresent()) {
+        throw lacking(
+            here,
+            "that revision "
+                + differing.get()
+                + " reads differently there: this member was forced");
       }
       return;
     }
@@ -245,6 +258,28 @@ record JoinCheck(Node node, RollCall call, RollCall.Voice serving) {
           "look at them: fireweed ls "
               + ShellWord.of(node.machine().place().dataDir())
               + ". To join, and leave them out: fireweed node join --directory ignore");
+    }
+  }
+
+  /// A machine that has missed the plan is told after its join. One that took part may have done so
+  /// without this disk.
+  private void requireNothingUnreported() throws IOException {
+    String name = node.machine().name();
+    for (Plan plan : node.plans().all()) {
+      if (plan.has(Step.IN, name)
+          && plan.findClusterId().equals(Optional.of(serving.clusterId()))) {
+        List<String> missing =
+            new OldDirectory(node, plan, name).onDisk(Optional.of(node.machine().place()), true);
+        if (!missing.isEmpty()) {
+          throw new RefusedException(
+              "expected a disk that plan "
+                  + plan.id()
+                  + " has seen, found one with more"
+                  + OldQuorum.UNTOUCHED,
+              missing.getFirst()
+                  + ". To join, and leave them out: fireweed node join --directory ignore");
+        }
+      }
     }
   }
 

@@ -289,6 +289,16 @@ final class OldDirectory {
   ///
   /// @param isLate whether this plan's point was fixed without it
   List<String> missing(Optional<MemberDir> place, boolean isLate) throws IOException {
+    List<String> missing = onDisk(place, isLate);
+    Optional<Verdict> verdict = plan.findVerdict();
+    if (verdict.isPresent()) {
+      new Successors(node).findMissing(plan, verdict.get()).ifPresent(missing::add);
+    }
+    return missing;
+  }
+
+  /// {@return the same without what only the other repository has}
+  List<String> onDisk(Optional<MemberDir> place, boolean isLate) throws IOException {
     List<String> missing = new ArrayList<>(beyond(place, isLate));
     for (MemberDir other : isLate ? neighbours() : List.<MemberDir>of()) {
       if (!place.equals(Optional.of(other))) {
@@ -308,7 +318,6 @@ final class OldDirectory {
       if (missing.isEmpty() && counts(place) && successor(place).id().equals(plan.id())) {
         findBeyondRestore(place.orElseThrow(), verdict.get()).ifPresent(missing::add);
       }
-      new Successors(node).findMissing(plan, verdict.get()).ifPresent(missing::add);
     }
     return missing;
   }
@@ -372,7 +381,7 @@ final class OldDirectory {
     try {
       return node.workshop().hasOtherWrites(old, plan, verdict)
           ? Optional.of(
-              "the old directory has committed other writes than the point has, as after --force-new-cluster; "
+              "the old directory has committed other writes than the point has, as after --force-new-cluster, or later changes of users; "
                   + howToSalvage(old))
           : Optional.empty();
     } catch (CorruptException | NotFoundException expired) {

@@ -63,8 +63,20 @@ public final class OtherRepository implements Closeable {
   /// @param saved by id, the highest revision of each cluster
   /// @param restored by id, the first revision of each cluster that was restored from there since
   /// @param contested the clusters of which it has histories that contradict each other
-  record Holdings(Map<Long, Long> saved, Map<Long, Long> restored, Set<Long> contested) {
-    static final Holdings NONE = new Holdings(Map.of(), Map.of(), Set.of());
+  /// @param authRevisions by id, how many changes of users and roles each has had
+  record Holdings(
+      Map<Long, Long> saved,
+      Map<Long, Long> restored,
+      Set<Long> contested,
+      Map<Long, Long> authRevisions) {
+    static final Holdings NONE = new Holdings(Map.of(), Map.of(), Set.of(), Map.of());
+
+    /// {@return whether it has more changes of users and roles than are known of some cluster}
+    boolean hasUsersBeyond(Map<Long, Long> known) {
+      return known.entrySet().stream()
+          .anyMatch(
+              one -> authRevisions.getOrDefault(one.getKey(), 0L) > Math.max(1, one.getValue()));
+    }
 
     /// {@return the highest that it has saved of some clusters}
     long revisionOf(LongPredicate clusters) {
@@ -149,7 +161,18 @@ public final class OtherRepository implements Closeable {
           .filter(id -> !seen.add(id))
           .forEach(contested::add);
     }
-    return new Holdings(saved, restored, contested);
+    return new Holdings(saved, restored, contested, authRevisionsOf(listed));
+  }
+
+  static Map<Long, Long> authRevisionsOf(Catalog listed) {
+    Map<Long, Long> revisions = new HashMap<>();
+    listed.folders().stream()
+        .flatMap(folder -> folder.head().stream())
+        .forEach(
+            head ->
+                head.findAuthRevision()
+                    .ifPresent(revision -> revisions.merge(head.clusterId(), revision, Math::max)));
+    return revisions;
   }
 
   /// {@return its heads by their paths: as they are now, or as they were last read}

@@ -1,6 +1,8 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
@@ -15,10 +17,15 @@ import java.util.Set;
 ///
 /// @param known the clusters that the repository of the command knows
 /// @param restored those of them that were restored from there
-record SecondOpinion(OtherRepository other, Set<Long> known, Set<Long> restored) {
+/// @param unsaved the `fireweed restore` that has made this cluster, until its first backup
+record SecondOpinion(
+    OtherRepository other,
+    Set<Long> known,
+    Set<Long> restored,
+    Optional<Elsewhere.Restored> unsaved) {
   /// {@return that of a command whose own repository is out of reach}
   static SecondOpinion alone(OtherRepository other) {
-    return new SecondOpinion(other, Set.of(), Set.of());
+    return new SecondOpinion(other, Set.of(), Set.of(), Optional.empty());
   }
 
   /// {@return nothing if it has no objection}
@@ -51,6 +58,21 @@ record SecondOpinion(OtherRepository other, Set<Long> known, Set<Long> restored)
       return breaks(
           found + ", and the later " + new ClusterId(later.get()) + " in the other repository",
           there);
+    }
+    if (unsaved.isPresent()) {
+      long last =
+          catalog.folders().stream()
+              .filter(
+                  folder -> folder.findClusterId().equals(Optional.of(unsaved.get().originId())))
+              .mapToLong(Folder::lastRevision)
+              .max()
+              .orElse(0);
+      if (unsaved.get().record().lacks(last)) {
+        return breaks(
+            "%s, which was restored from revision %d, while the other repository has gone on to %d"
+                .formatted(found, unsaved.get().record().revision(), last),
+            there);
+      }
     }
     boolean isSavedThere =
         catalog.folders().stream()

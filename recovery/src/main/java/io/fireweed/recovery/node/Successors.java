@@ -6,6 +6,7 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import java.io.IOException;
@@ -85,7 +86,10 @@ public record Successors(BackupView backups, Plans plans) {
       }
     }
     for (RestoreRecord restore : restoredLast(catalog)) {
-      if (!known.contains(restore.clusterId())) {
+      // A plan records its restore with its own time, and may be cancelled before a member is
+      // built.
+      if (!known.contains(restore.clusterId())
+          && plans.all().stream().noneMatch(plan -> plan.opening().time().equals(restore.time()))) {
         return Optional.of(
             new Sign(
                 noOther
@@ -96,6 +100,13 @@ public record Successors(BackupView backups, Plans plans) {
                 "if it runs, back it up and join it",
                 "If it was a trial, or is gone"));
       }
+    }
+    if (own.isEmpty() && there.hasUsersBeyond(OtherRepository.authRevisionsOf(catalog))) {
+      return Optional.of(
+          new Sign(
+              "expected the repository with the newest writes, found that the other has later changes of users or roles",
+              "run this command on every machine " + other.switching(),
+              "To go on with this one"));
     }
     long furthest = there.revisionOf(_ -> true);
     return Optional.of(
@@ -151,9 +162,6 @@ public record Successors(BackupView backups, Plans plans) {
   /// {@return what only the other repository has, now that the point is fixed}
   Optional<String> findMissing(Plan plan, Verdict verdict) throws IOException {
     long here = Math.max(verdict.offer().revision(), verdict.droppedRevision());
-    if (plan.opening().at().isPresent() || here < revisionOf(backups.catalog())) {
-      return Optional.empty();
-    }
     // The cluster of this plan may be saved there by now, and one that was given up does not count.
     Set<Long> passed = new HashSet<>();
     for (Plan one : plans.all()) {
@@ -161,8 +169,28 @@ public record Successors(BackupView backups, Plans plans) {
         one.findClusterId().ifPresent(passed::add);
       }
     }
+    if (plan.opening().at().isPresent()
+        || backups.catalog().folders().stream()
+            .anyMatch(
+                folder ->
+                    folder.lastRevision() > here
+                        && folder.findClusterId().filter(passed::contains).isEmpty())) {
+      return Optional.empty();
+    }
     OtherRepository other = backups.other();
     OtherRepository.Holdings there = other.holdings();
+    Map<Long, Long> users = OtherRepository.authRevisionsOf(backups.catalog());
+    users.keySet().removeAll(passed);
+    Optional.ofNullable(plan.reports().get(verdict.source()))
+        .map(Report::trace)
+        .filter(trace -> trace.traits().loggedAuthRevision() > 0)
+        .ifPresent(
+            trace -> users.merge(trace.cluster(), trace.traits().loggedAuthRevision(), Math::max));
+    if (there.hasUsersBeyond(users)) {
+      return Optional.of(
+          "the other repository has later changes of users or roles than this point; a restore has them "
+              + other.switching());
+    }
     long furthest = there.revisionOf(id -> !passed.contains(id));
     if (furthest > here) {
       return Optional.of(

@@ -48,7 +48,7 @@ interface Workshop {
   }
 
   /// {@return whether a directory has committed writes in place of which the fixed point has
-  /// others}
+  /// others, or more changes of users}
   default boolean hasOtherWrites(MemberDir place, Plan plan, Verdict verdict) throws IOException {
     return false;
   }
