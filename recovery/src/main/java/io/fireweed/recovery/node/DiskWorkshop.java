@@ -2,6 +2,8 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.capture.Spool;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.Tail;
@@ -248,8 +250,15 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
 
   @Override
   public void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException {
+    // The point is built from its own objects alone, and does not know what comes after them.
+    long undoneUpTo =
+        plan.opening().at().isEmpty()
+            ? 0
+            : new Lines(backups.catalog())
+                .choose(new Moment.Latest(), Optional.of(plan.opening().history()))
+                .lastRevision();
     restoreOf(backups.build(plan, verdict.offer()))
-        .recordOnce(made, verdict.startRevision(), plan.opening().time());
+        .recordOnce(made, verdict.startRevision(), undoneUpTo, plan.opening().time());
   }
 
   @Override

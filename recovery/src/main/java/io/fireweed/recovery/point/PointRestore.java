@@ -129,7 +129,7 @@ public final class PointRestore implements AutoCloseable {
   /// The members stand, so a store that can only be read fails nothing.
   private void record(RepositoryPoint point, RestoreReport report) {
     try {
-      restoreOf(point).record(report.plan().cluster().id(), report.revision(), Instant.now());
+      restoreOf(point).record(report.plan().cluster().id(), report.revision(), 0, Instant.now());
     } catch (Fault | IOException failure) {
       opener.listener().hear(new PointRemark.NotRecorded(failure));
     }

@@ -93,15 +93,19 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
   }
 
   /// Records a cluster that several machines build, unless one of them has.
-  public void recordOnce(ClusterId cluster, long startRevision, Instant now) throws IOException {
+  ///
+  /// @param undoneUpTo how far the backups go, if the point is an earlier one on purpose; else 0
+  public void recordOnce(ClusterId cluster, long startRevision, long undoneUpTo, Instant now)
+      throws IOException {
     if (catalog.restores().values().stream()
         .noneMatch(record -> record.clusterId() == cluster.value())) {
-      record(cluster, startRevision, now);
+      record(cluster, startRevision, undoneUpTo, now);
     }
   }
 
   /// Writes down which cluster was made from the point, so that its backups continue this history.
-  void record(ClusterId cluster, long startRevision, Instant now) throws IOException {
+  void record(ClusterId cluster, long startRevision, long undoneUpTo, Instant now)
+      throws IOException {
     Folder folder = point.route().folder();
     RestoreRecord record =
         new RestoreRecord(
@@ -111,7 +115,7 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
             cluster.value(),
             now,
             catalog.folders().stream().map(Folder::id).distinct().toList(),
-            Math.max(point.revision(), point.line().lastRevision()),
+            Math.max(undoneUpTo, Math.max(point.revision(), point.line().lastRevision())),
             last());
     ObjectName _ =
         catalog.repository().put(folder.path(), record.label(catalog.nextRestoreSerial()));
