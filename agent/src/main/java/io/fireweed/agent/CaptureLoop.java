@@ -11,6 +11,7 @@ import io.fireweed.archive.capture.Problem;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
@@ -33,6 +34,9 @@ import java.util.stream.Stream;
 /// or somebody asks, and ticks between them.
 final class CaptureLoop {
   /// After a failure that may pass. A step waits for the cluster by itself.
+  /// How long the members of a recovered cluster may take to start, one after the other.
+  private static final Duration STARTING = Duration.ofMinutes(2);
+
   private static final Duration FIRST_RETRY = Duration.ofMillis(100);
 
   private static final Duration LONGEST_RETRY = Duration.ofSeconds(4);
@@ -113,7 +117,10 @@ final class CaptureLoop {
     } catch (IOException | RuntimeException failure) {
       stepping.failed(failure);
       asked.forEach(letter -> letter.answer().accept(Answers.of(failure)));
-      mayPass = failure instanceof UnavailableException;
+      // The first member of a recovered cluster contradicts the backups, until others answer too.
+      mayPass =
+          failure instanceof UnavailableException
+              || (failure instanceof CorruptException && stepping.findLasting(STARTING).isEmpty());
       isCostly = open.filter(one -> one.capture().hasTakenSnapshot()).isPresent();
     }
     open.ifPresent(one -> one.capture().takeBursts().forEach(lookout::pin));
