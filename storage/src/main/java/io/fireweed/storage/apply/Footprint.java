@@ -18,8 +18,12 @@ public final class Footprint {
   /// Each row of the db is held against each of them.
   private static final int MAX_RANGES = 8;
 
+  /// They are held in the heap, and one key may have megabytes.
+  private static final long MAX_KEY_BYTES = 8 << 20;
+
   private final Set<Bytes> keys = new HashSet<>();
   private final Set<KeyRange> ranges = new HashSet<>();
+  private long keyBytes;
   private boolean isEverything;
 
   /// Where users are checked, a put with a lease needs the rights to all keys of that lease.
@@ -44,7 +48,7 @@ public final class Footprint {
   private void add(Command command) {
     switch (command) {
       case Command.Put put -> {
-        keys.add(put.key());
+        add(new KeyRange.Single(put.key()));
         hasLeasedPut |= put.lease() != LeaseTable.NO_LEASE;
       }
       case Command.DeleteRange delete -> add(delete.range());
@@ -67,6 +71,11 @@ public final class Footprint {
   }
 
   private void add(KeyRange range) {
+    keyBytes += range.first().length();
+    isEverything |= keyBytes > MAX_KEY_BYTES;
+    if (isEverything) {
+      return;
+    }
     if (range instanceof KeyRange.Single(Bytes key)) {
       keys.add(key);
     } else {

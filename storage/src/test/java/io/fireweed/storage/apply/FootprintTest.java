@@ -9,6 +9,7 @@ import io.fireweed.api.rpc.AuthEnableRequest;
 import io.fireweed.api.rpc.InternalRaftRequest;
 import io.fireweed.format.bbolt.Db;
 import io.fireweed.format.raftlog.Entry;
+import io.fireweed.storage.mvcc.KeyFilter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,6 +65,19 @@ class FootprintTest {
         assertThatThrownBy(() -> applier.apply(other)).isInstanceOf(IllegalStateException.class);
       }
     }
+  }
+
+  @Test
+  void hugeKeysAreNotHeld() {
+    Footprint footprint = new Footprint();
+    footprint.add(put("small", 0));
+    assertThat(footprint.filter(() -> false)).isNotSameAs(KeyFilter.ALL);
+
+    for (int i = 0; i < 9; i++) {
+      footprint.add(put(i + "k".repeat(1 << 20), 0));
+    }
+
+    assertThat(footprint.filter(() -> false)).isSameAs(KeyFilter.ALL);
   }
 
   private static Applier applierFor(Db db, Entry... entries) throws IOException {
