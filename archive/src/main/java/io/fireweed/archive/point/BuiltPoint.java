@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /// A point as a snapshot file, and what it is worth.
 ///
@@ -42,6 +43,25 @@ public record BuiltPoint(
     splits = List.copyOf(splits);
     losses = List.copyOf(losses);
     warnings = List.copyOf(warnings);
+  }
+
+  /// {@return this point, which is known to lack more}
+  public BuiltPoint lacking(List<String> more) {
+    return new BuiltPoint(
+        file,
+        line,
+        way,
+        ticks,
+        examination,
+        surroundings,
+        version,
+        provenRevision,
+        agreedRevision,
+        splits,
+        Stream.concat(losses.stream(), more.stream()).toList(),
+        warnings,
+        checkpoint,
+        sourceChecksum);
   }
 
   public Examination.Contents contents() {

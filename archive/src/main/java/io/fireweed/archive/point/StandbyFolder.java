@@ -13,16 +13,22 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,6 +63,28 @@ public final class StandbyFolder {
 
   private Path mark() {
     return path.resolve("mark");
+  }
+
+  private Path ahead() {
+    return path.resolve("ahead");
+  }
+
+  /// {@return whether the repository was found to lack rows of the db}
+  boolean wasAhead() throws IOException {
+    return disk.exists(ahead());
+  }
+
+  /// Makes the db durable, since it may be the only copy, and notes that.
+  void noteAhead() throws IOException {
+    if (!wasAhead()) {
+      for (Path file : List.of(db(), surroundings(), mark())) {
+        try (FileChannel channel = FileChannel.open(file)) {
+          channel.force(true);
+        }
+      }
+      open("ahead").close();
+      disk.forceDirectory(path);
+    }
   }
 
   private Path surroundings() {
@@ -110,6 +138,7 @@ public final class StandbyFolder {
   /// Says that the db is about to change.
   void unmark() throws IOException {
     disk.delete(mark());
+    disk.delete(ahead());
   }
 
   /// Says what the db now is.
@@ -135,6 +164,25 @@ public final class StandbyFolder {
             .withAll("evidence", point.evidence().stream().sorted().toList())
             .withAll("damaged-witness", point.damagedWitnesses());
     Files.write(mark(), label.encode(keys).toArray());
+  }
+
+  /// {@return where its db stands; nothing if it has none, or that cannot be read}
+  public Optional<StandbyPoint> findPoint(Keys keys) throws IOException {
+    return findMarked(keys).map(this::pointOf);
+  }
+
+  StandbyPoint pointOf(Checkpoint marked) {
+    return new StandbyPoint(db().toAbsolutePath(), marked.history(), marked.end().revision());
+  }
+
+  Optional<Checkpoint> findMarked(Keys keys) throws IOException {
+    try (DiskFile _ = lock(LockMode.SHARED)) {
+      return Optional.of(read(keys).point()).filter(_ -> Files.isRegularFile(db()));
+    } catch (InterruptedIOException | ClosedByInterruptException interrupted) {
+      throw interrupted;
+    } catch (Fault | IOException unread) {
+      return Optional.empty();
+    }
   }
 
   /// What the mark says.

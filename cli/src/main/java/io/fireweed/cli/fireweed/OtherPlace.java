@@ -1,18 +1,28 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
-import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
+import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.node.OtherRepository;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.point.LaterWrites;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// The repository of the configuration that a call does not use.
 final class OtherPlace {
@@ -21,37 +31,79 @@ final class OtherPlace {
   /// @param used the repository of the call, whose keys open the other too
   static OtherRepository of(
       Invocation call, Settings settings, OpenRepository used, String cluster) {
-    return of(call, settings, used.repository().keys(), cluster);
+    return of(
+        settings,
+        used.repository().keys(),
+        cluster,
+        switching(call),
+        call.terminal().err()::println);
   }
 
   /// {@return the same where a call may name its repository} Only the configuration's has another.
   static OtherRepository beside(Invocation call, Optional<String> location, String cluster)
       throws IOException {
     return RepositoryFlags.findSettings(call, location)
-        .filter(
+        .flatMap(
             settings ->
-                RepositoryFlags.isSame(
-                    location.orElse(settings.repository()), settings.repository()))
-        .map(settings -> of(call, settings, settings.keys(), cluster))
+                findUsing(settings, location)
+                    .map(
+                        using ->
+                            of(
+                                using,
+                                using.keys(),
+                                cluster,
+                                using.repository().equals(settings.repository())
+                                    ? switching(call)
+                                    : "with " + ShellWord.of(settings.repository()) + " as REPO",
+                                call.terminal().err()::println)))
         .orElse(OtherRepository.NONE);
   }
 
-  /// Beside a cluster that runs, one repository is always a little ahead. So this is no loss.
-  static void warnIfFurther(Invocation call, Optional<String> location, BuiltPoint newest)
-      throws IOException {
-    try (OtherRepository other = beside(call, location, newest.route().folder().cluster())) {
-      long there = other.revision();
-      if (there > newest.revision()) {
-        call.terminal()
-            .err()
-            .println(
-                "warning: this point is revision %d, and the other repository has up to %d; for those, restore @latest %s"
-                    .formatted(newest.revision(), there, other.switching()));
-      }
-    }
+  /// {@return the settings with the repository of a call as their first, if it is one of them}
+  private static Optional<Settings> findUsing(Settings settings, Optional<String> location) {
+    return Stream.concat(Stream.of(settings), settings.findSwapped().stream())
+        .filter(one -> RepositoryFlags.isSame(location.orElse(one.repository()), one.repository()))
+        .findFirst();
   }
 
-  private static OtherRepository of(Invocation call, Settings settings, Keys keys, String cluster) {
+  /// {@return what it has of a cluster} If it is silent, a warning says so.
+  static Optional<LaterWrites.Other> read(
+      Invocation call, Settings settings, Optional<String> location, Keys keys, String cluster)
+      throws IOException {
+    Optional<Settings> using =
+        findUsing(settings, location).filter(one -> one.second().isPresent());
+    if (using.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> warnings = new ArrayList<>();
+    try (OtherRepository other = of(using.get(), keys, cluster, switching(call), warnings::add)) {
+      // Its plans come first, since only those are read within a time limit.
+      List<Plan> plans = other.plans();
+      if (warnings.isEmpty()) {
+        String place = using.get().second().orElseThrow();
+        try (ObjectStore store = Stores.open(place, settings.environment())) {
+          return Optional.of(
+              LaterWrites.Other.of(
+                  place, Catalog.read(new Repository(store, keys), cluster + "/"), plans));
+        }
+      }
+    } catch (InterruptedIOException interrupted) {
+      throw interrupted;
+    } catch (Fault | IOException unread) {
+      warnings.add(
+          "warning: the other repository cannot be read, and may have later writes: "
+              + Failures.message(unread));
+    }
+    warnings.forEach(call.terminal().err()::println);
+    return Optional.empty();
+  }
+
+  private static String switching(Invocation call) {
+    return (call.isOn(Configuration.SECOND) ? "without" : "with") + " --" + Configuration.SECOND;
+  }
+
+  private static OtherRepository of(
+      Settings settings, Keys keys, String cluster, String switching, Consumer<String> warnings) {
     return settings
         .second()
         .map(
@@ -59,10 +111,8 @@ final class OtherPlace {
                 new OtherRepository(
                     () -> new Repository(Stores.open(location, settings.environment()), keys),
                     cluster,
-                    (call.isOn(Configuration.SECOND) ? "without" : "with")
-                        + " --"
-                        + Configuration.SECOND,
-                    call.terminal().err()::println))
+                    switching,
+                    warnings))
         .orElse(OtherRepository.NONE);
   }
 

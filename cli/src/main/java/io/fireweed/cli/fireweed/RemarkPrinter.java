@@ -62,6 +62,8 @@ final class RemarkPrinter implements PointListener {
       case PointRemark.DbReceived(String text) -> "note: " + text;
       case PointRemark.LogNotShown(String text) -> "note: " + text;
       case PointRemark.Built(Moment asked, BuiltPoint point) -> point(asked, point);
+      case PointRemark.AwaitingRun() ->
+          "note: the repository is behind what is saved elsewhere; waiting for its next backup";
       case PointRemark.NoLinkKey() ->
           "warning: without the link key of the recovery kit, forged objects would not be noticed";
       case PointRemark.BackupInDoubt(String text) -> "warning: " + text;

@@ -1,6 +1,10 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.point.StandbyFolder;
+import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -15,6 +19,8 @@ import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.host.Progress;
+import io.fireweed.recovery.backup.ThisMachine;
+import io.fireweed.recovery.point.LaterWrites;
 import io.fireweed.recovery.point.PointName;
 import io.fireweed.recovery.point.PointOpener;
 import io.fireweed.recovery.point.PointRestore;
@@ -65,8 +71,9 @@ final class RestoreVerb implements Action {
             dir: /var/lib/etcd
 
       Exit codes: 0 restored; 2 wrong usage; 3 the snapshot is damaged, or was restored all the same
-      with --accept-damage; 4 a target is taken, the log of a directory holds more than its db or is
-      not there, or --bump auto lacks evidence; 5 not found.
+      with --accept-damage, or @latest was restored and later writes are within reach; 4 a target is
+      taken, the log of a directory holds more than its db or is not there, or --bump auto lacks
+      evidence; 5 not found.
       """;
 
   private final Disk disk;
@@ -106,12 +113,7 @@ final class RestoreVerb implements Action {
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
     try (PointRestore restore = prepare(call)) {
-      Optional<PointName.InRepository> newest =
-          PointFlags.findInRepository(call, 0)
-              .filter(name -> name.moment() instanceof Moment.Latest && !call.isGiven("history"));
-      if (newest.isPresent()) {
-        OtherPlace.warnIfFurther(call, newest.get().location(), restore.built().orElseThrow());
-      }
+
       RestorePrinter printer = new RestorePrinter(call.terminal().out(), format, restore.built());
       RevisionWarning warning =
           new RevisionWarning(restore.plan().bump(), RevisionWarning.Words.FIREWEED);
@@ -135,14 +137,20 @@ final class RestoreVerb implements Action {
       RestorePlan members = plan(call, Path.of("point"), proof(call, false));
       // A place that is taken is told before a mistake in --bump.
       new Restore(disk, Progress.NONE).requireFree(members);
+      Optional<Settings> settings = RepositoryFlags.findSettings(call, name.get().location());
+      LaterWrites.Sources sources =
+          catalog ->
+              settings.isEmpty()
+                  ? LaterWrites.NONE
+                  : withinReach(call, name.get(), settings.get(), catalog);
       return PointRestore.of(
           opener,
           name.get(),
           evidence(call),
           members,
           givenBump(call, "auto"),
-          RepositoryFlags.findSettings(call, name.get().location())
-              .flatMap(settings -> settings.agent().standby()));
+          settings.flatMap(found -> found.agent().standby()),
+          Optional.of(sources).filter(_ -> isNewest(call, name.get())));
     }
     RestoreSource source =
         new RestoreSource(disk, call.pathArgument(0), evidence(call), opener.listener());
@@ -151,6 +159,39 @@ final class RestoreVerb implements Action {
         source,
         plan(call, source.file(), proof(call, source.isDirectory())),
         givenBump(call, call.isGiven("evidence") ? "auto" : "none"));
+  }
+
+  /// Whoever names a revision, a time or a pin has chosen.
+  private static boolean isNewest(Invocation call, PointName.InRepository name) {
+    return name.moment() instanceof Moment.Latest
+        || call.arguments().getFirst().matches("(?is).*@\\s*now\\s*");
+  }
+
+  private static LaterWrites withinReach(
+      Invocation call, PointName.InRepository name, Settings settings, Catalog catalog)
+      throws IOException {
+    // A copy of less than a cluster's folder has no name.
+    String listed = catalog.clusters().getFirst();
+    String cluster =
+        listed.isEmpty() && settings.clusters().size() == 1
+            ? settings.clusters().getFirst().name()
+            : listed;
+    Optional<Path> standby = settings.agent().standby();
+    return new LaterWrites(
+        keptHeads(settings, cluster),
+        standby.isPresent()
+            ? new StandbyFolder(standby.get(), cluster).findPoint(catalog.repository().keys())
+            : Optional.empty(),
+        OtherPlace.read(call, settings, name.location(), catalog.repository().keys(), cluster));
+  }
+
+  private static List<KeptHead> keptHeads(Settings settings, String cluster) throws IOException {
+    List<KeptHead> all = KeptHead.all(ThisMachine.workDir(settings));
+    if (all.isEmpty()) {
+      return all;
+    }
+    String machine = ThisMachine.id(settings.machineId(), _ -> {});
+    return all.stream().filter(head -> head.isOf(cluster, machine)).toList();
   }
 
   private static RestoreSource.Evidence evidence(Invocation call) {

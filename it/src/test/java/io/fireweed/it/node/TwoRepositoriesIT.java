@@ -56,7 +56,7 @@ class TwoRepositoriesIT extends Scenarios {
                 + m1.peerUrl
                 + " --output-dir "
                 + m1.home.resolve("out"))
-        .ends(0, "the other repository has up to 13");
+        .ends(3, "the other repository has up to 13");
     m1.fireweed("recover").ends(0, "warning", "the other at 13");
     m1.node("recover").ends(3, "the other repository has revisions up to 13");
   }

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
@@ -83,19 +84,31 @@ public record PointOpener(
   public RepositoryPoint build(
       PointName.InRepository name, PointRequest.Shape shape, PointRequest.Dissent dissent)
       throws IOException {
-    return build(name, shape, dissent, Optional.empty());
+    return build(name, shape, dissent, Optional.empty(), Optional.empty());
   }
 
   /// @param standby the folder of one, which is used if it fits
+  /// @param sources of later writes, if the newest state is wanted
   RepositoryPoint build(
       PointName.InRepository name,
       PointRequest.Shape shape,
       PointRequest.Dissent dissent,
-      Optional<Path> standby)
+      Optional<Path> standby,
+      Optional<LaterWrites.Sources> sources)
       throws IOException {
     OpenRepository repository = repositories.open(name.location());
     try {
-      Catalog catalog = repository.catalogOfOne();
+      Catalog all = Catalog.read(repository.repository(), "");
+      Catalog catalog = all.ofCluster(repository.cluster());
+      LaterWrites later = LaterWrites.NONE;
+      if (sources.isPresent()) {
+        String cluster = catalog.clusters().getFirst();
+        later = sources.get().read(catalog);
+        all =
+            later.catchUp(
+                all, cluster, history, () -> listener.hear(new PointRemark.AwaitingRun()));
+        catalog = all.ofCluster(Optional.of(cluster));
+      }
       Scratch scratch = folders.newScratch();
       try {
         BuiltPoint built =
@@ -104,6 +117,14 @@ public record PointOpener(
                 new PointRequest(name.moment(), history, shape, dissent),
                 scratch,
                 standby);
+        if (sources.isPresent()) {
+          // What was saved after the time of the call is not missing.
+          long revision =
+              name.moment() instanceof Moment.Latest
+                  ? built.revision()
+                  : built.line().lastRevision();
+          built = built.lacking(later.beyond(all, built.line(), revision));
+        }
         listener.hear(new PointRemark.Built(name.moment(), built));
         Keys keys = repository.repository().keys();
         if (keys.hasIdentity() && !keys.hasLinkKey()) {

@@ -25,6 +25,9 @@ public sealed interface PointRemark {
   /// A moment of a repository has become a db.
   record Built(Moment asked, BuiltPoint point) implements PointRemark {}
 
+  /// The repository lacks something that its next backup may bring, which is waited for.
+  record AwaitingRun() implements PointRemark {}
+
   /// The db of a standby was used, or passed over.
   record OfStandby(String text) implements PointRemark {}
 

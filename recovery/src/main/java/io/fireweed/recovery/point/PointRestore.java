@@ -17,6 +17,7 @@ import io.fireweed.recovery.restore.RestoreReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /// The restore of a point, with its bump and token decided and no member written yet.
@@ -48,6 +49,8 @@ public final class PointRestore implements AutoCloseable {
   /// {@return the restore of a moment of a repository, which is built by then}
   ///
   /// @param standby the folder of one, which is used if it fits
+  /// @param sources of later writes, if the newest state is wanted; what they or the evidence have
+  ///     beyond the point is then among its losses
   /// @throws RefusedException if a place is taken, or the members do not fit on their disks
   public static PointRestore of(
       PointOpener opener,
@@ -55,7 +58,8 @@ public final class PointRestore implements AutoCloseable {
       RestoreSource.Evidence evidence,
       RestorePlan members,
       Optional<Bump> given,
-      Optional<Path> standby)
+      Optional<Path> standby,
+      Optional<LaterWrites.Sources> sources)
       throws IOException {
     // Mistakes are told before gigabytes are fetched.
     new Restore(opener.disk(), Progress.NONE).requireFree(members);
@@ -68,7 +72,8 @@ public final class PointRestore implements AutoCloseable {
             members.proof() == Proof.PAGES
                 ? PointRequest.Dissent.ACCEPTED
                 : PointRequest.Dissent.REFUSED,
-            standby);
+            standby,
+            sources);
     try {
       RestoreSource source =
           new RestoreSource(opener.disk(), point.built().file(), evidence, opener.listener());
@@ -78,7 +83,13 @@ public final class PointRestore implements AutoCloseable {
           given.isPresent()
               ? given.get()
               : beyondBackups(restore, source, members, opener.listener());
-      return new PointRestore(opener, restore.plan(members, bump), Optional.of(point));
+      List<String> later =
+          sources.isPresent()
+              ? source.beyond(point.built().revision(), point.scratch())
+              : List.of();
+      later.forEach(text -> opener.listener().hear(new PointRemark.Missing(text)));
+      return new PointRestore(
+          opener, restore.plan(members, bump), Optional.of(point.lacking(later)));
     } catch (IOException | RuntimeException failure) {
       point.close();
       throw failure;

@@ -19,6 +19,10 @@ import java.util.stream.Collectors;
 public record RepositoryPoint(
     OpenRepository repository, Catalog catalog, Scratch scratch, BuiltPoint built)
     implements AutoCloseable {
+  RepositoryPoint lacking(List<String> more) {
+    return new RepositoryPoint(repository, catalog, scratch, built.lacking(more));
+  }
+
   /// {@return the ids of its cluster, and of those that were restored from it and have backups}
   Set<Long> clusterIds() {
     List<Folder> heirs = new ArrayList<>(built.line().folders());

@@ -1,13 +1,25 @@
 package io.fireweed.recovery.point;
 
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.FileRole;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.MemberFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.schema.hash.KeyHistory;
 import io.fireweed.format.text.RawWords;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.recovery.directory.Beyond;
 import io.fireweed.recovery.directory.DirectoryState;
 import io.fireweed.recovery.directory.RevisionCeiling;
+import io.fireweed.recovery.salvage.Extent;
+import io.fireweed.recovery.salvage.Inquest;
+import io.fireweed.recovery.salvage.Salvage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// What a restore reads: the point, and the evidence of later revisions.
@@ -91,6 +104,64 @@ public final class RestoreSource {
   /// {@return how far the lost cluster may have come, by the point and the evidence}
   RevisionCeiling ceiling() throws IOException {
     return RevisionCeiling.of(disk, file, members, files);
+  }
+
+  /// {@return what the evidence has beyond a revision, and how to get it}
+  List<String> beyond(long revision, Scratch scratch) throws IOException {
+    List<String> later = new ArrayList<>();
+    for (Path one : files) {
+      long found = revisionOf(one);
+      if (found > revision) {
+        later.add(
+            "%s has revision %d, and this point is %d; for the later writes, restore that file"
+                .formatted(one, found, revision));
+      }
+    }
+    for (MemberDir place : members) {
+      long found = revisionOf(place, revision, scratch);
+      if (found > revision) {
+        later.add(
+            "%s has revision %d, and this point is %d; for the later writes, restore what this makes: fireweed salvage %s --output FILE"
+                .formatted(
+                    place.dataDir(),
+                    found,
+                    revision,
+                    Stream.concat(
+                            members.stream().map(member -> ShellWord.of(member.dataDir())),
+                            evidence.walDirs().stream()
+                                .map(log -> "--wal-dir " + ShellWord.of(log)))
+                        .collect(Collectors.joining(" "))));
+        break;
+      }
+    }
+    return later;
+  }
+
+  /// Not every entry of a log makes a revision, so only a replay tells how far it leads.
+  private long revisionOf(MemberDir place, long enough, Scratch scratch) throws IOException {
+    try {
+      DirectoryState state = DirectoryState.look(disk, place);
+      long revision = revisionOf(state.db());
+      if (revision > enough || state.beyond() instanceof Beyond.Nothing) {
+        return revision;
+      }
+    } catch (Fault unread) {
+      // Its log may lead somewhere without that db.
+    }
+    // No password is kept.
+    Salvage salvage = new Salvage(disk, _ -> Bytes.ofUtf8("unused"), Progress.NONE);
+    Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
+    return salvage
+        .extent(inquest, inquest.survivors(), scratch.fresh("evidence.db"))
+        .map(Extent::revision)
+        .orElse(0L);
+  }
+
+  private long revisionOf(Path db) throws IOException {
+    try (DbFile image = DbFile.open(disk, db);
+        ReadTx tx = image.read()) {
+      return KeyHistory.last(tx).main();
+    }
   }
 
   private Path lookAtPoint(PointListener listener) throws IOException {

@@ -136,6 +136,7 @@ class LibraryRoundTripIT {
             RestoreSource.Evidence.NONE,
             members,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty())) {
       RestoreReport report = restore.execute();
       assertThat(report.snapshotRevision()).isEqualTo(6);

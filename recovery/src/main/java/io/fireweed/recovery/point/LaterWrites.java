@@ -1,0 +1,380 @@
+package io.fireweed.recovery.point;
+
+import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.catalog.Alarms;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.point.StandbyPoint;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Retry;
+import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Plan;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Whether anything within reach is later than the newest point of a repository.
+///
+/// All of it is read before the list that the point is built from. So what an agent stores
+/// meanwhile does not count.
+///
+/// @param kept the heads that this machine has written for the cluster, to a repository or a spool
+/// @param other the second of two repositories, if the point is of the first, and the reverse
+public record LaterWrites(
+    List<KeptHead> kept, Optional<StandbyPoint> standby, Optional<Other> other) {
+  public static final LaterWrites NONE =
+      new LaterWrites(List.of(), Optional.empty(), Optional.empty());
+
+  /// A run that read before its cluster ended may write its head after another has begun.
+  private static final Duration CLOCK_SLACK = Duration.ofSeconds(5);
+
+  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(45);
+
+  /// What another repository has of the cluster.
+  ///
+  /// @param replacing its plans whose cluster may have taken writes
+  /// @param restores those that no plan has made
+  public record Other(
+      String location,
+      List<Folder> folders,
+      List<Replacing> replacing,
+      List<RestoreRecord> restores) {
+    public Other {
+      folders = List.copyOf(folders);
+      replacing = List.copyOf(replacing);
+      restores = List.copyOf(restores);
+    }
+
+    /// {@return what is needed of a repository, which may be closed then}
+    public static Other of(String location, Catalog catalog, List<Plan> plans) throws IOException {
+      List<Replacing> replacing = new ArrayList<>();
+      for (Plan plan : plans) {
+        if (plan.hasReplaced()) {
+          replacing.add(new Replacing(plan.opening(), plan.findClusterId()));
+        }
+      }
+      // A plan records its restore with its own time.
+      List<Instant> planned = plans.stream().map(plan -> plan.opening().time()).toList();
+      return new Other(
+          location,
+          catalog.folders(),
+          replacing,
+          catalog.restores().values().stream()
+              .filter(restore -> restore.clusterId() != 0 && !planned.contains(restore.time()))
+              .toList());
+    }
+  }
+
+  /// A plan, and the id of the cluster that it has made.
+  public record Replacing(Opening opening, Optional<Long> clusterId) {}
+
+  /// Reads what is within reach.
+  @FunctionalInterface
+  public interface Sources {
+    /// @param catalog of the cluster
+    LaterWrites read(Catalog catalog) throws IOException;
+  }
+
+  public LaterWrites {
+    kept = List.copyOf(kept);
+  }
+
+  /// {@return a list of the whole repository that is not older than this}
+  ///
+  /// Beside a cluster that runs, one repository is always a little behind the other. So while the
+  /// next run is still to come, this waits for it.
+  ///
+  /// @param first was listed before this was read
+  Catalog catchUp(Catalog first, String cluster, Optional<String> history, Runnable beforeWaiting)
+      throws IOException {
+    boolean isAlone = equals(NONE) && first.clusters().size() == 1;
+    if (isAlone || findLagging(first, cluster, history).isEmpty()) {
+      return first;
+    }
+    Catalog all = Catalog.read(first.repository(), "");
+    Duration left =
+        findLagging(all, cluster, history).map(LaterWrites::untilNextRun).orElse(Duration.ZERO);
+    if (left.isPositive()) {
+      beforeWaiting.run();
+      Retry retry = Retry.every(LOOK).within(left);
+      while (findLagging(all, cluster, history).isPresent() && retry.again()) {
+        all = Catalog.read(first.repository(), "");
+      }
+    }
+    return all;
+  }
+
+  private Optional<Line> findLagging(Catalog all, String cluster, Optional<String> history)
+      throws IOException {
+    Line line = new Lines(all.ofCluster(Optional.of(cluster))).choose(new Moment.Latest(), history);
+    return beyond(all, line, line.lastRevision()).isEmpty() ? Optional.empty() : Optional.of(line);
+  }
+
+  private static Duration untilNextRun(Line line) {
+    Duration left =
+        heads(line.folders())
+            .map(
+                head ->
+                    Duration.between(
+                        Instant.now(),
+                        head.reached().plus(head.run()).plus(head.every()).plus(CLOCK_SLACK)))
+            .max(Comparator.naturalOrder())
+            .orElse(Duration.ZERO);
+    return Collections.min(List.of(left, LONGEST_WAIT));
+  }
+
+  /// {@return what a revision of a line lacks, each with how to get it}
+  ///
+  /// @param all the whole repository, with the clusters of other names
+  public List<String> beyond(Catalog all, Line line, long revision) throws IOException {
+    Catalog own = all.ofCluster(Optional.of(line.folders().getFirst().cluster()));
+    Comparison point = new Comparison(own, line, revision);
+    List<String> losses = new ArrayList<>();
+    other
+        .flatMap(
+            there ->
+                findIn(there, point)
+                    .map(
+                        text ->
+                            text
+                                + "; for that, restore "
+                                + ShellWord.of(there.location() + "@latest")))
+        .ifPresent(losses::add);
+    findKept(point).ifPresent(losses::add);
+    findUnderOtherName(all, line).ifPresent(losses::add);
+    if (standby.isPresent()) {
+      findInStandby(standby.get(), own, line, revision).ifPresent(losses::add);
+    }
+    return losses;
+  }
+
+  private Optional<String> findKept(Comparison point) {
+    List<Head> elsewhere = other.stream().flatMap(one -> heads(one.folders())).toList();
+    return kept.stream()
+        // What the other repository has is told of that.
+        .filter(
+            one ->
+                elsewhere.stream()
+                    .noneMatch(
+                        head ->
+                            head.history().equals(one.head().history())
+                                && head.appliedIndex() >= one.head().appliedIndex()))
+        .sorted(Comparator.comparingLong((KeptHead one) -> one.head().revision()).reversed())
+        .flatMap(
+            one ->
+                point
+                    .findLater(one.head(), one.head().revision())
+                    .map(
+                        later ->
+                            "this machine has saved %s, by the folder %s of its work directory; if a spool is there, copy its content over a copy of the repository, and restore that; else this repository is an old copy, or has lost files"
+                                .formatted(later, one.job()))
+                    .stream())
+        .findFirst();
+  }
+
+  private static Optional<String> findIn(Other other, Comparison point) {
+    for (Replacing plan : other.replacing()) {
+      if (plan.opening().oldClusters().stream().anyMatch(clusterIds(point.line())::contains)
+          && plan.clusterId().filter(point::knows).isEmpty()) {
+        return Optional.of(
+            "plan " + plan.opening().id() + " of the other repository has replaced this cluster");
+      }
+    }
+    for (Folder folder :
+        other.folders().stream()
+            .sorted(Comparator.comparingLong(Folder::lastRevision).reversed())
+            .toList()) {
+      Optional<String> later =
+          folder.head().isPresent()
+              ? point.findLater(folder.head().get(), folder.lastRevision())
+              : folder
+                  .findClusterId()
+                  .flatMap(
+                      id ->
+                          point.findLater(
+                              folder.history(), id, folder.lastRevision(), folder.reached()));
+      if (later.isPresent()) {
+        return later.map("the other repository has "::concat);
+      }
+    }
+    return other.restores().stream()
+        .filter(
+            restore ->
+                !point.knows(restore.clusterId()) && restore.time().isAfter(point.line().reached()))
+        .findFirst()
+        .map(
+            restore ->
+                "the cluster %s was restored from the other repository at %s, and may run in place of this one"
+                    .formatted(
+                        new ClusterId(restore.clusterId()),
+                        restore.time().truncatedTo(ChronoUnit.SECONDS)));
+  }
+
+  /// {@return what tells that a line goes on under another `cluster.name`}
+  ///
+  /// A clone has the same id, and is rightly given another name. But beside a clone, the line's own
+  /// backups go on.
+  ///
+  /// @param all the whole repository, with the clusters of other names
+  public static Optional<String> findUnderOtherName(Catalog all, Line line) throws IOException {
+    String name = line.folders().getFirst().cluster();
+    Set<Long> own = clusterIds(line);
+    List<Folder> further =
+        all.folders().stream()
+            .filter(folder -> !folder.cluster().equals(name) && folder.record().isPresent())
+            .filter(folder -> folder.reached().isAfter(line.reached()))
+            .sorted(Comparator.comparingLong(Folder::lastRevision).reversed())
+            .toList();
+    if (further.isEmpty()) {
+      return Optional.empty();
+    }
+    Set<Long> restored =
+        new Catalog(all.repository(), line.folders(), List.of())
+            .restores().values().stream().map(RestoreRecord::clusterId).collect(Collectors.toSet());
+    for (Folder folder : further) {
+      HistoryRecord record = folder.record().orElseThrow();
+      boolean beganAfter = !record.time().plus(CLOCK_SLACK).isBefore(line.reached());
+      boolean goesOn =
+          own.contains(record.clusterId())
+              ? hasMoreThan(line, folder)
+                  && (beganAfter
+                      ? record.revision() >= line.knownRevision()
+                      : hasOutlived(all, folder, line))
+              : beganAfter && restored.contains(record.clusterId());
+      if (goesOn) {
+        return Optional.of(
+            "the backups of %s end at %s, and its cluster seems to go on as %s, up to revision %d; for that, add --cluster %s"
+                .formatted(
+                    name,
+                    line.reached().truncatedTo(ChronoUnit.SECONDS),
+                    Bytes.ofUtf8(folder.cluster()),
+                    folder.lastRevision(),
+                    ShellWord.of(folder.cluster())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean hasMoreThan(Line line, Folder folder) {
+    return folder.lastRevision() > line.lastRevision()
+        || (folder.lastRevision() == line.lastRevision()
+            && folder.head().filter(head -> hasLaterUsers(head, line)).isPresent());
+  }
+
+  /// Machines get a new name one after the other. Then rows tell that both saved one cluster.
+  private static boolean hasOutlived(Catalog all, Folder folder, Line line) throws IOException {
+    if (heads(line.folders())
+        .anyMatch(
+            head -> head.reached().plus(Alarms.silence(head.every())).isAfter(folder.reached()))) {
+      return false;
+    }
+    List<Folder> both = Stream.concat(line.folders().stream(), Stream.of(folder)).toList();
+    return new Lines(new Catalog(all.repository(), both, List.of()))
+        .choose(new Moment.Latest(), Optional.of(line.id())).folders().stream()
+            .anyMatch(one -> one.path().equals(folder.path()));
+  }
+
+  /// {@return what tells that a standby has more than a revision of a line}
+  ///
+  /// @param catalog of the cluster, listed after the standby was read
+  public static Optional<String> findInStandby(
+      StandbyPoint standby, Catalog catalog, Line line, long revision) throws IOException {
+    return standby.revision() > revision && (standby.isOf(line) || standby.isAheadOf(catalog))
+        ? Optional.of(
+            "the standby of this machine has up to %d; for that, stop its agent, and run: %s"
+                .formatted(standby.revision(), standby.howToRestore()))
+        : Optional.empty();
+  }
+
+  private static boolean hasLaterUsers(Head head, Line line) {
+    return heads(line.folders())
+        .max(Comparator.comparingLong(Head::appliedIndex))
+        .filter(
+            own ->
+                head.appliedIndex() > own.appliedIndex()
+                    && head.findAuthRevision()
+                        .flatMap(theirs -> own.findAuthRevision().map(mine -> theirs > mine))
+                        .orElse(!head.accountsSeen().equals(own.accountsSeen())))
+        .isPresent();
+  }
+
+  private static Stream<Head> heads(List<Folder> folders) {
+    return folders.stream().flatMap(folder -> folder.head().stream());
+  }
+
+  private static Set<Long> clusterIds(Line line) {
+    return line.folders().stream()
+        .flatMap(folder -> folder.findClusterId().stream())
+        .collect(Collectors.toSet());
+  }
+
+  /// Holds what was saved elsewhere against a point.
+  ///
+  /// What the point's repository has in another line is no loss: that was left behind by a restore,
+  /// or by the operator's choice.
+  private record Comparison(Catalog catalog, Line line, long revision) {
+    boolean knows(long clusterId) {
+      return catalog.folders().stream()
+          .anyMatch(folder -> folder.findClusterId().equals(Optional.of(clusterId)));
+    }
+
+    Optional<String> findLater(Head head, long saved) {
+      return findLater(head.history(), head.clusterId(), saved, head.reached())
+          .or(
+              () ->
+                  Optional.of("later changes of users or roles")
+                      .filter(
+                          _ ->
+                              clusterIds(line).contains(head.clusterId())
+                                  && saved >= line.knownRevision()
+                                  && rivals(head.history(), head.clusterId()).findAny().isEmpty()
+                                  && hasLaterUsers(head, line)));
+    }
+
+    Optional<String> findLater(String history, long clusterId, long saved, Instant reached) {
+      if (!clusterIds(line).contains(clusterId)) {
+        return Optional.of(
+                "a later cluster, %s, up to revision %d".formatted(new ClusterId(clusterId), saved))
+            .filter(_ -> !knows(clusterId) && reached.isAfter(line.reached()));
+      }
+      return Optional.of("up to " + saved + ", and this point is revision " + revision)
+          .filter(
+              _ ->
+                  saved > revision
+                      && rivals(history, clusterId)
+                          .noneMatch(
+                              rival ->
+                                  rival.history().equals(history)
+                                      || rival.lastRevision() >= saved));
+    }
+
+    /// {@return the folders of other lines whose cluster a history may have saved}
+    private Stream<Folder> rivals(String history, long clusterId) {
+      List<String> own = line.folders().stream().map(Folder::history).toList();
+      return catalog.folders().stream()
+          .filter(
+              folder ->
+                  !own.contains(history)
+                      && !own.contains(folder.history())
+                      && folder.findClusterId().equals(Optional.of(clusterId)));
+    }
+  }
+}
