@@ -19,12 +19,14 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.host.Progress;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -79,12 +81,21 @@ public final class Standby implements AutoCloseable {
   /// Builds the newest point from the store. The last db stays usable until then.
   ///
   /// @param catalog of one cluster
+  /// @throws RefusedException if the last db has writes that the repository lacks; it stays
   /// @throws Fault as a restore of that point would
   public State build(Catalog catalog) throws IOException {
     drop();
+    Optional<Checkpoint> last = folder.findMarked(catalog.repository().keys());
+    if (last.isPresent() && folder.pointOf(last.get()).isAheadOf(catalog)) {
+      throw keep(last.get());
+    }
     PointBuilder.Replayed replayed =
         new PointBuilder(catalog, NEWEST, scratch, Progress.NONE).buildAndKeep();
     try (DiskFile _ = folder.lock(LockMode.EXCLUSIVE)) {
+      if (last.isPresent() && lacks(replayed, last.get(), catalog)) {
+        Files.delete(replayed.point().file());
+        throw keep(last.get());
+      }
       folder.unmark();
       scratch.disk().replace(replayed.point().file(), folder.db());
       Held fresh = new Held(replayed);
@@ -101,6 +112,33 @@ public final class Standby implements AutoCloseable {
         replayed.ledger().close();
       }
     }
+  }
+
+  /// A cluster that was rolled back with its repository comes to the same revisions with other
+  /// rows. So once a db was ahead, a revision alone does not show that the repository has caught
+  /// up.
+  private boolean lacks(PointBuilder.Replayed replayed, Checkpoint last, Catalog catalog)
+      throws IOException {
+    StandbyPoint kept = folder.pointOf(last);
+    if (!kept.isOf(replayed.point().line())) {
+      return folder.wasAhead() && !kept.hasHistoryIn(catalog);
+    }
+    if (replayed.point().revision() < kept.revision()) {
+      return true;
+    }
+    OptionalInt hash =
+        replayed.ledger().hash(kept.revision(), SmallBuckets.compactedAt(kept.revision()));
+    return hash.isPresent() ? hash.getAsInt() != last.hash() : folder.wasAhead();
+  }
+
+  private RefusedException keep(Checkpoint last) throws IOException {
+    folder.noteAhead();
+    StandbyPoint kept = folder.pointOf(last);
+    return new RefusedException(
+        "%s: expected the repository to have all that this standby has, found that it lacks writes up to revision %d; the db is kept, and follows no more"
+            .formatted(kept.db(), kept.revision()),
+        "it may be their only copy. Once it is not needed, stop the agent, and delete %s. To restore from it: %s"
+            .formatted(folder.path(), kept.howToRestore()));
   }
 
   /// Moves the db on to the newest point.
