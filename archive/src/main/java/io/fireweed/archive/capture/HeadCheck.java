@@ -26,6 +26,9 @@ public final class HeadCheck {
           Reading.take(new AnsweringMember(client, endpoint, status), InstantSource.system());
       Continuity continuity = new Continuity(keys, now);
       Optional<String> plain = continuity.findContradiction(head);
+      if (plain.isEmpty() && lacksUsers(now.member(), head)) {
+        return Optional.of("changes of users or roles are gone");
+      }
       return plain.isPresent()
               || !(continuity.hashesDifferently(head) || readsDifferently(continuity, head))
           ? plain
@@ -48,6 +51,14 @@ public final class HeadCheck {
     } catch (MemberFailure failure) {
       throw failure.fault();
     }
+  }
+
+  private static boolean lacksUsers(AnsweringMember member, Head head) {
+    return head.findAuthRevision()
+        .filter(saved -> saved > 1 && !member.status().getVersion().startsWith("3.4."))
+        .flatMap(
+            saved -> Accounts.findRevision(head.accountsSeen(), member).filter(now -> now < saved))
+        .isPresent();
   }
 
   private static boolean readsDifferently(Continuity continuity, Head head) throws IOException {

@@ -3,11 +3,13 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,34 +18,53 @@ import java.util.stream.Stream;
 /// it.
 ///
 /// @param job the name of its folder there: the cluster's name and the machine's id come first
-public record KeptHead(String job, Head head) {
+/// @param revision its own, or that of the ticks which wait in the spool
+public record KeptHead(String job, Head head, long revision) {
+  /// By when they last saw their cluster: a run that fails writes its head again.
+  public static final Comparator<KeptHead> ORDER =
+      Comparator.comparing((KeptHead kept) -> kept.head().reached())
+          .thenComparingLong(KeptHead::revision);
+
   /// {@return those of all clusters and repositories, as far as they can be read}
   public static List<KeptHead> all(Path workDir) {
     try (Stream<Path> jobs = Files.list(workDir)) {
-      return jobs.flatMap(
-              job ->
-                  Stream.concat(Stream.of(job.resolve(Head.NAME)), spooled(job).stream())
-                      .flatMap(file -> find(job, file).stream()))
-          .toList();
+      return jobs.flatMap(job -> of(job).stream()).toList();
     } catch (IOException | UncheckedIOException hidden) {
       return List.of();
     }
   }
 
+  private static List<KeptHead> of(Path job) {
+    List<Path> spooled = spooled(job);
+    return Stream.concat(
+            Stream.of(job.resolve(Head.NAME)),
+            spooled.stream().filter(file -> file.endsWith(Head.NAME)))
+        .flatMap(file -> find(file).stream())
+        .map(head -> new KeptHead(String.valueOf(job.getFileName()), head, reach(head, spooled)))
+        .toList();
+  }
+
+  private static long reach(Head head, List<Path> spooled) {
+    return spooled.stream()
+        .filter(file -> file.resolveSibling("").endsWith(head.history()))
+        .flatMap(file -> ObjectName.parse(String.valueOf(file.getFileName())).stream())
+        .mapToLong(ObjectName::to)
+        .reduce(head.revision(), Math::max);
+  }
+
   /// Whoever must not miss one asks [Spool#requireReadable].
   private static List<Path> spooled(Path job) {
     try {
-      return Spool.heads(job);
+      return Spool.files(job);
     } catch (IOException unread) {
       return List.of();
     }
   }
 
-  private static Optional<KeptHead> find(Path job, Path file) {
+  private static Optional<Head> find(Path file) {
     try {
       return Workspace.find(file)
-          .map(bytes -> Head.of(Label.decode(bytes, Head.NAME, Keys.NONE, Head.NAME)))
-          .map(head -> new KeptHead(String.valueOf(job.getFileName()), head));
+          .map(bytes -> Head.of(Label.decode(bytes, Head.NAME, Keys.NONE, Head.NAME)));
     } catch (Fault | IOException unread) {
       return Optional.empty();
     }

@@ -9,7 +9,6 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.format.disk.Disk;
-import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -34,16 +33,16 @@ public final class Spool {
   private static final String NAME = "spool";
   private static final String ASIDE = "spool-aside-";
 
-  /// Below the folders of the cluster and the machine.
-  private static final int HEAD_DEPTH = 3;
+  /// Below the folders of the cluster, the machine and the history.
+  private static final int DEPTH = 4;
 
   private final Path root;
   private final String machinePath;
   private final Repository target;
   private final Repository local;
 
-  private Spool(Path workspace, String machinePath, Repository target) throws IOException {
-    this.root = workspace.resolve(NAME).toAbsolutePath();
+  private Spool(Path root, String machinePath, Repository target) throws IOException {
+    this.root = root.toAbsolutePath();
     this.machinePath = machinePath;
     this.target = target;
     this.local = new Repository(Stores.open(root.toString(), Map.of()), target.keys());
@@ -53,22 +52,33 @@ public final class Spool {
   public static Spool of(Path workDir, String cluster, String machine, Repository target)
       throws IOException {
     return new Spool(
-        BackupJob.workspace(workDir, cluster, machine, target),
+        BackupJob.workspace(workDir, cluster, machine, target).resolve(NAME),
         cluster + "/" + machine + "/",
         target);
   }
 
-  /// {@return the files of heads in the spool of a job's folder}
-  static List<Path> heads(Path workspace) throws IOException {
-    List<Path> files = List.of(workspace.resolve(NAME));
-    for (int depth = 0; depth < HEAD_DEPTH; depth++) {
+  /// {@return the heads and objects in the spools of a job's folder, also those that were put
+  /// aside}
+  static List<Path> files(Path workspace) throws IOException {
+    List<Path> files = new ArrayList<>();
+    List<Path> level = new ArrayList<>(asides(workspace));
+    level.add(workspace.resolve(NAME));
+    for (int depth = 0; depth < DEPTH; depth++) {
       List<Path> below = new ArrayList<>();
-      for (Path folder : files) {
+      for (Path folder : level) {
         below.addAll(list(folder));
       }
-      files = below;
+      files.addAll(below);
+      level = below;
     }
-    return files.stream().filter(file -> file.endsWith(Head.NAME)).toList();
+    return files;
+  }
+
+  private static List<Path> asides(Path workspace) throws IOException {
+    return list(workspace).stream()
+        .filter(path -> String.valueOf(path.getFileName()).startsWith(ASIDE))
+        .sorted()
+        .toList();
   }
 
   /// {@return nothing for a file, and for what an agent has just removed}
@@ -97,7 +107,7 @@ public final class Spool {
     try {
       for (Path job : workspaces(workDir, cluster, machine)) {
         place = job.resolve(NAME);
-        List<Path> _ = heads(job);
+        List<Path> _ = files(job);
       }
     } catch (IOException unread) {
       throw new RefusedException(
@@ -110,17 +120,24 @@ public final class Spool {
   ///
   /// A store may have come back under another address, so each spool counts whose history is there.
   ///
+  /// @param restored the folders that are being restored, of which a spool counts that was put
+  ///     aside
   /// @return how many objects they had
   /// @throws RefusedException if one cannot be read
-  public static int copyAll(Path workDir, String cluster, String machine, Repository target)
+  public static int copyAll(
+      Path workDir, String cluster, String machine, Repository target, Set<String> restored)
       throws IOException {
     requireReadable(workDir, cluster, machine);
     Spool own = of(workDir, cluster, machine, target);
     int count = own.copy();
     for (Path job : workspaces(workDir, cluster, machine)) {
       if (!own.root.startsWith(job.toAbsolutePath()) && !list(job.resolve(NAME)).isEmpty()) {
-        Spool other = new Spool(job, own.machinePath, target);
+        Spool other = new Spool(job.resolve(NAME), own.machinePath, target);
         count += other.isOfTarget() ? other.copy() : 0;
+      }
+      for (Path aside : asides(job)) {
+        Spool other = new Spool(aside, own.machinePath, target);
+        count += restored.containsAll(other.histories()) ? other.copy() : 0;
       }
     }
     return count;
@@ -128,16 +145,20 @@ public final class Spool {
 
   /// By its objects, since a spool of ticks alone has no head.
   private boolean isOfTarget() throws IOException {
-    for (String history :
-        objects().keySet().stream()
-            .map(path -> path.substring(0, path.lastIndexOf('/') + 1))
-            .distinct()
-            .toList()) {
+    for (String history : histories()) {
       if (!target.store().list(history).isEmpty()) {
         return true;
       }
     }
     return false;
+  }
+
+  /// {@return the folders of its objects}
+  private List<String> histories() throws IOException {
+    return objects().keySet().stream()
+        .map(path -> path.substring(0, path.lastIndexOf('/') + 1))
+        .distinct()
+        .toList();
   }
 
   Repository repository() {
@@ -254,11 +275,7 @@ public final class Spool {
 
   /// {@return a problem for each spool that was put aside, until an operator deletes it}
   List<Problem> asides() throws IOException {
-    return new LocalDisk()
-        .list(root.resolveSibling("")).stream()
-            .filter(path -> String.valueOf(path.getFileName()).startsWith(ASIDE))
-            .map(Spool::toldAside)
-            .toList();
+    return asides(root.resolveSibling("")).stream().map(Spool::toldAside).toList();
   }
 
   private static Problem toldAside(Path aside) {

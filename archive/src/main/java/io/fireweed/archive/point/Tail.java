@@ -7,6 +7,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.DbRows;
 import io.fireweed.archive.rows.RowLedger;
@@ -18,7 +19,6 @@ import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.KeyValueView;
@@ -186,39 +186,18 @@ public final class Tail implements AutoCloseable {
 
   /// {@return the count of its changes of users and roles}
   public long authRevision() {
-    return authRevisionOf(tx);
+    return Ancestry.authRevisionOf(tx);
   }
 
   /// {@return whether the point has more changes of users and roles}
   public boolean lacksUsers() {
-    return Math.max(1, authRevision()) < authRevisionOf(pointTx);
+    return Ancestry.hasLaterUsers(pointTx, tx);
   }
 
-  /// {@return the count of a db's changes of users and roles; 0 or 1 if there were none}
-  public static long authRevisionOf(ReadTx db) {
-    return db.findBucket(EtcdBucket.AUTH.bytes())
-        .flatMap(auth -> auth.find(AuthKey.REVISION.bytes()))
-        .filter(value -> value.byteSize() == Long.BYTES)
-        .map(value -> Bytes.of(value).buffer().getLong())
-        .orElse(0L);
-  }
-
-  /// {@return whether a db has every row of the point that is as old as it is}
-  ///
-  /// The db of a member that was only behind has them all, since they lived then too.
-  public static boolean leadsTo(ReadTx db, ReadTx point) {
-    try (RowLedger earlier = new RowLedger();
-        RowLedger later = new RowLedger()) {
-      earlier.addAll(db);
-      later.addAll(point);
-      return earlier.hasSurvivorsOf(
-          later, Math.min(HashKv.currentRevision(db), HashKv.currentRevision(point)));
-    }
-  }
-
-  /// {@return the same for a snapshot that is [Relation#BEHIND]}
+  /// {@return whether nothing speaks against the point going on from a db that is
+  /// [Relation#BEHIND]}
   public boolean leadsToPoint() {
-    return leadsTo(tx, pointTx);
+    return Ancestry.of(tx, pointTx) != Ancestry.DIFFERS;
   }
 
   public List<MemberRow> members() {
@@ -393,5 +372,10 @@ public final class Tail implements AutoCloseable {
     tx.close();
     pointTx.close();
     pointImage.close();
+  }
+
+  /// {@return whether it has more changes of users and roles than the point}
+  public boolean hasLaterUsers() {
+    return Ancestry.hasLaterUsers(tx, pointTx);
   }
 }

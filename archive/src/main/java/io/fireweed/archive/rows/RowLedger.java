@@ -223,7 +223,7 @@ public final class RowLedger implements AutoCloseable {
     return isOpen ? Optional.empty() : Optional.of(false);
   }
 
-  /// {@return whether this has every row up to a revision that still lives in another}
+  /// {@return whether every row up to a revision that still lives in another lived here then}
   ///
   /// That is all that can be compared when the other was compacted beyond the revision.
   public boolean hasSurvivorsOf(RowLedger later, long revision) {
@@ -233,6 +233,7 @@ public final class RowLedger implements AutoCloseable {
   /// {@return the same for the rows of the revisions after `from`}
   public boolean hasSurvivorsOf(RowLedger later, long from, long revision) {
     BitSet living = later.living(Math.max(revision, later.compactRevision));
+    BitSet lived = living(revision);
     int end = later.countUpTo(revision);
     int own = 0;
     for (int i = living.nextSetBit(later.countUpTo(from));
@@ -241,7 +242,7 @@ public final class RowLedger implements AutoCloseable {
       while (own < count && !holdsAt(own, later.longAt(i, MAIN), later.intAt(i, SUB))) {
         own++;
       }
-      if (own == count || intAt(own, CRC) != later.intAt(i, CRC)) {
+      if (!lived.get(own) || intAt(own, CRC) != later.intAt(i, CRC)) {
         return false;
       }
     }

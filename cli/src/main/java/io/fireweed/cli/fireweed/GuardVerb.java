@@ -115,7 +115,9 @@ final class GuardVerb {
                 reading.await(
                     why ->
                         RemarkPrinter.note(
-                            call, "etcd may start, unless its directory says otherwise: " + why))));
+                            call,
+                            "etcd may start, unless its directory says otherwise; the store cannot be read: "
+                                + why))));
     return plans;
   }
 

@@ -275,7 +275,9 @@ final class RecoverVerb {
                       .println(
                           "warning: "
                               + sign.message()
-                              + "; this plan goes on all the same\nhint: if that is not meant, end it: fireweed recover cancel REPO; and "
+                              + (call.isOn("plan")
+                                  ? "\nhint: "
+                                  : "; this plan goes on all the same\nhint: if that is not meant, end it: fireweed recover cancel REPO; and ")
                               + sign.advice()));
       return draft;
     }

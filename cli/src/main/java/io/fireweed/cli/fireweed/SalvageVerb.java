@@ -191,7 +191,7 @@ final class SalvageVerb implements Action {
           logs.isEmpty()
               ? MemberDir.of(call.pathArgument(i))
               : MemberDir.of(call.pathArgument(i), RawWords.path(logs.get(i)));
-      places.putIfAbsent(new MemberDir(real(place.dataDir()), real(place.walDir())), place);
+      places.putIfAbsent(MemberDir.of(real(place.dataDir()), real(place.walDir())), place);
     }
     return List.copyOf(places.values());
   }

@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
 ///
 /// @param dataDir the value of `--data-dir`
 /// @param walDir the value of `--wal-dir`, by default `member/wal` of the data directory
-public record MemberDir(Path dataDir, Path walDir) {
+/// @param memberDir `member` of the data directory, unless somebody has renamed it
+public record MemberDir(Path dataDir, Path walDir, Path memberDir) {
   /// Name of the file that says how far the log is durable.
   public static final String DURABLE_MARK = "durable.mark";
 
@@ -41,16 +42,17 @@ public record MemberDir(Path dataDir, Path walDir) {
 
   /// {@return the places of a member that keeps its WAL in its data directory}
   public static MemberDir of(Path dataDir) {
-    return new MemberDir(dataDir, dataDir.resolve("member").resolve("wal"));
+    return of(dataDir, dataDir.resolve("member").resolve("wal"));
   }
 
   /// {@return the places of a member, with its WAL elsewhere}
   public static MemberDir of(Path dataDir, Path walDir) {
-    return new MemberDir(dataDir, walDir);
+    return new MemberDir(dataDir, walDir, dataDir.resolve("member"));
   }
 
-  public Path memberDir() {
-    return dataDir.resolve("member");
+  /// {@return the places in a folder `member` that has another name now, on which no etcd starts}
+  public static MemberDir ofRenamed(Path folder) {
+    return new MemberDir(folder, folder.resolve("wal"), folder);
   }
 
   public Path snapDir() {

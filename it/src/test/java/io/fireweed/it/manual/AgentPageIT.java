@@ -56,7 +56,7 @@ class AgentPageIT {
     start(
         2,
         listing("Prometheus")
-            + "drill: {etcd: "
+            + "drill: {every: 10m, etcd: "
             + Kind.GO_3_4.programs().etcd()
             + "}\npins: {deletes: 3}\nstandby: {dir: standby}\n",
         "");

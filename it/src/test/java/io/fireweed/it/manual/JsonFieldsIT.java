@@ -125,11 +125,12 @@ class JsonFieldsIT {
               machine-id: a
               cluster: {name: prod, endpoints: ['%s']}
               backup: {work-dir: agent}
-              drill: {etcd: '%s'}
+              drill: {every: 2m, etcd: '%s'}
+              standby: {dir: standby}
               """
                   .formatted(etcd.clientUrl(), programs.etcd()));
       try (RunningAgent agent = new RunningAgent(file, Map.of())) {
-        agent.await(coverage -> coverage.drill().isPresent());
+        agent.await(coverage -> coverage.drill().isPresent() && coverage.standby().isPresent());
         aVerbPrintsItsFields("status", "-c ~/agent.yaml; ~/backups");
       }
     }

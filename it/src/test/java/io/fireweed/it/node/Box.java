@@ -1,5 +1,7 @@
 package io.fireweed.it.node;
 
+import io.fireweed.api.rpc.AuthUserAddRequest;
+import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.archive.settings.Settings;
@@ -12,6 +14,7 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.durability.LoopDisk;
 import io.fireweed.it.failure.Host;
@@ -319,6 +322,56 @@ final class Box {
                 || client
                     .ask(Rpc.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(id).build())
                     .hasHeader());
+  }
+
+  void put(String... keys) {
+    for (String key : keys) {
+      ask(client -> client.put(Bytes.ofUtf8(key), Bytes.ofUtf8("v")));
+    }
+  }
+
+  void addUser(String user) {
+    ask(
+        client ->
+            client.ask(
+                Rpc.USER_ADD,
+                AuthUserAddRequest.newBuilder().setName(user).setPassword("x").build()));
+  }
+
+  /// With another entry, the logs note that all before it are committed.
+  void noteCommitted() {
+    ask(client -> client.grantLease(0, Duration.ofHours(1)));
+  }
+
+  /// Up to its revision.
+  void compact() {
+    long revision = header().getRevision();
+    ask(
+        client ->
+            client.ask(
+                Rpc.COMPACT,
+                CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build()));
+  }
+
+  /// Starts its member as a cluster of one.
+  void force() {
+    String flags = site.etcdFlags;
+    site.etcdFlags = "--force-new-cluster";
+    start();
+    header();
+    site.etcdFlags = flags;
+  }
+
+  /// {@return a copy of the directory of its stopped member, on another disk}
+  Path image(String word) {
+    Site.run("cp", "-a", data, home.resolve(word));
+    return home.resolve(word);
+  }
+
+  /// Wipes it, and gives it that directory.
+  void putBack(Path directory) {
+    wipe();
+    Site.run("mv", directory, data);
   }
 
   Map<String, String> keys() {

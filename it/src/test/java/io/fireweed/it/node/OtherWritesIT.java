@@ -2,7 +2,6 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.api.rpc.AuthUserAddRequest;
 import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.archive.catalog.Catalog;
@@ -30,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -39,51 +37,11 @@ import org.junit.jupiter.api.Test;
 /// passed over with exit code 0.
 @Slow
 class OtherWritesIT extends Scenarios {
-  /// `m2` and `m3` acknowledge what `m1` misses; then `m1` is forced, and writes more than they
-  /// did.
-  private void forceALaggingMember(Consumer<Box> missed) {
-    site.begin();
-    m1.kill();
-    missed.accept(m2);
-    // With another entry, the logs note that all before it are committed.
-    m2.ask(client -> client.grantLease(0, Duration.ofHours(1)));
-    List.of(m2, m3).forEach(Box::header);
-    site.all().forEach(Box::kill);
-    force(m1);
-    for (int i = 0; i < 8; i++) {
-      put(m1, "forced-" + i);
-    }
-  }
-
-  private void force(Box box) {
-    site.etcdFlags = "--force-new-cluster";
-    box.start();
-    box.header();
-    site.etcdFlags = "";
-  }
-
-  private static void put(Box box, String key) {
-    box.ask(client -> client.put(Bytes.ofUtf8(key), Bytes.ofUtf8("v")));
-  }
-
-  private void planForAll() throws IOException {
-    m1.kill();
-    site.awaitStaleBackup();
-    m1.fireweed("recover --members " + site.initialCluster(m1)).ends(0);
-  }
-
   @Test
   void aForcedMemberThatHasCompactedIsStillCompared() throws IOException {
-    forceALaggingMember(box -> put(box, "paid"));
-    m1.ask(
-        client ->
-            client.ask(
-                Rpc.COMPACT,
-                CompactionRequest.newBuilder()
-                    .setRevision(m1.header().getRevision())
-                    .setPhysical(true)
-                    .build()));
-    put(m1, "last");
+    forceALaggingMember(box -> box.put("paid"));
+    m1.compact();
+    m1.put("last");
     planForAll();
     List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
     calls.get(1).ends(3, "committed other writes");
@@ -91,7 +49,7 @@ class OtherWritesIT extends Scenarios {
 
   @Test
   void aDiskBehindTheBackupsIsStillCompared() throws IOException {
-    forceALaggingMember(box -> put(box, "paid"));
+    forceALaggingMember(box -> box.put("paid"));
     m1.fireweed("backup").exitCode();
     planForAll();
     assertThat(site.onEach(site.all(), "recover", 3))
@@ -100,7 +58,7 @@ class OtherWritesIT extends Scenarios {
 
   @Test
   void aDiskThatComesLateIsStillCompared() throws IOException {
-    forceALaggingMember(box -> put(box, "paid"));
+    forceALaggingMember(box -> box.put("paid"));
     m2.wipe();
     planForAll();
     site.onEach(List.of(m1, m2), "recover --without m3 --lost m3", 0);
@@ -121,8 +79,8 @@ class OtherWritesIT extends Scenarios {
   void aQuorumOfLogsDoesNotHideAForcedMembersWrites() throws IOException {
     site.begin();
     site.all().forEach(Box::kill);
-    force(m3);
-    IntStream.range(0, 8).forEach(i -> put(m3, "paid-" + i));
+    m3.force();
+    IntStream.range(0, 8).forEach(i -> m3.put("paid-" + i));
     m3.kill();
     List.of(m1, m2).forEach(Box::start);
     site.write("other", List.of(m1, m2));
@@ -136,16 +94,15 @@ class OtherWritesIT extends Scenarios {
   void aJoinDoesNotPutOldCopiesOverTheOnlyDiskThatHasAll() {
     site.begin();
     site.all().forEach(Box::kill);
-    List.of(m1, m2).forEach(box -> Site.run("cp", "-a", box.data, box.home.resolve("image")));
+    List.of(m1, m2).forEach(box -> box.image("image"));
     site.all().forEach(Box::start);
     site.write("paid");
     site.all().forEach(Box::kill);
     for (Box box : List.of(m1, m2)) {
-      box.wipe();
-      Site.run("mv", box.home.resolve("image"), box.data);
+      box.putBack(box.home.resolve("image"));
       box.start();
     }
-    IntStream.range(0, 25).forEach(i -> put(m1, "other-" + i));
+    IntStream.range(0, 25).forEach(i -> m1.put("other-" + i));
     m3.node("join").ends(4, "reads differently there", "old copies");
   }
 
@@ -265,7 +222,7 @@ class OtherWritesIT extends Scenarios {
         "rm " + site.store() + "/plans/*-in.* " + site.store() + "/plans/*-built.m[23]*");
     site.lose(m2, m3);
     m1.fireweed("recover cancel").ends(0);
-    force(m1);
+    m1.force();
     m1.listed = Optional.of(List.of(m1));
     m1.fireweed("backup").exitCode();
     site.write("paid", List.of(m1));
@@ -281,14 +238,14 @@ class OtherWritesIT extends Scenarios {
     m1.kill();
     missed.accept(m2);
     site.all().forEach(Box::kill);
-    force(m1);
+    m1.force();
     forced.accept(m1);
     planForAll();
   }
 
   @Test
   void aForcedMemberDoesNotWinByItsTerm() throws IOException {
-    forceAfterAPowerCut(box -> put(box, "paid"), _ -> {});
+    forceAfterAPowerCut(box -> box.put("paid"), _ -> {});
     site.onEach(site.all(), "recover", 0);
     assertThat(m1.keys()).containsKey("paid");
   }
@@ -296,21 +253,13 @@ class OtherWritesIT extends Scenarios {
   @Test
   void whatAForcedMemberHasWrittenOverIsTold() throws IOException {
     forceAfterAPowerCut(
-        box -> put(box, "paid"), box -> List.of("a", "b").forEach(key -> put(box, key)));
+        box -> box.put("paid"), box -> List.of("a", "b").forEach(key -> box.put(key)));
     assertThat(site.onEach(site.all(), "recover", 3)).contains("--force-new-cluster");
-  }
-
-  private static void addUser(Box box) {
-    box.ask(
-        client ->
-            client.ask(
-                Rpc.USER_ADD,
-                AuthUserAddRequest.newBuilder().setName("app").setPassword("x").build()));
   }
 
   @Test
   void usersThatAForcedMemberLacksAreTold() throws IOException {
-    forceALaggingMember(OtherWritesIT::addUser);
+    forceALaggingMember(box -> box.addUser("app"));
     planForAll();
     assertThat(site.onEach(site.all(), "recover", 3)).contains("changes of users or roles");
   }
@@ -320,15 +269,13 @@ class OtherWritesIT extends Scenarios {
     site.size = 1;
     site.begin();
     m1.kill();
-    Path image = m1.home.resolve("image");
-    Site.run("cp", "-a", m1.data, image);
+    Path image = m1.image("image");
     m1.start();
-    addUser(m1);
+    m1.addUser("app");
     site.backup();
-    m1.wipe();
-    Site.run("mv", image, m1.data);
+    m1.putBack(image);
     m1.start();
-    List.of("a", "b").forEach(key -> put(m1, key));
+    List.of("a", "b").forEach(key -> m1.put(key));
     m1.kill();
     site.awaitStaleBackup();
     m1.node("recover").ends(3, "contradicts the backups");
@@ -338,19 +285,14 @@ class OtherWritesIT extends Scenarios {
   void aForcedMemberThatHasCompactedDoesNotReplaceTheBackupsUnasked() throws IOException {
     site.begin();
     m1.kill();
-    List.of("paid", "too", "and").forEach(key -> put(m2, key));
+    List.of("paid", "too", "and").forEach(key -> m2.put(key));
     site.backup(m2);
     site.lose(m2, m3);
-    force(m1);
+    m1.force();
     String old = site.acknowledged.keySet().iterator().next();
-    IntStream.range(0, 8).forEach(_ -> put(m1, old));
-    long revision = m1.header().getRevision();
-    m1.ask(
-        client ->
-            client.ask(
-                Rpc.COMPACT,
-                CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build()));
-    put(m1, old);
+    IntStream.range(0, 8).forEach(_ -> m1.put(old));
+    m1.compact();
+    m1.put(old);
     planForAll();
     List<Call> calls = new ArrayList<>(List.of(m2.node("recover"), m3.node("recover")));
     m1.node("recover").ends(4, "forced before the last backup");
@@ -359,31 +301,13 @@ class OtherWritesIT extends Scenarios {
     assertThat(m1.keys()).containsKey("paid");
   }
 
-  /// Restores the backups into the directories of some machines, and starts them.
-  private void restore(String repository, List<Box> boxes) {
-    Path out = site.folder.resolve("out");
-    String members =
-        boxes.stream().map(box -> box.name + "=" + box.peerUrl).collect(Collectors.joining(","));
-    boxes
-        .getFirst()
-        .fireweed(
-            "restore %s@latest --members %s --format 3.4 --output-dir %s"
-                .formatted(repository, members, out))
-        .ends(0);
-    for (Box box : boxes) {
-      box.wipe();
-      Site.run("mv", out.resolve(box.name), box.data);
-      box.start();
-    }
-  }
-
   @Test
   void aSurvivorThatIsBeyondARestoreIsTold() throws IOException {
     site.begin();
     site.write("paid");
     site.all().forEach(Box::kill);
     restore(site.repository, List.of(m1, m2));
-    put(m1, "later");
+    m1.put("later");
     m1.fireweed("backup").exitCode();
     m2.kill();
     planForAll();
@@ -399,7 +323,7 @@ class OtherWritesIT extends Scenarios {
     site.begin();
     site.all().forEach(Box::kill);
     restore(site.repository, List.of(m3));
-    List.of("paid", "too").forEach(key -> put(m3, key));
+    List.of("paid", "too").forEach(key -> m3.put(key));
     m3.kill();
     List.of(m1, m2).forEach(Box::start);
     m3.node("join").ends(4, "with writes of its own");
@@ -416,7 +340,7 @@ class OtherWritesIT extends Scenarios {
   void aDbWithoutItsLogIsComparedBeforeAJoin() {
     forceALaggingMember(
         box -> {
-          put(box, "paid");
+          box.put("paid");
           box.ask(client -> client.ask(Rpc.DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
         });
     Site.run("rm", "-r", m2.walDir());
@@ -429,13 +353,12 @@ class OtherWritesIT extends Scenarios {
     site.all().forEach(Box::kill);
     Path copy = site.folder.resolve("copy");
     Site.run("cp", "-a", site.store(), copy);
-    site.all().forEach(box -> Site.run("cp", "-a", box.data, box.home.resolve("image")));
+    site.all().forEach(box -> box.image("image"));
     site.all().forEach(Box::start);
     site.write("paid");
     site.backup(m1);
     for (Box box : site.all()) {
-      box.wipe();
-      Site.run("mv", box.home.resolve("image"), box.data);
+      box.putBack(box.home.resolve("image"));
       box.otherRepository = Optional.of("file:" + copy);
     }
     site.awaitStaleBackup();

@@ -126,7 +126,7 @@ class QuorumIT extends Scenarios {
     site.settings = "environment: {RCLONE_CONFIG: '" + pipe + "'}";
     // rclone reads its configuration for as long as this end is open.
     try (RandomAccessFile _ = new RandomAccessFile(pipe.toFile(), "rw")) {
-      m1.node("guard").ends(0, "did not answer within 5 s");
+      m1.node("guard").ends(0, "no answer within 5 s");
       Files.delete(pipe);
     }
   }

@@ -4,6 +4,10 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +47,43 @@ abstract class Scenarios {
     site.begin();
     site.write("newer");
     site.lose(m2, m3);
+  }
+
+  /// `m2` and `m3` acknowledge what `m1` misses; then `m1` is forced, and writes more than they
+  /// did.
+  void forceALaggingMember(Consumer<Box> missed) {
+    site.begin();
+    m1.kill();
+    missed.accept(m2);
+    m2.noteCommitted();
+    List.of(m2, m3).forEach(Box::header);
+    site.all().forEach(Box::kill);
+    m1.force();
+    IntStream.range(0, 8).forEach(i -> m1.put("forced-" + i));
+  }
+
+  /// Stops `m1`, and writes a plan with all three.
+  void planForAll() throws IOException {
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --members " + site.initialCluster(m1)).ends(0);
+  }
+
+  /// Restores the backups into the directories of some machines, and starts them.
+  void restore(String repository, List<Box> boxes) {
+    Path out = site.folder.resolve("out-" + boxes.getFirst().name);
+    String members =
+        boxes.stream().map(box -> box.name + "=" + box.peerUrl).collect(Collectors.joining(","));
+    boxes
+        .getFirst()
+        .fireweed(
+            "restore %s@latest --members %s --format 3.4 --output-dir %s"
+                .formatted(repository, members, out))
+        .ends(0);
+    for (Box box : boxes) {
+      box.putBack(out.resolve(box.name));
+      box.start();
+    }
   }
 
   @AfterEach

@@ -2,8 +2,6 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.api.rpc.AuthUserAddRequest;
-import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.cluster.Kind;
@@ -119,13 +117,11 @@ class TwoRepositoriesIT extends Scenarios {
   void aClusterThatWasRolledBackWithTheFirstRepositoryIsNotTaken() throws IOException {
     begin();
     m1.kill();
-    Path old = m1.home.resolve("old");
-    Site.run("cp", "-a", m1.data, old);
+    Path old = m1.image("old");
     m1.start();
     site.write("paid");
     site.backup();
-    m1.wipe();
-    Site.run("mv", old, m1.data);
+    m1.putBack(old);
     rollBack();
     m1.start();
     m1.header();
@@ -146,13 +142,11 @@ class TwoRepositoriesIT extends Scenarios {
   void aDiskThatContradictsTheOtherRepositoryIsTold() throws IOException {
     begin();
     m1.kill();
-    Path old = m1.home.resolve("old");
-    Site.run("cp", "-a", m1.data, old);
+    Path old = m1.image("old");
     m1.start();
     m1.ask(client -> client.put(Bytes.ofUtf8("paid"), Bytes.EMPTY));
     site.backup();
-    m1.wipe();
-    Site.run("mv", old, m1.data);
+    m1.putBack(old);
     rollBack();
     m1.start();
     site.write("other");
@@ -169,9 +163,9 @@ class TwoRepositoriesIT extends Scenarios {
     // 3.4 does not tell how often its users have changed.
     m1.kind = Kind.GO_3_5;
     m1.start();
-    addUser("first");
+    m1.addUser("first");
     begin();
-    addUser("hired");
+    m1.addUser("hired");
     site.backup();
     m1.wipe();
     rollBack();
@@ -181,14 +175,6 @@ class TwoRepositoriesIT extends Scenarios {
 
     m1.fireweed("recover").ends(0);
     m1.node("recover").ends(3, "later changes of users");
-  }
-
-  private void addUser(String name) {
-    m1.ask(
-        client ->
-            client.ask(
-                Rpc.USER_ADD,
-                AuthUserAddRequest.newBuilder().setName(name).setPassword("x").build()));
   }
 
   @Test
@@ -243,5 +229,75 @@ class TwoRepositoriesIT extends Scenarios {
     Site.run("rm", "-r", site.folder.resolve("far"));
     Files.createFile(site.folder.resolve("far"));
     m1.node("wait --all").ends(0, "warning", "the other repository");
+  }
+
+  @Test
+  void aRepositoryThatIsNotMountedIsNoAgreement() throws IOException {
+    begin();
+    Site.run("find", site.folder.resolve("far"), "-mindepth", "1", "-delete");
+    m1.node("wait --all").ends(0, "warning: the other repository cannot be read");
+  }
+
+  @Test
+  void aDamagedPlanDoesNotHideTheBackupsOfTheOtherRepository() throws IOException {
+    begin();
+    site.write("paid");
+    site.backup();
+    m1.wipe();
+    rollBack();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --second-repository").ends(0);
+    Site.run("sh", "-c", "for f in " + site.folder + "/far/plans/*-open.txt; do echo x >$f; done");
+    m1.node("recover").ends(4, "the other at 13");
+  }
+
+  @Test
+  void aRunThatFailsDoesNotHideWhatThisMachineHasSavedElsewhere() throws IOException {
+    begin();
+    site.write("paid");
+    Path far = site.folder.resolve("far");
+    Path away = site.folder.resolve("away");
+    Site.run("mv", far, away);
+    m1.fireweed("backup").exitCode();
+    m1.wipe();
+    Site.run("mv", away, far);
+    site.awaitStaleBackup();
+    Site.run("rm", "-r", site.store());
+    m1.fireweed("backup").exitCode();
+    m1.node("recover --second-repository").ends(4, "this machine has backed up revision 13");
+  }
+
+  @Test
+  void aSecondRepositoryThatCameAfterARecoveryIsAskedToo() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(0);
+    site.second = Optional.of("file:" + site.folder.resolve("far"));
+    site.backup();
+    Site.run("cp", "-a", site.store(), site.folder.resolve("copy"));
+    m1.kill();
+    Path old = m1.image("old");
+    m1.start();
+    site.write("paid");
+    site.backup();
+    m1.putBack(old);
+    rollBack();
+    m1.start();
+    m1.header();
+    m1.node("wait --all --timeout 1s").ends(6, "in the other repository");
+  }
+
+  @Test
+  void withoutTheFirstRepositoryTheSecondTellsAStranger() throws IOException {
+    begin();
+    site.write("paid");
+    site.backup();
+    m1.kill();
+    restore("file:" + site.folder.resolve("copy"), List.of(m1));
+    m1.header();
+    Site.run("rm", "-r", site.store());
+    m1.node("wait --all --timeout 1s").ends(6, "in the other repository");
   }
 }

@@ -211,9 +211,11 @@ class WrongClusterIT extends Scenarios {
                   Rpc.COMPACT,
                   CompactionRequest.newBuilder().setRevision(m2.header().getRevision()).build()));
     }
-    m1.node("join --peer-urls " + m1.peerUrl).ends(4, "reads differently", "--directory ignore");
+    String join =
+        "join --peer-urls " + m1.peerUrl + (hasCompacted ? " --accept-other-history" : "");
+    m1.node(join).ends(4, "reads differently", "--directory ignore");
     assertThat(m1.kept()).isEmpty();
-    m1.node("join --directory ignore --peer-urls " + m1.peerUrl).ends(0);
+    m1.node(join + " --directory ignore").ends(0);
   }
 
   @Test

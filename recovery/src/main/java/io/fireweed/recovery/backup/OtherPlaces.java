@@ -6,17 +6,16 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.host.Errand;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /// The plans and the other repository, as one capture sees them.
 ///
@@ -57,20 +56,18 @@ record OtherPlaces(Settings settings, String cluster, Repository own, Optional<S
     if (other.isEmpty()) {
       return Optional.empty();
     }
-    FutureTask<T> asking =
-        new FutureTask<>(
-            () -> {
-              try (ObjectStore store = Stores.open(other.get(), settings.environment())) {
-                return question.ask(new Repository(store, settings.keys()));
-              }
-            });
-    Thread.ofPlatform().daemon().start(asking);
     try {
-      return Optional.of(asking.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS));
-    } catch (ExecutionException | TimeoutException away) {
-      return Optional.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      return Optional.of(
+          new Errand<>(
+                  "other-repository",
+                  LIMIT,
+                  () -> {
+                    try (ObjectStore store = Stores.open(other.get(), settings.environment())) {
+                      return question.ask(new Repository(store, settings.keys()));
+                    }
+                  })
+              .await());
+    } catch (Fault | IOException | UncheckedIOException away) {
       return Optional.empty();
     }
   }

@@ -236,8 +236,8 @@ public final class Backups implements BackupView {
 
   private void adopt(Plan plan, Offer offer, ObjectName tail) throws IOException {
     String folder = folderOf(offer).path();
-    repository().readBack(plan.tailPrefix(), tail);
     if (tail.from() > offer.last().to()) {
+      repository().readBack(plan.tailPrefix(), tail);
       ObjectName _ =
           repository()
               .put(
@@ -250,11 +250,17 @@ public final class Backups implements BackupView {
                           plan.opening().time())
                       .with("cause", "the disk that survived had compacted them"));
     }
+    copy(plan.tailPrefix(), folder, tail);
+  }
+
+  /// Stores a sound object again, with another start of its path.
+  void copy(String from, String to, ObjectName name) throws IOException {
+    repository().readBack(from, name);
     Path copy = scratch.fresh("adopted");
-    try (InputStream in = repository().store().open(plan.tailPrefix() + tail)) {
+    try (InputStream in = repository().store().open(from + name)) {
       Files.copy(in, copy);
     }
-    repository().store().put(folder + tail, copy);
+    repository().store().put(to + name, copy);
     Files.delete(copy);
   }
 

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.Elsewhere;
+import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
@@ -8,6 +9,7 @@ import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
@@ -15,13 +17,17 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Whether a cluster that answers is the one of the backups, or was restored from them.
@@ -34,8 +40,10 @@ record Descent(
     Catalog catalog,
     List<Plan> plans,
     Optional<String> history,
-    Optional<Head> remembered,
+    Optional<KeptHead> remembered,
     OtherRepository other) {
+  private static final Duration SETTLED = Duration.ofDays(1);
+
   /// What a look has found.
   sealed interface Finding {
     /// @param doubt why no row could show it
@@ -70,20 +78,30 @@ record Descent(
     Finding own = byCatalog(serving);
     // Histories have other ids in the other repository, so the operator's choice cannot be found
     // there.
-    if (!(own instanceof Finding.Continues) || history.isPresent()) {
+    if (!(own instanceof Finding.Continues)
+        || history.isPresent()
+        || other == OtherRepository.NONE) {
       return own;
     }
     long id = serving.clusterId();
-    boolean isSaved =
-        catalog.folders().stream()
-            .anyMatch(folder -> folder.findClusterId().equals(Optional.of(id)));
     return new SecondOpinion(
             other,
             Successors.clustersOf(catalog, plans),
             restoredBy(catalog),
-            isSaved || isPlanned(id) ? Optional.empty() : Elsewhere.Restored.find(catalog, id))
+            Plans.findMaker(plans, id),
+            isSaved(catalog, id) || isPlanned(id)
+                ? Optional.empty()
+                : Elsewhere.Restored.find(catalog, id))
         .of(serving)
         .orElse(own);
+  }
+
+  static boolean isSaved(Catalog catalog, long cluster) {
+    return catalog.folders().stream().anyMatch(folder -> isOf(folder, cluster));
+  }
+
+  private static boolean isOf(Folder folder, long cluster) {
+    return folder.findClusterId().equals(Optional.of(cluster));
   }
 
   /// {@return the clusters of whose restores a catalog has the records}
@@ -93,10 +111,16 @@ record Descent(
         .collect(Collectors.toSet());
   }
 
-  private Finding byCatalog(RollCall.Voice serving) throws IOException {
+  /// {@return the same by this repository alone}
+  Finding byCatalog(RollCall.Voice serving) throws IOException {
     Optional<Long> revision = serving.findRevision();
     if (revision.isEmpty()) {
       return new Finding.Unknown();
+    }
+    Optional<Plan> abandoned =
+        Plans.findMaker(plans, serving.clusterId()).filter(plan -> plan.has(Step.ABANDONED, ""));
+    if (abandoned.isPresent() && history.isEmpty()) {
+      return breaks(serving, revision.get(), "it was given up with plan " + abandoned.get().id());
     }
     try {
       List<Line> lines = candidates(serving.clusterId(), revision.get());
@@ -113,6 +137,7 @@ record Descent(
       }
       Optional<String> outdated = findOutdated(serving.clusterId(), lines);
       return (outdated.isPresent() ? outdated : findBreak(serving, revision.get(), lines))
+          .or(() -> findUnshown(serving, lines))
           .<Finding>map(why -> breaks(serving, revision.get(), why))
           .orElseGet(() -> new Finding.Continues(findDoubt(serving, lines)));
     } catch (UnavailableException silent) {
@@ -120,10 +145,21 @@ record Descent(
     }
   }
 
-  /// Directories that were restored as the newest point may be started much later.
-  private Optional<String> findOutdated(long cluster, List<Line> own) throws IOException {
+  /// Directories that were restored as the newest point may be started much later. An agent backs
+  /// them up within seconds, so it takes a day of backups, or the operator's choice, to settle
+  /// that.
+  private Optional<String> findOutdated(long cluster, List<Line> lines) throws IOException {
+    boolean isSettled =
+        lines.stream()
+            .filter(line -> isOf(line, cluster))
+            .anyMatch(
+                line ->
+                    history.isPresent()
+                        || line.findContinuation()
+                            .filter(record -> line.reached().isBefore(record.time().plus(SETTLED)))
+                            .isEmpty());
     for (RestoreRecord restore :
-        own.isEmpty() ? catalog.restores().values() : List.<RestoreRecord>of()) {
+        isSettled ? List.<RestoreRecord>of() : catalog.restores().values()) {
       long known =
           catalog.origins(restore).stream().mapToLong(Folder::lastRevision).max().orElse(0);
       if (restore.clusterId() == cluster && restore.lacks(known) && !isPlanned(cluster)) {
@@ -139,12 +175,7 @@ record Descent(
   }
 
   private boolean isPlanned(long cluster) throws IOException {
-    for (Plan plan : plans) {
-      if (plan.findClusterId().equals(Optional.of(cluster))) {
-        return true;
-      }
-    }
-    return false;
+    return Plans.findMaker(plans, cluster).isPresent();
   }
 
   private static Optional<String> findDoubt(RollCall.Voice serving, List<Line> lines) {
@@ -158,6 +189,24 @@ record Descent(
                 "the cluster has compacted revision "
                     + saved
                     + ", where the backups end, so nothing shows that it is the one that they saved; look at its keys");
+  }
+
+  /// A forced member may have lacked the last saved writes, and only rows would show it.
+  private static Optional<String> findUnshown(RollCall.Voice serving, List<Line> lines) {
+    return lines.stream()
+        .flatMap(line -> line.folders().stream())
+        .flatMap(folder -> folder.head().stream())
+        .filter(head -> head.clusterId() == serving.clusterId())
+        .max(Comparator.comparingLong(Head::revision))
+        .filter(
+            head ->
+                head.notes(Checkup.VOTERS).size() > 1
+                    && serving.voters().size() == 1
+                    && serving.hasCompacted(head.revision()))
+        .map(
+            head ->
+                "it has one of their voters left, as after --force-new-cluster, and has compacted revision %d, which would show that it has their last writes"
+                    .formatted(head.revision()));
   }
 
   private static Finding breaks(RollCall.Voice serving, long revision, String why) {
@@ -175,11 +224,29 @@ record Descent(
             + "; what it has written stays only in its directories. Then on each machine: fireweed node recover");
   }
 
-  /// {@return the lines that could be meant} A restored cluster is the operator's choice already.
+  /// {@return the lines that could be meant} A restore is the operator's choice against those that
+  /// it saw.
   private List<Line> candidates(long cluster, long revision) throws IOException {
-    boolean isRestored = isRestored(cluster, revision);
-    return new Lines(catalog)
-        .current().stream().filter(line -> !isRestored || isOf(line, cluster)).toList();
+    Optional<Plan> maker = Plans.findMaker(plans, cluster);
+    List<RestoreRecord> restores = restores(cluster, revision);
+    boolean isNew = (maker.isPresent() || !restores.isEmpty()) && !isSaved(catalog, cluster);
+    // A cluster that has started empty meanwhile is left behind by the first backup too.
+    Predicate<Folder> isLeftBehind =
+        folder ->
+            maker
+                    .filter(
+                        plan ->
+                            folder
+                                .findClusterId()
+                                .filter(plan.opening().oldClusters()::contains)
+                                .isPresent())
+                    .isPresent()
+                || (isNew
+                    && (restores.stream().anyMatch(restore -> restore.saw().contains(folder.id()))
+                        || folder.record().flatMap(HistoryRecord::restore).isEmpty()));
+    List<Line> lines = new ArrayList<>(new Lines(catalog).current());
+    lines.removeIf(line -> !isOf(line, cluster) && line.folders().stream().allMatch(isLeftBehind));
+    return lines;
   }
 
   private Optional<String> findBreak(RollCall.Voice serving, long revision, List<Line> all)
@@ -191,11 +258,7 @@ record Descent(
     long id = serving.clusterId();
     Line line = history.isPresent() ? lines.choose(new Moment.Latest(), history) : all.getFirst();
     if (!isOf(line, id) && isGivenBack(id)) {
-      line =
-          lines.lineOf(
-              catalog.folders().stream()
-                  .filter(folder -> folder.findClusterId().equals(Optional.of(id)))
-                  .toList());
+      line = lines.lineOf(catalog.folders().stream().filter(folder -> isOf(folder, id)).toList());
     }
     Optional<Head> head =
         line.folders().stream()
@@ -238,13 +301,18 @@ record Descent(
         : why;
   }
 
+  /// A restore without a bump may give a cluster its id again.
   private boolean isBehindRemembered(long cluster, long revision) throws IOException {
+    List<RestoreRecord> restores = restores(cluster, revision);
     return history.isEmpty()
         && remembered
+            .filter(kept -> kept.revision() > revision)
+            .map(KeptHead::head)
             .filter(head -> head.clusterId() == cluster && head.rivals().isEmpty())
-            .filter(head -> head.revision() > revision)
-            .isPresent()
-        && !isRestored(cluster, revision);
+            .filter(
+                head ->
+                    restores.stream().noneMatch(restore -> restore.time().isAfter(head.reached())))
+            .isPresent();
   }
 
   /// A copy without its records may not tell its cluster.
@@ -254,15 +322,11 @@ record Descent(
     return ids.contains(cluster) || (ids.isEmpty() && !line.folders().isEmpty());
   }
 
-  /// {@return whether a plan or `fireweed restore` has made it}
-  private boolean isRestored(long cluster, long revision) throws IOException {
-    for (Plan plan : plans) {
-      if (plan.findClusterId().equals(Optional.of(cluster))) {
-        return !plan.has(Step.ABANDONED, "");
-      }
-    }
+  /// {@return the restores that may have made a cluster at that revision}
+  private List<RestoreRecord> restores(long cluster, long revision) throws IOException {
     return catalog.restores().values().stream()
-        .anyMatch(record -> record.clusterId() == cluster && record.startRevision() <= revision);
+        .filter(record -> record.clusterId() == cluster && record.startRevision() <= revision)
+        .toList();
   }
 
   /// {@return whether the operator has given up the cluster that was to replace it}

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Roster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,8 +70,14 @@ interface Directories {
   /// {@return whether a directory has a log, or a db that was used}
   boolean hasRemains(MemberDir at) throws IOException;
 
-  /// {@return the data directories around this one, but for those that plans have put aside}
+  /// {@return the data directories around this one, and folders `member` that were renamed}
   List<MemberDir> neighbours() throws IOException;
+
+  /// {@return the voters in a db; none if it cannot be read}
+  List<Peer> findVoters(MemberDir at) throws IOException;
+
+  /// {@return whether a db was written within a week} What is older, the operator has lived with.
+  boolean isRecent(MemberDir at) throws IOException;
 
   /// Puts the old member aside and the one that was built in its place. {@return where the old is}
   List<Path> replace(MemberDir stage, String tag) throws IOException;

@@ -31,6 +31,8 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +51,7 @@ import java.util.stream.Stream;
 final class DiskDirectories implements Directories {
   private static final String NOTE = ".fireweed-node";
   private static final String NOTE_KIND = "node";
-  private static final String STAGE = "fireweed-new";
+  private static final Duration RECENT = Duration.ofDays(7);
 
   private final Disk disk;
   private final MemberDir place;
@@ -118,14 +120,37 @@ final class DiskDirectories implements Directories {
               identity.get().clusterId(),
               HashKv.currentRevision(tx),
               MetaRows.of(tx).consistentIndex().orElse(0L),
-              Surroundings.of(tx).members().stream()
-                  .filter(row -> row.role() == MemberRow.Role.VOTER && !row.name().isEmpty())
-                  .map(Peer::of)
-                  .toList()));
+              votersOf(tx)));
     } catch (Fault unreadable) {
       // It is damaged, or its member has written the pages anew meanwhile.
       return Optional.empty();
     }
+  }
+
+  private static List<Peer> votersOf(ReadTx tx) {
+    return Surroundings.of(tx).members().stream()
+        .filter(row -> row.role() == MemberRow.Role.VOTER && !row.name().isEmpty())
+        .map(Peer::of)
+        .toList();
+  }
+
+  @Override
+  public List<Peer> findVoters(MemberDir at) throws IOException {
+    if (!Files.isReadable(at.db())) {
+      return List.of();
+    }
+    try (DbFile file = DbFile.open(disk, at.db());
+        ReadTx tx = file.read()) {
+      return votersOf(tx);
+    } catch (Fault unreadable) {
+      return List.of();
+    }
+  }
+
+  @Override
+  public boolean isRecent(MemberDir at) throws IOException {
+    return !Files.exists(at.db())
+        || Files.getLastModifiedTime(at.db()).toInstant().plus(RECENT).isAfter(Instant.now());
   }
 
   @Override
@@ -220,14 +245,14 @@ final class DiskDirectories implements Directories {
   /// {@return where to build; nothing is there}
   MemberDir clearStage() throws IOException {
     make(place.dataDir());
-    Path data = side(place.dataDir(), STAGE);
+    Path data = side(place.dataDir(), Neighbours.STAGE);
     disk.deleteTree(data);
     if (!hasWalApart()) {
       return MemberDir.of(data);
     }
     make(place.walDir());
-    disk.deleteTree(side(place.walDir(), STAGE));
-    return MemberDir.of(data, side(place.walDir(), STAGE));
+    disk.deleteTree(side(place.walDir(), Neighbours.STAGE));
+    return MemberDir.of(data, side(place.walDir(), Neighbours.STAGE));
   }
 
   private void make(Path directory) throws IOException {

@@ -241,7 +241,7 @@ final class DiskSalvage {
   }
 
   /// @param offer the repository's, where the directory adds nothing
-  /// @param authRevision 0 unless it goes on from the backups
+  /// @param authRevision 0 unless it goes on from the backups, or has later users
   private record Found(
       Tail.Relation relation, long revision, long authRevision, Offer offer, List<Loss> losses) {}
 
@@ -264,7 +264,8 @@ final class DiskSalvage {
               point.surroundings().members().size() > 1
                   && findForce(losses, how).filter(index -> index <= savedIndex).isPresent());
       Offer offer = saved;
-      long authRevision = 0;
+      long authRevision =
+          relation == Tail.Relation.BEHIND && tail.hasLaterUsers() ? tail.authRevision() : 0;
       if (relation == Tail.Relation.CONTINUES) {
         // At one revision, a member that is behind has older leases and users than the backups.
         boolean isNewer =

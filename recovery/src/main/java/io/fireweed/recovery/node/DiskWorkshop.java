@@ -1,15 +1,12 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.capture.Spool;
-import io.fireweed.archive.catalog.Lines;
-import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.Scratch;
-import io.fireweed.archive.point.Tail;
 import io.fireweed.archive.rows.Surroundings;
-import io.fireweed.format.bbolt.Bucket;
-import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Crc32c;
@@ -22,16 +19,12 @@ import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.schema.BumpRecord;
 import io.fireweed.format.schema.ClusterId;
-import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.Revision;
-import io.fireweed.format.schema.RevisionKey;
-import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.RestoreRelease;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wal.WalWriter;
-import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
@@ -42,21 +35,22 @@ import io.fireweed.recovery.restore.Placement;
 import io.fireweed.recovery.restore.Proof;
 import io.fireweed.recovery.restore.RestoreOutcome;
 import io.fireweed.recovery.restore.RestorePlan;
+import io.fireweed.recovery.salvage.DbEvidence;
 import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.Loss;
 import io.fireweed.recovery.salvage.Salvage;
 import io.fireweed.recovery.salvage.SalvagePlan;
+import io.fireweed.recovery.salvage.Survivor;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// Does that work with the files of this machine.
 record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories directories)
     implements Workshop {
-  private static final int LAST_PUTS = 16;
 
   @Override
   public void requireRoom(long dbBytes) throws IOException {
@@ -64,11 +58,15 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   }
 
   @Override
-  public void uploadSpool() throws IOException {
+  public void uploadSpool(Plan plan) throws IOException {
     Machine machine = node.machine();
     int count =
         Spool.copyAll(
-            machine.workDir(), machine.cluster().name(), machine.id(), backups.repository());
+            machine.workDir(),
+            machine.cluster().name(),
+            machine.id(),
+            backups.repository(),
+            node.lineOf(plan).folders().stream().map(Folder::path).collect(Collectors.toSet()));
     if (count > 0) {
       node.patience().say("stored " + count + " objects that waited in this machine's spool");
     }
@@ -99,8 +97,22 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   }
 
   @Override
-  public Optional<Ending> findEnding(MemberDir place, UncommittedTail tail) throws IOException {
-    return findIn(place, tail, DiskWorkshop::ending);
+  public Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException {
+    return findIn(place, tail, HashKv::currentRevision);
+  }
+
+  @Override
+  public boolean isWhole(MemberDir place) throws IOException {
+    try {
+      Survivor found =
+          DiskSalvage.salvage(backups)
+              .inquest(List.of(place), Optional.empty())
+              .survivors()
+              .getFirst();
+      return found.isWitness() && found.dbs().stream().anyMatch(DbEvidence.Whole.class::isInstance);
+    } catch (Fault unreadable) {
+      return false;
+    }
   }
 
   /// What is wanted of a db.
@@ -139,43 +151,19 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
     }
   }
 
-  private static Ending ending(ReadTx tx) throws IOException {
-    List<KeyValue> puts = new ArrayList<>();
-    List<KeyValue> deletes = new ArrayList<>();
-    Optional<Cursor> rows = tx.findBucket(EtcdBucket.KEY.bytes()).map(Bucket::cursor);
-    for (boolean found = rows.isPresent() && rows.get().last();
-        found && puts.size() < LAST_PUTS;
-        found = rows.get().previous()) {
-      // The row that a bump leaves has no key.
-      if (rows.get().value().byteSize() == 0) {
-        continue;
-      }
-      if (rows.get().key().byteSize() == RevisionKey.PUT_LENGTH) {
-        puts.add(KeyValue.parseFrom(Bytes.of(rows.get().value()).toArray()));
-      } else if (deletes.size() < LAST_PUTS) {
-        deletes.add(
-            KeyValue.parseFrom(Bytes.of(rows.get().value()).toArray()).toBuilder()
-                .setModRevision(RevisionKey.mainAt(rows.get().key(), 0))
-                .build());
-      }
-    }
-    return new Ending(HashKv.currentRevision(tx), puts, deletes, Tail.authRevisionOf(tx));
+  @Override
+  public Later later(Plan plan, Verdict verdict) {
+    return new DiskComparison.WithPoint(this, plan, verdict);
   }
 
   @Override
-  public boolean hasOtherWrites(MemberDir place, Plan plan, Verdict verdict) throws IOException {
-    BuiltPoint point = backups.build(plan, verdict.offer());
-    try (SnapshotImage image = SnapshotImage.open(backups.scratch().disk(), point.file());
-        ReadTx fixed = image.db().read()) {
-      return findIn(
-              place,
-              UncommittedTail.DROP,
-              tx ->
-                  DiskSalvage.isOfOneLife(HashKv.currentRevision(tx), point.revision())
-                      && (!Tail.leadsTo(tx, fixed)
-                          || Tail.authRevisionOf(tx) > Math.max(1, Tail.authRevisionOf(fixed))))
-          .orElse(false);
-    }
+  public Later later(RollCall.Voice serving, Optional<Line> saved, boolean isSuspect) {
+    return new DiskComparison.WithCluster(this, serving, saved, isSuspect);
+  }
+
+  @Override
+  public void carryOver(Plan earlier, Plan plan, ObjectName tail) throws IOException {
+    backups.copy(earlier.tailPrefix(), plan.tailPrefix(), tail);
   }
 
   @Override
@@ -251,12 +239,7 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   @Override
   public void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException {
     // The point is built from its own objects alone, and does not know what comes after them.
-    long undoneUpTo =
-        plan.opening().at().isEmpty()
-            ? 0
-            : new Lines(backups.catalog())
-                .choose(new Moment.Latest(), Optional.of(plan.opening().history()))
-                .lastRevision();
+    long undoneUpTo = plan.opening().at().isEmpty() ? 0 : node.lineOf(plan).lastRevision();
     restoreOf(backups.build(plan, verdict.offer()))
         .recordOnce(made, verdict.startRevision(), undoneUpTo, plan.opening().time());
   }

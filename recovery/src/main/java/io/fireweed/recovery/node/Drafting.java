@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.format.fault.RefusedException;
@@ -42,6 +43,9 @@ public record Drafting(BackupView backups, Plans plans) {
       throws IOException {
     requireNoneUnderWay(now);
     BackupView.Saved newest = backups.read(new Moment.Latest(), history);
+    if (history.isEmpty()) {
+      requireNotAbandoned(newest);
+    }
     BackupView.Saved point =
         moment instanceof Moment.Latest ? newest : backups.read(moment, history);
     List<MemberRow> voters =
@@ -98,6 +102,22 @@ public record Drafting(BackupView backups, Plans plans) {
             founder);
     require(opening);
     return new Draft(opening, point.revision(), point.dbBytes(), point.losses());
+  }
+
+  private void requireNotAbandoned(BackupView.Saved newest) throws IOException {
+    for (Folder folder : backups.catalog().folders()) {
+      Optional<Plan> maker =
+          folder.id().equals(newest.history())
+              ? plans.findMaker(folder.findClusterId().orElse(0L))
+              : Optional.empty();
+      if (maker.filter(plan -> plan.has(Step.ABANDONED, "")).isPresent()) {
+        throw new RefusedException(
+            "expected the backups of the cluster that counts, found that the newest are of the one that was given up with plan "
+                + maker.get().id(),
+            "for the cluster before it, run the command again with --history %s; for that one after all, with --history %s"
+                .formatted(maker.get().opening().history(), newest.history()));
+      }
+    }
   }
 
   /// {@return the voters that an earlier plan has learnt from a member with that revision}

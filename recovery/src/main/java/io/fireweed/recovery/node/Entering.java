@@ -95,7 +95,7 @@ record Entering(Node node) {
                     + ". To join it all the same, and give up what the backups and this disk hold, add --accept-other-history");
       }
     }
-    new JoinCheck(node, call, serving).require();
+    new JoinCheck(node, serving).require();
     return true;
   }
 

@@ -1,6 +1,5 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.plan.Offer;
@@ -61,6 +60,7 @@ final class Gathering {
     }
     requirePlace(node, Census.Subject.of(plan));
     node.orders().decisions().requireFit(plan);
+    new Successors(node).requireNotOvertaken(plan);
     PlanRole seat = seat();
     if (isFixed()) {
       requireNoOldCluster();
@@ -214,11 +214,11 @@ final class Gathering {
     if (!awaitNoQuorum()) {
       return;
     }
-    node.workshop().uploadSpool();
+    node.workshop().uploadSpool(plan);
     node.backups().refresh();
     BackupView.Saved saved = node.backups().read(plan.opening());
     node.workshop().requireRoom(saved.dbBytes());
-    Optional<String> unsaved = findUnsaved(saved);
+    Optional<Unsaved.Found> unsaved = findUnsaved(saved);
     OldDirectory old = new OldDirectory(node, plan, seat().name());
     old.requireNoneElsewhere(saved.revision());
     old.requireNotOutlived();
@@ -232,10 +232,9 @@ final class Gathering {
     node.directories().keepStopped(plan.id());
     node.process().stop();
     Report report = old.as(seat.name()).report(seat.voter().map(Peer::name), saved.revision());
-    long backedUp = node.files().findLastHead().map(Head::revision).orElse(0L);
     if (unsaved.isPresent()
-        && (report.witness().isEmpty() || report.whole().revision() < backedUp)) {
-      report = report.withUnsaved(backedUp, unsaved.get());
+        && (report.witness().isEmpty() || report.whole().revision() < unsaved.get().revision())) {
+      report = report.withUnsaved(unsaved.get().revision(), unsaved.get().text());
     }
     node.patience()
         .say(
@@ -272,33 +271,15 @@ final class Gathering {
 
   /// {@return what this machine has saved that the repository lacks} Without a disk that may have
   /// it, that is refused: the repository may be an old copy, or its disk not mounted.
-  private Optional<String> findUnsaved(BackupView.Saved saved) throws IOException {
-    Optional<Head> last =
-        node.files()
-            .findLastHead()
-            .filter(head -> head.revision() > saved.revision() && head.rivals().isEmpty())
-            .filter(
-                head ->
-                    saved.line().contains(head.history())
-                        || node.backups().catalog().folders().stream()
-                            .noneMatch(folder -> folder.history().equals(head.history())))
-            .filter(
-                _ ->
-                    plan.opening().at().isEmpty()
-                        && saved.losses().isEmpty()
-                        && node.orders().access() == Orders.Access.SHARED);
-    Optional<String> found =
-        last.map(
-            head ->
-                "this machine has backed up revision "
-                    + head.revision()
-                    + ", and the repository ends at "
-                    + saved.revision());
+  private Optional<Unsaved.Found> findUnsaved(BackupView.Saved saved) throws IOException {
+    Optional<Unsaved.Found> found =
+        new Unsaved(node, plan).findBeyond(saved.revision()).filter(_ -> saved.losses().isEmpty());
     if (found.isPresent()
         && node.orders().directory() == Orders.Directory.ASK
         && node.directories().findWholeIdentity().isEmpty()) {
       throw new Flaw(
-              "expected the repository that this machine saved to, found that " + found.get(),
+              "expected the repository that this machine saved to, found that "
+                  + found.get().text(),
               (node.backups().other().revision() > saved.revision()
                       ? "the other repository has more: fireweed recover cancel REPO; then this command on every machine "
                           + node.backups().other().switching()

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.UnavailableException;
@@ -8,6 +9,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -117,8 +119,7 @@ public final class MemberWait {
         new RollCall(network, machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
       LongPredicate wanted =
           id -> open.isEmpty() ? !replaced.containsKey(id) : made.equals(Optional.of(id));
-      boolean isChecked =
-          open.isEmpty() && wish.kin() == Orders.Kin.OF_THE_BACKUPS && !call.voices().isEmpty();
+      boolean isChecked = wish.kin() == Orders.Kin.OF_THE_BACKUPS && !call.voices().isEmpty();
       boolean hasBackups = false;
       if (isChecked && plans.isPresent()) {
         Descent descent =
@@ -166,12 +167,22 @@ public final class MemberWait {
         }
         Optional<Descent.Finding> there =
             serving.isPresent() && plans.isEmpty() && wish.history().isEmpty()
-                ? SecondOpinion.alone(second).of(serving.get())
+                ? SecondOpinion.alone(second, recollection.replaced()).of(serving.get())
                 : Optional.empty();
         if (there.orElse(null) instanceof Descent.Finding.Breaks(String found, String hint)) {
           return forTheBackups(found, hint);
         }
         wanted = id -> there.isEmpty() && serving.isPresent() && id == serving.get().clusterId();
+      }
+      Optional<RollCall.Voice> forced =
+          isChecked && wish.scope() == Scope.ALL ? call.findServing(wanted) : Optional.empty();
+      if (forced.isPresent() && isForcedOut(forced.get())) {
+        return new Agreement.Look.Pending(
+            "for "
+                + machine.name()
+                + ", which the cluster no longer lists, as after --force-new-cluster; "
+                + machine.place().dataDir()
+                + " may have writes that it lacks. Compare them, and bring it in: fireweed node join");
       }
       // Clients that know the same endpoints would write to both.
       String other = passedOver(call, replaced);
@@ -179,6 +190,21 @@ public final class MemberWait {
           ? Agreement.look(call, wanted, demand)
           : new Agreement.Look.Pending("for the new cluster alone" + other);
     }
+  }
+
+  private boolean isForcedOut(RollCall.Voice serving) throws IOException {
+    MemberDir place = machine.place();
+    if (serving.members().stream()
+            .anyMatch(member -> List.of("", machine.name()).contains(member.getName()))
+        || !Files.isReadable(place.walDir())) {
+      return false;
+    }
+    return directories
+            .findIdentity()
+            .filter(own -> own.clusterId() == serving.clusterId())
+            .isPresent()
+        && directories.isRecent(place)
+        && Leftover.mayBeForced(directories, place, serving.voters());
   }
 
   private static Agreement.Look forTheBackups(String found, String hint) {

@@ -7,17 +7,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Finds the data directories that a mistyped path may have meant, or that were put aside.
 final class Neighbours {
+  /// In the name of a directory that is being built, and so is nobody's yet.
+  static final String STAGE = "fireweed-new";
+
   private static final int MAX_DEPTH = 3;
   private static final int MAX_ENTRIES = 5000;
 
-  /// Those of a plan are its business, and one that is being built is nobody's yet.
-  private static final Pattern OF_PLANS =
-      Pattern.compile("(.*\\.)?(" + Directories.BEFORE + "[0-9a-f]{16}(-\\d+)?|fireweed-new)");
+  private static final Pattern PUT_ASIDE =
+      Pattern.compile(
+          "(?:.*\\.)?"
+              + Directories.BEFORE
+              + "([0-9a-f]{16}|"
+              + Directories.JOIN_TAG
+              + ")(?:-\\d+)?");
 
   private Neighbours() {}
 
@@ -41,15 +50,20 @@ final class Neighbours {
     for (Path one : found) {
       if (Files.isDirectory(MemberDir.of(one).snapDir())
           && !(Files.exists(data) && Files.isSameFile(one, data))
-          && !isOfPlan(one)) {
+          && !String.valueOf(one.getFileName()).endsWith(STAGE)) {
         neighbours.add(withLog(one, place));
+      } else if (Files.isRegularFile(MemberDir.ofRenamed(one).db()) && !one.endsWith("member")) {
+        neighbours.add(MemberDir.ofRenamed(one));
       }
     }
     return neighbours;
   }
 
-  static boolean isOfPlan(Path folder) {
-    return OF_PLANS.matcher(String.valueOf(folder.getFileName())).matches();
+  /// {@return the tag under which a command has put it aside: a plan's id, or that of a join}
+  static Optional<String> findTag(MemberDir other) {
+    return Optional.of(PUT_ASIDE.matcher(String.valueOf(other.dataDir().getFileName())))
+        .filter(Matcher::matches)
+        .map(name -> name.group(1));
   }
 
   /// A log that is kept apart is put aside under the same word as the rest.

@@ -6,9 +6,12 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -37,6 +40,9 @@ interface Network {
 
     /// {@return whether its cluster has other rows than the ticks}
     boolean contradicts(LastTick tick, Keys keys) throws IOException;
+
+    /// Saves a snapshot of its db in a file that is not there yet.
+    void save(Disk disk, Path file, Progress progress) throws IOException;
   }
 
   /// Connections that are new, so that none waits out an earlier failure.

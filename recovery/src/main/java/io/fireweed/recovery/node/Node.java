@@ -1,6 +1,9 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.client.Endpoint;
@@ -113,6 +116,21 @@ record Node(
                     .filter(folder -> folder.findNewest().isPresent())
                     .flatMap(folder -> folder.findClusterId().stream())
                     .allMatch(plan.opening().oldClusters()::contains));
+  }
+
+  /// {@return the backups that a plan restores}
+  Line lineOf(Plan plan) throws IOException {
+    return new Lines(backups.catalog())
+        .choose(new Moment.Latest(), Optional.of(plan.opening().history()));
+  }
+
+  /// {@return the revision at which a cluster began}
+  long startOf(long cluster) throws IOException {
+    return backups.catalog().restores().values().stream()
+        .filter(record -> record.clusterId() == cluster)
+        .mapToLong(RestoreRecord::startRevision)
+        .max()
+        .orElse(1);
   }
 
   /// {@return the restores from a cluster's backups}

@@ -1,13 +1,12 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.format.datadir.MemberDir;
-import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
@@ -16,14 +15,12 @@ import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/// Sees to it that no write in this machine's old directory is passed over in silence.
+/// Finds this machine's old directory for a plan, and refuses to pass over one that has more.
 final class OldDirectory {
   private final Node node;
   private final Plan plan;
@@ -107,6 +104,7 @@ final class OldDirectory {
   /// Refuses a directory that has more than this machine has reported.
   void requireAsReported() throws IOException {
     Report report = plan.reports().get(seat);
+    requireNoUnreportedStranger(report == null ? 0 : report.trace().cluster());
     if (report != null && counts(Optional.of(node.machine().place()))) {
       long end = node.directories().logEnd();
       if (end > report.logEnd()) {
@@ -122,10 +120,31 @@ final class OldDirectory {
     }
   }
 
+  /// A cluster may have bridged the outage here, or have been made while the plan stood still.
+  private void requireNoUnreportedStranger(long reported) throws IOException {
+    MemberDir place = node.machine().place();
+    Optional<Long> own = plan.findClusterId();
+    Optional<Long> stranger =
+        findCluster(Optional.of(place))
+            .filter(
+                id ->
+                    id != reported
+                        && !plan.opening().oldClusters().contains(id)
+                        && !own.equals(Optional.of(id)));
+    if (stranger.isPresent() && isWanted() && hasOwnWrites(place)) {
+      throw new RefusedException(
+          "%s: expected a directory that plan %s knows, found one of cluster %s with writes of its own"
+              .formatted(place.dataDir(), plan.id(), new ClusterId(stranger.get())),
+          "look at them: fireweed ls "
+              + ShellWord.of(place.dataDir())
+              + ". To go on, and leave them out, add --directory ignore. If that cluster is to stay: fireweed recover cancel REPO");
+    }
+  }
+
   /// Refuses an empty directory beside one of this member that has more than the backups.
   void requireNoneElsewhere(long savedRevision) throws IOException {
     if (findCluster(find()).isEmpty()) {
-      for (MemberDir other : neighbours().stream().filter(one -> !isOfJoin(one)).toList()) {
+      for (MemberDir other : neighbours().stream().filter(one -> !isPutAside(one)).toList()) {
         requireNotFurther(other, savedRevision);
       }
     }
@@ -160,7 +179,10 @@ final class OldDirectory {
     Report own = node.workshop().report(plan, place, stopped);
     Report best = own;
     for (MemberDir other : neighbours()) {
-      if (own.witness().isPresent() && node.directories().logEnd(other) <= own.logEnd()) {
+      if (place.equals(Optional.of(other))
+          || (own.witness().isPresent()
+              && findCluster(place).equals(findCluster(Optional.of(other)))
+              && node.directories().logEnd(other) <= own.logEnd())) {
         continue;
       }
       long reached = best.whole().revision();
@@ -169,22 +191,53 @@ final class OldDirectory {
             best.told(
                 best.disk(),
                 List.of(other.dataDir() + " cannot be read, and may have later revisions"));
-      } else if (!isOfJoin(other)) {
+      } else if (!isPutAside(other)) {
         requireNotFurther(other, reached);
       } else if (findRevision(other).orElse(0L) > reached) {
         Report kept = node.workshop().report(plan, Optional.of(other), stopped);
         best =
             kept.whole().revision() > reached
                 ? kept.told("kept as " + other.dataDir() + ", " + kept.disk(), own.doubts())
-                : best.told(
-                    best.disk(),
-                    List.of(other.dataDir() + " has later revisions, and is not used"));
+                : best.told(best.disk(), List.of(other.dataDir() + " " + Report.UNUSED));
       }
     }
     if (best.whole().equals(own.whole())) {
       requireNoFurtherStranger(place, savedRevision);
     }
-    return best;
+    return orEarlier(best);
+  }
+
+  /// {@return the same, or what a disk that has died since has added to a plan that came to
+  /// nothing}
+  private Report orEarlier(Report now) throws IOException {
+    List<String> line = node.lineOf(plan).folders().stream().map(Folder::id).toList();
+    for (Plan earlier : isWanted() ? node.plans().all().reversed() : List.<Plan>of()) {
+      Report then = earlier.reports().get(seat);
+      if (then == null
+          || earlier.hasReplaced()
+          || !line.contains(earlier.opening().history())
+          || then.committed().revision() <= now.whole().revision()
+          || !DiskSalvage.isOfOneLife(now.whole().revision(), then.committed().revision())
+          || then.committed().tail().isEmpty()) {
+        continue;
+      }
+      String found =
+          "%s has reported revision %d to plan %s, and gives %d now"
+              .formatted(seat, then.committed().revision(), earlier.id(), now.whole().revision());
+      if (!then.whole().last().equals(now.whole().last())) {
+        return now.withUnsaved(then.committed().revision(), found);
+      }
+      if (node.orders().directory() != Orders.Directory.USE) {
+        throw new RefusedException(
+            "expected the directory as it was, found that " + found,
+            "the repository still has those writes: run the command again with --directory use. To leave them out, with --directory ignore");
+      }
+      for (Offer offer : List.of(then.committed(), then.whole())) {
+        node.workshop().carryOver(earlier, plan, offer.tail().orElseThrow());
+      }
+      return now.withOffersOf(then, "what it has reported to plan " + earlier.id() + " is used");
+    }
+    return now;
   }
 
   /// {@return where a voter's whole log ends, if it has all of the segments and not all of the
@@ -212,41 +265,69 @@ final class OldDirectory {
         : Optional.empty();
   }
 
-  private static boolean isOfJoin(MemberDir other) {
-    return String.valueOf(other.dataDir().getFileName())
-        .matches("(.*\\.)?" + Directories.BEFORE + Directories.JOIN_TAG + "(-\\d+)?");
+  private static boolean isPutAside(MemberDir other) {
+    return Neighbours.findTag(other).isPresent();
   }
 
   /// {@return the other directories here that may be this member's}
-  private List<MemberDir> neighbours() throws IOException {
+  List<MemberDir> neighbours() throws IOException {
     List<MemberDir> found = new ArrayList<>();
     if (plan.opening().at().isPresent()) {
       return found;
     }
-    Directories directories = node.directories();
-    Map<Long, Plan> replaced = node.plans().replaced();
-    for (MemberDir other : directories.neighbours()) {
-      boolean isOwn =
-          directories
-              .findIdentity(other)
-              .filter(
-                  identity ->
-                      plan.opening().oldClusters().contains(identity.clusterId())
-                          && replaced
-                              .getOrDefault(identity.clusterId(), plan)
-                              .id()
-                              .equals(plan.id())
-                          && plan.opening().oldVoters().stream()
-                              .noneMatch(
-                                  voter ->
-                                      voter.id() == identity.nodeId()
-                                          && !voter.name().equals(node.machine().name())))
-              .isPresent();
-      if (isOwn && !directories.isInUse(other)) {
+    for (MemberDir other : node.directories().neighbours()) {
+      if (!isSettled(other) && isOwn(other) && !node.directories().isInUse(other)) {
         found.add(other);
       }
     }
     return found;
+  }
+
+  /// {@return whether it was put aside for a cluster that has gone on in its place}
+  private boolean isSettled(MemberDir other) throws IOException {
+    for (Plan earlier : node.plans().all()) {
+      if (Neighbours.findTag(other).equals(Optional.of(earlier.id()))) {
+        return earlier.hasReplaced() && !earlier.id().equals(plan.id());
+      }
+    }
+    return Neighbours.findTag(other).filter(tag -> !tag.equals(Directories.JOIN_TAG)).isPresent();
+  }
+
+  private boolean isOwn(MemberDir other) throws IOException {
+    Directories directories = node.directories();
+    Optional<WalMetadata> identity = directories.findIdentity(other);
+    List<Peer> voters = plan.opening().oldVoters();
+    String name = node.machine().name();
+    if (identity
+        .filter(found -> plan.opening().oldClusters().contains(found.clusterId()))
+        .isPresent()) {
+      return node.plans()
+              .replaced()
+              .getOrDefault(identity.get().clusterId(), plan)
+              .id()
+              .equals(plan.id())
+          && voters.stream()
+              .noneMatch(
+                  voter -> voter.id() == identity.get().nodeId() && !voter.name().equals(name));
+    }
+    // A db without its log, or another cluster in which this member has taken writes.
+    return !isPutAside(other)
+        && directories.isRecent(other)
+        && !findCluster(Optional.of(other)).equals(plan.findClusterId().or(() -> Optional.of(0L)))
+        && directories.findVoters(other).stream()
+            .anyMatch(
+                one ->
+                    voters.stream()
+                        .anyMatch(
+                            voter ->
+                                voter.name().equals(name)
+                                    && voter.peerUrls().equals(one.peerUrls())))
+        && hasOwnWrites(other);
+  }
+
+  private boolean hasOwnWrites(MemberDir place) throws IOException {
+    return findRevision(place).orElse(0L)
+        > node.startOf(findCluster(Optional.of(place)).orElse(0L));
   }
 
   /// Refuses to pass over a cluster that has gone further than the repository knows.
@@ -273,181 +354,23 @@ final class OldDirectory {
     }
   }
 
-  /// {@return the first plan that has replaced a directory's cluster; else this one}
-  private Plan successor(Optional<MemberDir> place) throws IOException {
+  /// {@return whether it may be of a cluster that the plan replaces} A db without its log names
+  /// none.
+  boolean counts(Optional<MemberDir> place) throws IOException {
     Optional<Long> cluster = findCluster(place);
-    for (Plan earlier : node.plans().all()) {
-      if (earlier.hasReplaced()
-          && cluster.filter(earlier.opening().oldClusters()::contains).isPresent()) {
-        return earlier;
-      }
-    }
-    return plan;
-  }
-
-  /// {@return what a directory has beyond the point at which its cluster was replaced}
-  ///
-  /// @param isLate whether this plan's point was fixed without it
-  List<String> missing(Optional<MemberDir> place, boolean isLate) throws IOException {
-    List<String> missing = onDisk(place, isLate);
-    Optional<Verdict> verdict = plan.findVerdict();
-    if (verdict.isPresent()) {
-      new Successors(node).findMissing(plan, verdict.get()).ifPresent(missing::add);
-    }
-    return missing;
-  }
-
-  /// {@return the same without what only the other repository has}
-  List<String> onDisk(Optional<MemberDir> place, boolean isLate) throws IOException {
-    List<String> missing = new ArrayList<>(beyond(place, isLate));
-    for (MemberDir other : isLate ? neighbours() : List.<MemberDir>of()) {
-      if (!place.equals(Optional.of(other))) {
-        missing.addAll(beyond(Optional.of(other), isLate));
-      }
-    }
-    Optional<Verdict> verdict = plan.findVerdict();
-    if (verdict.isPresent()) {
-      if (isLate && place.isPresent() && isNeededAndUnread(place.get())) {
-        missing.add(
-            "the old directory came too late for the point, and cannot be read alone; it may have later writes; "
-                + howToSalvage(place.get()));
-      }
-      if (missing.isEmpty() && counts(place) && isUncompared(verdict.get(), isLate)) {
-        findOtherWrites(place.orElseThrow(), verdict.get()).ifPresent(missing::add);
-      }
-      if (missing.isEmpty() && counts(place) && successor(place).id().equals(plan.id())) {
-        findBeyondRestore(place.orElseThrow(), verdict.get()).ifPresent(missing::add);
-      }
-    }
-    return missing;
-  }
-
-  /// {@return whether a directory may have writes that the point lacks, and cannot tell}
-  private boolean isNeededAndUnread(MemberDir old) throws IOException {
-    Optional<MemberDir> place = Optional.of(old);
-    boolean mayBeOld =
-        findCluster(place).isPresent()
-            ? counts(place) && successor(place).id().equals(plan.id())
-            : isWanted() && node.directories().hasRemains(old);
-    return mayBeOld
-        && !Verdict.hasQuorumOfLogs(plan.reports().values(), plan.opening().oldVoters().size())
-        && findRevision(old).isEmpty();
-  }
-
-  /// {@return what a directory has beyond the newest backup, from which the point's cluster was
-  /// made}
-  ///
-  /// `fireweed restore` knows no disks.
-  private Optional<String> findBeyondRestore(MemberDir old, Verdict verdict) throws IOException {
-    long cluster = findCluster(Optional.of(old)).orElseThrow();
-    Optional<RestoreRecord> restore =
-        node.restoresFrom(cluster).stream()
-            .filter(
-                record ->
-                    record.revision() < record.startRevision()
-                        && record.startRevision() <= verdict.offer().revision()
-                        && record.revision() >= record.reached()
-                        && record.clusterId() != cluster)
-            .max(Comparator.comparingLong(RestoreRecord::revision));
-    return restore.isEmpty()
-        ? Optional.empty()
-        : findRevision(old)
-            .filter(
-                revision ->
-                    revision > restore.get().revision() && revision < restore.get().startRevision())
-            .map(
-                revision ->
-                    "the old directory is at revision %d, and the cluster was restored from revision %d; %s"
-                        .formatted(revision, restore.get().revision(), howToSalvage(old)));
-  }
-
-  /// {@return whether the reports could not show that the point goes on from this machine's disk}
-  ///
-  /// They tell the changes of recent revisions only, and none that a compaction has taken.
-  private boolean isUncompared(Verdict verdict, boolean isLate) throws IOException {
-    Report own = plan.reports().get(seat);
-    Report source = plan.reports().get(verdict.source());
-    if (isLate || own == null || source == null) {
-      return true;
-    }
-    return !seat.equals(verdict.source())
-        && own.committed().revision() > own.committed().last().to()
-        && own.witness().isPresent()
-        && !own.trace().isComparable(source.trace(), own.committed().revision());
-  }
-
-  /// {@return why the point may lack writes that a directory has committed}
-  private Optional<String> findOtherWrites(MemberDir old, Verdict verdict) throws IOException {
-    try {
-      return node.workshop().hasOtherWrites(old, plan, verdict)
-          ? Optional.of(
-              "the old directory has committed other writes than the point has, as after --force-new-cluster, or later changes of users; "
-                  + howToSalvage(old))
-          : Optional.empty();
-    } catch (CorruptException | NotFoundException expired) {
-      node.patience()
-          .say(
-              "warning: "
-                  + old.dataDir()
-                  + " could not be compared with the point: "
-                  + expired.getMessage());
-      return Optional.of(
-          "the old directory may have other writes than the point, which can no longer be read; "
-              + howToSalvage(old));
-    }
-  }
-
-  private static String howToSalvage(MemberDir old) {
-    return "get its writes with: fireweed salvage "
-        + ShellWord.of(old.dataDir())
-        + (old.equals(MemberDir.of(old.dataDir()))
-            ? ""
-            : " --wal-dir " + ShellWord.of(old.walDir()))
-        + " --uncommitted keep --output FILE";
-  }
-
-  private List<String> beyond(Optional<MemberDir> place, boolean isLate) throws IOException {
-    Plan first = successor(place);
-    Optional<Verdict> verdict = first.findVerdict();
-    if (verdict.isEmpty()
-        || !counts(place)
-        || first.opening().at().isPresent()
-        || (!isLate && first.id().equals(plan.id()))) {
-      return List.of();
-    }
-    MemberDir old = place.orElseThrow();
-    // A point beyond the bump is of a later cluster, and says nothing of this one's revisions.
-    long reached =
-        Stream.concat(verdict.stream(), plan.findVerdict().stream())
-            .mapToLong(one -> Math.max(one.offer().revision(), one.droppedRevision()))
-            .filter(revision -> revision < verdict.get().startRevision())
-            .max()
-            .orElseThrow();
-    return findRevision(old)
-        .filter(revision -> revision > reached)
-        .map(
-            revision ->
-                "the old directory is at revision "
-                    + revision
-                    + ", and came too late for the point "
-                    + reached
-                    + "; "
-                    + howToSalvage(old))
-        .stream()
-        .toList();
-  }
-
-  private boolean counts(Optional<MemberDir> place) throws IOException {
     return isWanted()
-        && findCluster(place).filter(plan.opening().oldClusters()::contains).isPresent();
+        && place.isPresent()
+        && (cluster.isPresent()
+            ? plan.opening().oldClusters().contains(cluster.get())
+            : node.directories().hasRemains(place.get()));
   }
 
-  private boolean isWanted() {
+  boolean isWanted() {
     return plan.opening().at().isEmpty() && node.orders().directory() != Orders.Directory.IGNORE;
   }
 
   /// {@return how far a directory is with all of its log; nothing if that cannot be read}
-  private Optional<Long> findRevision(MemberDir place) throws IOException {
+  Optional<Long> findRevision(MemberDir place) throws IOException {
     if (node.directories().isInUse(place)) {
       return node.workshop().findRevision(place, UncommittedTail.KEEP);
     }
@@ -461,7 +384,7 @@ final class OldDirectory {
     return revision;
   }
 
-  private Optional<Long> findCluster(Optional<MemberDir> place) throws IOException {
+  Optional<Long> findCluster(Optional<MemberDir> place) throws IOException {
     return place.isEmpty()
         ? Optional.empty()
         : node.directories().findIdentity(place.get()).map(WalMetadata::clusterId);

@@ -7,25 +7,26 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.host.Errand;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -56,7 +57,10 @@ public final class OtherRepository implements Closeable {
   private final Kept<Plans> plans = new Kept<>();
   private final Kept<Catalog> catalog = new Kept<>();
   private Map<String, Head> heads = Map.of();
-  private OptionalLong silentNanos = OptionalLong.empty();
+  private boolean hasWarned;
+
+  /// An answer that comes too late ends the rest.
+  private volatile OptionalLong silentNanos = OptionalLong.empty();
 
   /// What it has saved.
   ///
@@ -126,9 +130,8 @@ public final class OtherRepository implements Closeable {
 
   /// Its plans come first, since a store that hangs shows in those sooner.
   private Optional<Catalog> findCatalog() throws IOException {
-    return findPlans().isEmpty()
-        ? Optional.empty()
-        : catalog.find(LIST_LIMIT, repository -> Catalog.read(repository, cluster + "/"));
+    Optional<Plans> _ = findPlans();
+    return catalog.find(LIST_LIMIT, repository -> Catalog.read(repository, cluster + "/"));
   }
 
   /// {@return the highest that it has saved}
@@ -186,16 +189,16 @@ public final class OtherRepository implements Closeable {
 
   /// What it says of a cluster that answers.
   interface Judge {
-    Optional<Descent.Finding> of(Catalog catalog, Plans plans) throws IOException;
+    Optional<Descent.Finding> of(Catalog catalog, List<Plan> plans) throws IOException;
   }
 
   /// {@return nothing if it has no objection, or is silent}
   Optional<Descent.Finding> findObjection(Judge judge) throws IOException {
     Optional<Catalog> listed = findCatalog();
-    Optional<Plans> read = findPlans();
-    return listed.isEmpty() || read.isEmpty()
+    List<Plan> read = plans();
+    return listed.isEmpty()
         ? Optional.empty()
-        : ask(LIST_LIMIT, _ -> judge.of(listed.get(), read.get())).flatMap(found -> found);
+        : ask(LIST_LIMIT, _ -> judge.of(listed.get(), read)).flatMap(found -> found);
   }
 
   private interface Question<T> {
@@ -204,7 +207,7 @@ public final class OtherRepository implements Closeable {
 
   /// An answer that is asked for again when it has grown old.
   private final class Kept<T> {
-    private Optional<T> last = Optional.empty();
+    private volatile Optional<T> last = Optional.empty();
     private long askedNanos;
 
     Optional<T> find(Duration limit, Question<T> question) throws IOException {
@@ -221,25 +224,33 @@ public final class OtherRepository implements Closeable {
     if (silentNanos.stream().anyMatch(at -> System.nanoTime() - at < REST.toNanos())) {
       return Optional.empty();
     }
-    FutureTask<T> asking = new FutureTask<>(() -> question.of(repository()));
-    Thread.ofPlatform().daemon().name("other-repository").start(asking);
     String why;
     try {
-      return Optional.of(asking.get(limit.toNanos(), TimeUnit.NANOSECONDS));
-    } catch (TimeoutException silent) {
-      why = "no answer within " + limit.toSeconds() + " s";
-    } catch (ExecutionException failure) {
-      why = String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while the other repository was read");
+      return Optional.of(
+          new Errand<>(
+                  "other-repository",
+                  limit,
+                  () -> {
+                    T answer = question.of(repository());
+                    silentNanos = OptionalLong.empty();
+                    return answer;
+                  })
+              .await());
+    } catch (InterruptedIOException interrupted) {
+      throw interrupted;
+    } catch (Fault | IOException | UncheckedIOException unread) {
+      why = String.valueOf(unread.getMessage());
+      // One damaged file says nothing of the others.
+      if (!(unread instanceof CorruptException || unread instanceof UnsupportedException)) {
+        silentNanos = OptionalLong.of(System.nanoTime());
+      }
     }
-    if (silentNanos.isEmpty()) {
+    if (!hasWarned) {
+      hasWarned = true;
       warnings.accept(
           "warning: the other repository cannot be read, and may have later writes; make sure that no machine recovers by it: "
               + why);
     }
-    silentNanos = OptionalLong.of(System.nanoTime());
     return Optional.empty();
   }
 
@@ -247,7 +258,15 @@ public final class OtherRepository implements Closeable {
     if (opened.get().isEmpty()) {
       opened.set(Optional.of(opening.orElseThrow().call()));
     }
-    return opened.get().orElseThrow();
+    Repository repository = opened.get().orElseThrow();
+    // A disk that is not mounted is empty too.
+    if (catalog.last.isEmpty()
+        && !repository.store().exists(Repository.MARK)
+        && repository.store().list(cluster + "/").isEmpty()) {
+      throw new NotFoundException(
+          repository.store().location() + ": expected a repository, found nothing");
+    }
+    return repository;
   }
 
   @Override

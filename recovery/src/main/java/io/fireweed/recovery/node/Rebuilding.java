@@ -53,6 +53,9 @@ final class Rebuilding {
         !plan.reports().containsKey(seat)
             || (!verdict.voters().contains(seat)
                 && (plan.has(Step.WITHOUT, seat) || plan.isLost(machine.name())));
+    MissingWrites lacking =
+        new MissingWrites(
+            node, plan, seat, isLate ? MissingWrites.Arrival.LATE : MissingWrites.Arrival.IN_TIME);
     Optional<Peer> member = plan.opening().findMember(seat);
     if (!plan.has(Step.IN, seat)) {
       node.stopClients();
@@ -65,10 +68,11 @@ final class Rebuilding {
           Optional.of(verdict),
           Optional.empty(),
           kept,
-          old.missing(directories.findRemains(), isLate),
+          lacking.all(directories.findRemains()),
           Optional.empty());
     }
     NewCluster cluster = plan.opening().clusterOf(verdict.voters());
+    requireAsSaved(cluster.id().value());
     List<String> urls = member.get().peerUrls();
     Optional<Long> own =
         findOwn(
@@ -118,6 +122,7 @@ final class Rebuilding {
       requireNotAlone(cluster.id().value());
     }
     requireAsBuilt(plan, verdict, agreement);
+    requireAsSaved(cluster.id().value());
     Label _ =
         plan.write(
             Step.IN,
@@ -135,7 +140,7 @@ final class Rebuilding {
               "to end the plan, bring this file of the copy into the repository: "
                   + plan.path(Step.IN, seat));
     }
-    List<String> missing = old.missing(directories.findKept(plan.id()), isLate);
+    List<String> missing = lacking.all(directories.findKept(plan.id()));
     Optional<Aftermath> aftermath = Optional.empty();
     if (node.clients().isPresent()) {
       // Until this is done the directory keeps its note, by which a second call finds the plan.
@@ -226,8 +231,8 @@ final class Rebuilding {
     Agreement agreement = startAndAwait(cluster, id);
     List<String> missing =
         missed.isPresent() && isAtWork
-            ? new OldDirectory(node, missed.get(), machine.name())
-                .missing(directories.findKept(missed.get().id()), true)
+            ? new MissingWrites(node, missed.get(), machine.name(), MissingWrites.Arrival.LATE)
+                .all(directories.findKept(missed.get().id()))
             : List.of();
     Optional<Aftermath> aftermath = Optional.empty();
     if (node.clients().isPresent() && node.clients().get().areStopped()) {
@@ -256,12 +261,7 @@ final class Rebuilding {
 
   /// {@return the plan that made a cluster without this machine}
   private Optional<Plan> findMissed(long cluster) throws IOException {
-    for (Plan plan : node.plans().all()) {
-      if (!plan.has(Step.IN, machine.name()) && plan.findClusterId().equals(Optional.of(cluster))) {
-        return Optional.of(plan);
-      }
-    }
-    return Optional.empty();
+    return node.plans().findMaker(cluster).filter(plan -> !plan.has(Step.IN, machine.name()));
   }
 
   /// Wrong endpoints must not cost another cluster its member.
@@ -430,6 +430,24 @@ final class Rebuilding {
         }
       }
       node.process().requireAlive();
+    }
+  }
+
+  /// While a plan is open, its first members may be backed up, and put back from old copies.
+  private void requireAsSaved(long cluster) throws IOException {
+    if (!Descent.isSaved(node.backups().catalog(), cluster)
+        || node.orders().kin() == Orders.Kin.ANY) {
+      return;
+    }
+    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
+      Optional<RollCall.Voice> serving = call.findServing(one -> one == cluster);
+      if (serving.isPresent()
+          && node.descent().byCatalog(serving.get())
+              instanceof Descent.Finding.Breaks(String found, String hint)) {
+        throw new RefusedException(
+            "expected the cluster of the backups, found " + found,
+            "end the open plan: fireweed recover cancel REPO; " + hint);
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.object.Head;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.ClusterId;
@@ -10,7 +11,7 @@ import java.util.Set;
 ///
 /// @param saved the last head that this machine wrote of its member's cluster
 /// @param replaced the clusters that a plan is known to have replaced
-record Recollection(Optional<Head> saved, Set<Long> replaced) {
+record Recollection(Optional<KeptHead> saved, Set<Long> replaced) {
 
   Recollection {
     replaced = Set.copyOf(replaced);
@@ -29,16 +30,18 @@ record Recollection(Optional<Head> saved, Set<Long> replaced) {
     Optional<String> why =
         replaced.contains(serving.clusterId())
             ? Optional.of("a recovery has replaced it")
-            : saved.flatMap(head -> findObjection(head, serving.clusterId(), revision));
+            : saved.flatMap(kept -> findObjection(kept, serving.clusterId(), revision));
     return why.map(
         text ->
             "cluster %s at %s, at revision %d, although %s"
                 .formatted(new ClusterId(serving.clusterId()), serving.endpoint(), revision, text));
   }
 
-  private static Optional<String> findObjection(Head head, long cluster, long revision) {
-    if (revision < head.seenRevision()) {
-      return Optional.of("this machine has seen revision " + head.seenRevision());
+  private static Optional<String> findObjection(KeptHead kept, long cluster, long revision) {
+    Head head = kept.head();
+    long seen = Math.max(head.seenRevision(), kept.revision());
+    if (revision < seen) {
+      return Optional.of("this machine has seen revision " + seen);
     }
     return Optional.of("its last backup contradicted the histories " + head.rivals())
         .filter(_ -> head.clusterId() == cluster && !head.rivals().isEmpty());

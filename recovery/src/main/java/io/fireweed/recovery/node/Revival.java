@@ -2,7 +2,6 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Lines;
-import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.RefusedException;
@@ -131,14 +130,10 @@ record Revival(Node node, Plan plan) {
   /// of the other repository have ids of their own, and count unless there was such a choice.
   boolean isOfPlan(Head head) throws IOException {
     Catalog catalog = node.backups().catalog();
-    Lines lines = new Lines(catalog);
     if (catalog.folders().stream().noneMatch(folder -> folder.history().equals(head.history()))) {
-      return lines.current().size() == 1;
+      return new Lines(catalog).current().size() == 1;
     }
-    return lines
-        .choose(new Moment.Latest(), Optional.of(plan.opening().history()))
-        .folders()
-        .stream()
+    return node.lineOf(plan).folders().stream()
         .anyMatch(folder -> folder.history().equals(head.history()));
   }
 }

@@ -9,23 +9,29 @@ import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// What the other repository has against a cluster that answers. That may be behind, so only what
 /// it knows to be later counts.
 ///
 /// @param known the clusters that the repository of the command knows
 /// @param restored those of them that were restored from there
+/// @param maker the plan there that has made this cluster
 /// @param unsaved the `fireweed restore` that has made this cluster, until its first backup
 record SecondOpinion(
     OtherRepository other,
     Set<Long> known,
     Set<Long> restored,
+    Optional<Plan> maker,
     Optional<Elsewhere.Restored> unsaved) {
   /// {@return that of a command whose own repository is out of reach}
-  static SecondOpinion alone(OtherRepository other) {
-    return new SecondOpinion(other, Set.of(), Set.of(), Optional.empty());
+  ///
+  /// @param known the clusters that this machine remembers to have been replaced
+  static SecondOpinion alone(OtherRepository other, Set<Long> known) {
+    return new SecondOpinion(other, known, Set.of(), Optional.empty(), Optional.empty());
   }
 
   /// {@return nothing if it has no objection}
@@ -33,13 +39,13 @@ record SecondOpinion(
     return other.findObjection((catalog, plans) -> of(serving, catalog, plans));
   }
 
-  private Optional<Descent.Finding> of(RollCall.Voice serving, Catalog catalog, Plans plans)
+  private Optional<Descent.Finding> of(RollCall.Voice serving, Catalog catalog, List<Plan> plans)
       throws IOException {
     long id = serving.clusterId();
     String found = "cluster " + new ClusterId(id) + " at " + serving.endpoint();
     String there =
         "see what it has: fireweed points " + ShellWord.of(catalog.repository().store().location());
-    Optional<Plan> replacing = Optional.ofNullable(plans.replaced().get(id));
+    Optional<Plan> replacing = Optional.ofNullable(Plans.replaced(plans).get(id));
     if (replacing.isPresent()) {
       return breaks(
           found + ", which plan " + replacing.get().id() + " of the other repository has replaced",
@@ -74,15 +80,22 @@ record SecondOpinion(
             there);
       }
     }
-    boolean isSavedThere =
-        catalog.folders().stream()
-            .anyMatch(folder -> folder.findClusterId().equals(Optional.of(id)));
-    // Until it has the record of a restore, it takes that cluster for a stranger.
-    if (!isSavedThere || (restored.contains(id) && !Descent.restoredBy(catalog).contains(id))) {
+    // Until it has the record of a restore, it takes that cluster for a stranger beside the old
+    // one.
+    boolean isUnknownThere =
+        restored.contains(id)
+            && !Descent.restoredBy(catalog).contains(id)
+            && catalog.folders().stream()
+                .anyMatch(folder -> !folder.findClusterId().equals(Optional.of(id)));
+    if (isUnknownThere || !(known.isEmpty() || Descent.isSaved(catalog, id))) {
       return Optional.empty();
     }
     return switch (new Descent(
-            catalog, plans.all(), Optional.empty(), Optional.empty(), OtherRepository.NONE)
+            catalog,
+            Stream.concat(plans.stream(), maker.stream()).toList(),
+            Optional.empty(),
+            Optional.empty(),
+            OtherRepository.NONE)
         .of(serving)) {
       case Descent.Finding.Continues _ -> Optional.empty();
       case Descent.Finding.Unknown unknown -> Optional.of(unknown);

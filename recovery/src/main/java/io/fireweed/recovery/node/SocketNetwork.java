@@ -3,12 +3,15 @@ package io.fireweed.recovery.node;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.capture.LastTick;
+import io.fireweed.archive.capture.LiveSnapshot;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.host.Progress;
 import io.fireweed.host.Waiting;
 import io.fireweed.recovery.plan.Address;
 import java.io.IOException;
@@ -19,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,6 +46,8 @@ final class SocketNetwork implements Network {
   /// Long enough for a second try after a lost packet.
   private static final Duration CONNECT_LIMIT = Duration.ofMillis(2500);
 
+  private static final Duration SNAPSHOT_LIMIT = Duration.ofMinutes(30);
+
   private record ClientLine(EtcdClient client, Endpoint endpoint, StatusResponse status)
       implements Line {
     @Override
@@ -57,6 +63,11 @@ final class SocketNetwork implements Network {
     @Override
     public boolean contradicts(LastTick tick, Keys keys) throws IOException {
       return HeadCheck.contradicts(client, endpoint, status, tick, keys);
+    }
+
+    @Override
+    public void save(Disk disk, Path file, Progress progress) throws IOException {
+      LiveSnapshot _ = LiveSnapshot.save(client, endpoint, SNAPSHOT_LIMIT, disk, file, progress);
     }
   }
 

@@ -2,7 +2,9 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
@@ -116,6 +118,31 @@ public record Successors(BackupView backups, Plans plans) {
                 "run this command on every machine " + other.switching(),
                 "To go on with this one"))
         .filter(_ -> own.isEmpty() && furthest > revisionOf(catalog));
+  }
+
+  /// Refuses a plan in whose place another cluster was made since it was opened.
+  void requireNotOvertaken(Plan plan) throws IOException {
+    Set<Long> known = new HashSet<>(plan.opening().oldClusters());
+    plan.findClusterId().ifPresent(known::add);
+    Optional<Long> later =
+        backups.catalog().folders().stream()
+            .flatMap(folder -> folder.record().stream())
+            .filter(record -> record.restore().isPresent() && !known.contains(record.clusterId()))
+            .map(HistoryRecord::clusterId)
+            .findFirst();
+    for (Plan other : backups.other().plans()) {
+      if (other.hasReplaced() && other.opening().time().isAfter(plan.opening().time())) {
+        later = other.findClusterId();
+      }
+    }
+    if (later.isPresent() && plan.having(Step.IN).isEmpty()) {
+      throw new RefusedException(
+          "plan %s expected no cluster in its place, found that %s was restored since it was opened"
+              .formatted(plan.id(), new ClusterId(later.get())),
+          "end this plan: fireweed recover cancel REPO --id "
+              + plan.id()
+              + "; then join that cluster, or recover it");
+    }
   }
 
   /// {@return the clusters that a repository has saved or planned}

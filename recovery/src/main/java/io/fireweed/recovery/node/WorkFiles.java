@@ -2,7 +2,6 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.capture.Spool;
-import io.fireweed.archive.object.Head;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LockMode;
@@ -13,7 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /// A member's small files in the work directory, which outlive the loss of its data directory.
@@ -25,9 +24,14 @@ interface WorkFiles {
 
   void delete(String ending) throws IOException;
 
-  /// {@return the last head that this machine wrote of its member's cluster, to whatever place}
-  default Optional<Head> findLastHead() {
-    return Optional.empty();
+  /// {@return the heads that this machine wrote of its member's clusters, to whatever place}
+  default List<KeptHead> keptHeads() {
+    return List.of();
+  }
+
+  /// {@return the one that saw its cluster last}
+  default Optional<KeptHead> findLastHead() {
+    return keptHeads().stream().max(KeptHead.ORDER);
   }
 
   /// Refuses if a later head than [#findLastHead] may be in a spool that cannot be read.
@@ -66,7 +70,7 @@ interface WorkFiles {
 
     /// A mistyped `repository` or `cluster.name` must not hide it, so the directory counts too.
     @Override
-    public Optional<Head> findLastHead() {
+    public List<KeptHead> keptHeads() {
       return KeptHead.all(machine.workDir()).stream()
           .filter(
               kept ->
@@ -74,8 +78,7 @@ interface WorkFiles {
                       || Whereabouts.find(kept.head())
                           .filter(seen -> seen.place().equals(machine.place()))
                           .isPresent())
-          .map(KeptHead::head)
-          .max(Comparator.comparing(Head::written));
+          .toList();
     }
 
     @Override

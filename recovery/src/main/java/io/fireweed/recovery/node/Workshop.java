@@ -1,6 +1,8 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
@@ -10,8 +12,8 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.Closeable;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 
 /// The work on dbs and logs that the decisions of a recovery ask for.
@@ -22,18 +24,20 @@ interface Workshop {
   /// @param hash its HashKV when it starts
   record Staged(MemberDir place, long content, long hash) {}
 
-  /// How a directory ends.
-  ///
-  /// @param puts its last ones, as clients read them
-  /// @param deletes its last ones, each with its key and revision
-  /// @param authRevision counts the changes of users and roles
-  record Ending(long revision, List<KeyValue> puts, List<KeyValue> deletes, long authRevision) {}
+  /// A state that is to have all writes of this machine's directories.
+  interface Later extends Closeable {
+    /// {@return nothing if the directory cannot be read}
+    Optional<Ancestry> of(MemberDir place, UncommittedTail tail) throws IOException;
+
+    @Override
+    default void close() throws IOException {}
+  }
 
   /// Refuses disks on which a new member does not fit beside the old one.
   void requireRoom(long dbBytes) throws IOException;
 
   /// Copies into the store what this machine's agent has spooled.
-  default void uploadSpool() throws IOException {}
+  default void uploadSpool(Plan plan) throws IOException {}
 
   /// Salvages a stopped member's directory, and stores what it has beyond the repository.
   ///
@@ -41,17 +45,24 @@ interface Workshop {
   Report report(Plan plan, Optional<MemberDir> place, Optional<String> stopped) throws IOException;
 
   /// {@return how far a directory is; nothing if that cannot be read}
-  Optional<Ending> findEnding(MemberDir place, UncommittedTail tail) throws IOException;
+  Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException;
 
-  default Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException {
-    return findEnding(place, tail).map(Ending::revision);
+  /// {@return whether a directory has a sound db and all of its log}
+  default boolean isWhole(MemberDir place) throws IOException {
+    return true;
   }
 
-  /// {@return whether a directory has committed writes in place of which the fixed point has
-  /// others, or more changes of users}
-  default boolean hasOtherWrites(MemberDir place, Plan plan, Verdict verdict) throws IOException {
-    return false;
-  }
+  /// {@return the fixed point}
+  Later later(Plan plan, Verdict verdict);
+
+  /// {@return the cluster of a member that serves}
+  ///
+  /// @param saved the backups that it goes on from, which may spare it a snapshot
+  /// @param isSuspect whether it may lack users where it has the keys
+  Later later(RollCall.Voice serving, Optional<Line> saved, boolean isSuspect);
+
+  /// Stores for a plan what a disk has added to an earlier one.
+  default void carryOver(Plan earlier, Plan plan, ObjectName tail) throws IOException {}
 
   /// Builds the fixed point. {@return the size of its db}
   long prepare(Plan plan, Verdict verdict) throws IOException;

@@ -92,6 +92,11 @@ public final class Plans {
 
   /// {@return the clusters that must not run again, each with the last plan that says so}
   public Map<Long, Plan> replaced() throws IOException {
+    return replaced(plans);
+  }
+
+  /// {@return the same by some}
+  public static Map<Long, Plan> replaced(List<Plan> plans) throws IOException {
     Map<Long, Plan> replaced = new HashMap<>();
     for (Plan plan : plans) {
       if (plan.hasReplaced()) {
@@ -99,6 +104,21 @@ public final class Plans {
       }
     }
     return replaced;
+  }
+
+  /// {@return the plan that has made a cluster}
+  public Optional<Plan> findMaker(long cluster) throws IOException {
+    return findMaker(plans, cluster);
+  }
+
+  /// {@return the same among some}
+  public static Optional<Plan> findMaker(List<Plan> plans, long cluster) throws IOException {
+    for (Plan plan : plans) {
+      if (plan.findClusterId().equals(Optional.of(cluster))) {
+        return Optional.of(plan);
+      }
+    }
+    return Optional.empty();
   }
 
   private List<Plan> open(Instant now) {

@@ -37,6 +37,9 @@ public record Report(
   /// The same for a disk that holds the writes of another cluster.
   public static final String STRANGER = "is of another cluster";
 
+  /// The same for a second directory on its machine.
+  public static final String UNUSED = "has later revisions, and is not used";
+
   public Report {
     doubts = List.copyOf(doubts);
   }
@@ -80,6 +83,21 @@ public record Report(
         trace);
   }
 
+  /// {@return this with what an earlier report has offered} No log vouches for that any more.
+  public Report withOffersOf(Report earlier, String words) {
+    return new Report(
+        stopped,
+        words,
+        logEnd,
+        earlier.committed,
+        earlier.whole,
+        Optional.empty(),
+        doubts,
+        release,
+        Math.max(startRevision, earlier.startRevision),
+        earlier.trace);
+  }
+
   /// {@return this with the doubt that its machine has backed up more than the repository holds}
   public Report withUnsaved(long revision, String doubt) {
     Traits own = trace.traits();
@@ -102,12 +120,18 @@ public record Report(
   }
 
   /// {@return the doubts that remain when a quorum's whole logs have given that revision}
-  List<String> doubtsBeyondLogs(long revision) {
+  ///
+  /// @param logged the highest revision in those logs. A disk that has committed more, or was
+  ///     forced, shows that they have not seen all
+  List<String> doubtsBeyondLogs(long revision, long logged) {
     return doubts.stream()
         .filter(
             doubt ->
                 doubt.contains(CONTRADICTION)
                     || doubt.contains(STRANGER)
+                    || doubt.contains(UNUSED)
+                    || trace.traits().isForced()
+                    || committed.revision() > logged
                     || trace.traits().backedUpRevision() > revision)
         .toList();
   }

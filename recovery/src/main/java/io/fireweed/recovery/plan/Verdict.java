@@ -53,9 +53,15 @@ public record Verdict(
     Map.Entry<String, Offer> taken = drops ? best(reports, Report::committed, committed) : whole;
     Offer offer = taken.getValue();
     List<String> losses = new ArrayList<>(offer.losses());
+    long logged =
+        all.stream()
+            .filter(report -> report.witness().isPresent())
+            .mapToLong(report -> report.whole().revision())
+            .max()
+            .orElse(0);
     reports.forEach(
         (name, report) ->
-            (hasQuorum ? report.doubtsBeyondLogs(offer.revision()) : report.doubts())
+            (hasQuorum ? report.doubtsBeyondLogs(offer.revision(), logged) : report.doubts())
                 .forEach(doubt -> losses.add(name + ": " + doubt)));
     Report source = Objects.requireNonNull(reports.get(taken.getKey()));
     reports.forEach(

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Roster;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,10 +78,19 @@ record ModelDirectories(ModelMachine machine, MemberDir place) implements Direct
         .filter(
             path ->
                 !path.equals(place.dataDir())
-                    && path.getParent().equals(place.dataDir().getParent())
-                    && !Neighbours.isOfPlan(path))
+                    && path.getParent().equals(place.dataDir().getParent()))
         .map(MemberDir::of)
         .toList();
+  }
+
+  @Override
+  public List<Peer> findVoters(MemberDir at) {
+    return find(at).map(folder -> folder.holding.voters()).orElse(List.of());
+  }
+
+  @Override
+  public boolean isRecent(MemberDir at) {
+    return true;
   }
 
   @Override

@@ -21,10 +21,13 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.host.Progress;
 import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Peer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,6 +42,10 @@ record ModelNetwork(ModelMachine from) implements Network {
     return from.world.machines.stream()
         .filter(one -> one.host.equals(host) && !one.isDestroyed && one.side == from.side)
         .findFirst();
+  }
+
+  static Holding holdingOf(RollCall.Voice voice) {
+    return ((Api) voice.line()).folder().holding;
   }
 
   @Override
@@ -179,6 +186,11 @@ record ModelNetwork(ModelMachine from) implements Network {
     public Optional<String> findContradiction(Head head, Keys keys) {
       return Optional.of("it reads differently")
           .filter(_ -> !folder.holding.continues(at.world.backups.saved));
+    }
+
+    @Override
+    public void save(Disk disk, Path file, Progress progress) {
+      throw new AssertionError("the workshop of the model needs no snapshot");
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.point.AutoBump;
+import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.peers.NewCluster;
@@ -64,9 +66,32 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
   }
 
   @Override
-  public Optional<Ending> findEnding(MemberDir place, UncommittedTail tail) {
-    return Optional.ofNullable(machine.folders.get(place.dataDir()))
-        .map(folder -> new Ending(folder.holding.revision(), List.of(), List.of(), 0));
+  public Optional<Long> findRevision(MemberDir place, UncommittedTail tail) {
+    return findHolding(place).map(Holding::revision);
+  }
+
+  private Optional<Holding> findHolding(MemberDir place) {
+    return Optional.ofNullable(machine.folders.get(place.dataDir())).map(folder -> folder.holding);
+  }
+
+  @Override
+  public Later later(Plan plan, Verdict verdict) {
+    return later(backups().of(verdict.offer()));
+  }
+
+  @Override
+  public Later later(RollCall.Voice serving, Optional<Line> saved, boolean isSuspect) {
+    return later(ModelNetwork.holdingOf(serving));
+  }
+
+  private Later later(Holding state) {
+    return (place, _) ->
+        findHolding(place)
+            .map(
+                disk ->
+                    state.continues(disk)
+                        ? Ancestry.CONTAINED
+                        : disk.continues(state) ? Ancestry.AHEAD : Ancestry.DIFFERS);
   }
 
   @Override

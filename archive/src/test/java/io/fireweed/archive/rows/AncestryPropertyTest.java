@@ -1,0 +1,154 @@
+package io.fireweed.archive.rows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.format.bbolt.BulkOptions;
+import io.fireweed.format.bbolt.BulkWriter;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.KeyValue;
+/// Two clusters with a common past, each compacted at will, against what their whole histories say.
+import io.fireweed.format.schema.MetaKey;
+import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.RevisionKey;
+import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AncestryPropertyTest {
+  private final Disk disk = new LocalDisk();
+  @TempDir Path folder;
+
+  /// One put or delete a revision, from revision 2 on.
+  private record Write(Bytes key, Optional<KeyValue> put) {}
+
+  @Test
+  void aMemberThatWasOnlyBehindIsNeverCalledDifferent() {
+    SeededRandom.check(
+        300,
+        random -> {
+          List<Write> earlier = extended(List.of(), random);
+          assertThat(compare(earlier, extended(earlier, random), random))
+              .isIn(Ancestry.CONTAINED, Ancestry.UNSHOWN);
+        });
+  }
+
+  @Test
+  void aForkIsNeverCalledContainedAndShowsInEveryRowThatIsLeft() {
+    Set<Ancestry> seen = EnumSet.noneOf(Ancestry.class);
+    SeededRandom.check(
+        600,
+        random -> {
+          List<Write> common = extended(List.of(), random);
+          List<Write> earlier = extended(common, random);
+          List<Write> later = extended(common, random);
+          Ancestry found = compare(earlier, later, random);
+          seen.add(found);
+          int count = earlier.size();
+          if (count > later.size()) {
+            assertThat(found).isEqualTo(Ancestry.AHEAD);
+            return;
+          }
+          Map<Bytes, KeyValue> then = living(earlier, count);
+          if (found == Ancestry.CONTAINED) {
+            assertThat(living(later, count)).isEqualTo(then);
+          } else if (found == Ancestry.UNSHOWN) {
+            assertThat(then.values())
+                .containsAll(
+                    living(later, later.size()).values().stream()
+                        .filter(row -> row.modRevision() <= count + 1)
+                        .toList());
+          }
+        });
+    assertThat(seen).contains(Ancestry.AHEAD, Ancestry.DIFFERS, Ancestry.UNSHOWN);
+  }
+
+  private static List<Write> extended(List<Write> past, Random random) {
+    List<Write> writes = new ArrayList<>(past);
+    for (int left = 1 + random.nextInt(8); left > 0; left--) {
+      Bytes key = Bytes.ofUtf8("k" + random.nextInt(5));
+      long revision = writes.size() + 2;
+      Optional<KeyValue> old = Optional.ofNullable(living(writes, writes.size()).get(key));
+      KeyValue put =
+          new KeyValue(
+              key,
+              old.map(KeyValue::createRevision).orElse(revision),
+              revision,
+              old.map(KeyValue::version).orElse(0L) + 1,
+              Bytes.ofLong(random.nextLong()),
+              0);
+      writes.add(
+          new Write(key, Optional.of(put).filter(_ -> old.isEmpty() || random.nextInt(3) > 0)));
+    }
+    return writes;
+  }
+
+  private static Map<Bytes, KeyValue> living(List<Write> writes, int count) {
+    Map<Bytes, KeyValue> living = new HashMap<>();
+    writes
+        .subList(0, count)
+        .forEach(write -> living.compute(write.key(), (_, _) -> write.put().orElse(null)));
+    return living;
+  }
+
+  private Ancestry compare(List<Write> earlier, List<Write> later, Random random)
+      throws IOException {
+    try (SnapshotImage one = db("earlier", earlier, random.nextInt(earlier.size() + 1));
+        SnapshotImage other =
+            db("later", later, random.nextBoolean() ? later.size() : random.nextInt(later.size()));
+        ReadTx before = one.db().read();
+        ReadTx after = other.db().read()) {
+      return Ancestry.of(before, after);
+    }
+  }
+
+  /// @param compacted how many of the writes a compaction has gone over
+  private SnapshotImage db(String name, List<Write> writes, int compacted) throws IOException {
+    Path path = folder.resolve(name);
+    disk.delete(path);
+    Collection<KeyValue> kept = living(writes, compacted).values();
+    try (DiskFile file = disk.create(path)) {
+      BulkWriter writer = new BulkWriter(file, BulkOptions.ETCD);
+      writer.startBucket(EtcdBucket.KEY.bytes());
+      for (int i = 0; i < writes.size(); i++) {
+        Write write = writes.get(i);
+        Revision revision = Revision.of(i + 2);
+        if (i >= compacted || write.put().filter(kept::contains).isPresent()) {
+          writer.add(
+              (write.put().isPresent()
+                      ? RevisionKey.put(revision)
+                      : RevisionKey.tombstone(revision))
+                  .encode()
+                  .segment(),
+              write.put().orElse(KeyValue.tombstone(write.key())).encode().segment());
+        }
+      }
+      writer.startBucket(EtcdBucket.META.bytes());
+      for (MetaKey key :
+          compacted == 0
+              ? List.<MetaKey>of()
+              : List.of(MetaKey.FINISHED_COMPACT, MetaKey.SCHEDULED_COMPACT)) {
+        writer.add(
+            key.bytes().segment(), RevisionKey.put(Revision.of(compacted + 1)).encode().segment());
+      }
+      writer.finish();
+    }
+    return SnapshotImage.open(disk, path);
+  }
+}

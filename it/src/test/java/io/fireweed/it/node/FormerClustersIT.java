@@ -1,0 +1,140 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.Slow;
+import io.fireweed.it.cluster.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// That a restore or a plan has once made a cluster does not make it the right one for ever.
+@Slow
+class FormerClustersIT extends Scenarios {
+  private void recoverAlone() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(0);
+  }
+
+  @Test
+  void aRecoveredClusterThatARestoreHasReplacedIsNotTaken() throws IOException {
+    recoverAlone();
+    site.backup();
+    m1.kill();
+    site.awaitStaleBackup();
+    restore(site.repository, List.of(m2));
+    m2.put("paid");
+    site.backup(m2);
+    m2.node("wait --all").ends(0);
+    m1.start();
+    m1.header();
+    m1.node("wait --all --timeout 1s").ends(6, "another cluster id");
+    m1.fireweed("backup").exitCode();
+    m1.node("wait --all --timeout 1s").ends(6, "for the cluster of the backups");
+  }
+
+  @Test
+  void aBackupDoesNotMakeAnOutdatedRestoreRight() throws IOException {
+    site.size = 1;
+    site.begin();
+    Path out = m1.home.resolve("out");
+    m1.fireweed("restore @latest --format 3.4 --members m1=" + m1.peerUrl + " --output-dir " + out)
+        .ends(0);
+    site.write("paid");
+    site.backup();
+    m1.putBack(out.resolve("m1"));
+    m1.start();
+    m1.header();
+    m1.fireweed("backup").ends(3);
+    m1.node("wait --all --timeout 1s").ends(6, "gone on to 13");
+  }
+
+  @Test
+  void anAbandonedClusterIsNeitherTakenNorRecovered() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --at rev:5").ends(0);
+    m1.node("recover").ends(0);
+    site.backup();
+    String history = site.plan().opening().history();
+    m1.fireweed("recover cancel --lost m1").ends(0);
+    m1.node("wait --all --timeout 1s").ends(6, "given up");
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(4, "given up", "--history " + history);
+    m1.node("recover --history " + history).ends(0);
+    assertThat(m1.keys()).containsAllEntriesOf(site.acknowledged);
+    site.requireBackupsGoOn();
+  }
+
+  @Test
+  void aFounderThatWasPutBackIsNotJoinedWhileItsPlanIsOpen() throws IOException {
+    site.begin();
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    m1.node("restore --lost m2,m3").ends(0);
+    m1.kill();
+    Path image = m1.image("image");
+    m1.start();
+    site.write("paid", List.of(m1));
+    site.backup(m1);
+    m1.putBack(image);
+    m1.start();
+    m1.header();
+    m1.node("wait --timeout 1s").ends(6, "which the backups do not continue");
+    m2.node("join").ends(4, "which the backups do not continue");
+  }
+
+  @Test
+  void anOldCopyThatLacksOnlyUsersIsNotTaken() {
+    site.size = 1;
+    m1.kind = Kind.GO_3_5;
+    site.begin();
+    m1.addUser("first");
+    m1.kill();
+    Path image = m1.image("image");
+    m1.start();
+    m1.addUser("hired");
+    site.backup();
+    m1.putBack(image);
+    m1.start();
+    IntStream.range(0, 30).forEach(_ -> m1.noteCommitted());
+    m1.node("wait --all --timeout 1s").ends(6, "users or roles");
+  }
+
+  @Test
+  void aForcedClusterThatHasCompactedTheBackupsIsNotTakenUnseen() {
+    site.begin();
+    m1.kill();
+    m2.put("paid");
+    site.backup(m2);
+    site.lose(m2, m3);
+    m1.force();
+    IntStream.range(0, 20).forEach(_ -> m1.put("last"));
+    m1.compact();
+    m1.node("wait --all --timeout 1s").ends(6, "--force-new-cluster");
+  }
+
+  @Test
+  void aPlanThatARestoreHasOvertakenDoesNotReplaceThatCluster() throws IOException {
+    site.begin();
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    m1.fireweed("recover --founder m1").ends(0);
+    m2.listed = Optional.of(List.of(m2));
+    restore(site.repository, List.of(m2));
+    m2.put("paid");
+    site.backup(m2);
+    m2.kill();
+    site.awaitStaleBackup();
+    m1.node("restore --lost m2,m3").ends(4, "was restored since", "recover cancel");
+  }
+}

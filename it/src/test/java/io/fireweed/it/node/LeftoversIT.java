@@ -1,0 +1,245 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.api.rpc.DefragmentRequest;
+import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.Slow;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Every directory that a machine still has of its member is held against the cluster that goes
+/// on: wherever it was moved, and whatever is left of it.
+@Slow
+class LeftoversIT extends Scenarios {
+  private Call join(Box box) {
+    return box.node("join --peer-urls " + box.peerUrl);
+  }
+
+  private static Path moveAside(Box box, String name) {
+    Path aside = box.data.resolveSibling(name);
+    Site.run("mv", box.data, aside);
+    return aside;
+  }
+
+  @Test
+  void aJoinLooksAtADirectoryThatWasMovedAside() {
+    forceALaggingMember(box -> box.put("paid"));
+    Path aside = moveAside(m2, "data.left");
+    m2.node("wait --all --timeout 1s").ends(0);
+    join(m2).ends(4, aside.toString(), "reads differently");
+    Site.run("touch", "-d", "8 days ago", aside.resolve("member/snap/db"));
+    join(m2).ends(0);
+  }
+
+  @Test
+  void clientsWaitWhileThisMachinesMemberIsForcedOut() {
+    forceALaggingMember(box -> box.put("paid"));
+    m2.node("wait --all --timeout 1s").ends(6, "fireweed node join");
+  }
+
+  @Test
+  void aForcedClusterMustShowThatItHasWhatADamagedDiskHad() {
+    forceALaggingMember(box -> box.put("paid"));
+    Site.run("truncate", "-s", "100", m2.db());
+    Site.run("sh", "-c", "for f in " + m2.walDir() + "/*.wal; do truncate -s 300 $f; done");
+    join(m2).ends(4, "--directory ignore");
+  }
+
+  @Test
+  void aLogWithoutItsDirectoryIsCompared() {
+    m2.keepWalApart();
+    forceALaggingMember(box -> box.put("paid"));
+    Site.run("rm", "-r", m2.data);
+    join(m2).ends(4, "--directory ignore");
+  }
+
+  @Test
+  void aLastWriteThatIsNotNotedAsCommittedCountsBesideAForcedCluster() {
+    site.begin();
+    m1.kill();
+    m2.put("paid");
+    site.all().forEach(Box::kill);
+    m1.force();
+    m1.put("one", "two");
+    join(m2).ends(4, "--directory ignore");
+  }
+
+  @Test
+  void aCompactionDoesNotHideThatAForcedClusterLacksAWrite() {
+    site.begin();
+    m1.kill();
+    m2.put("paid");
+    m2.noteCommitted();
+    site.all().forEach(Box::kill);
+    m1.force();
+    m1.put("last", "last", "last");
+    m1.compact();
+    m1.fireweed("backup").exitCode();
+    m2.node("join --accept-other-history --peer-urls " + m2.peerUrl)
+        .ends(4, "has compacted the revisions", "--directory ignore");
+  }
+
+  @Test
+  void aForcedClusterThatHasAllIsJoinedAfterACompactionToo() {
+    site.begin();
+    site.write("more");
+    m1.noteCommitted();
+    site.all().forEach(Box::header);
+    site.all().forEach(Box::kill);
+    m1.force();
+    moveAside(m2, "data.left");
+    m1.put("last");
+    m1.fireweed("backup").exitCode();
+    m1.compact();
+    join(m2).ends(0);
+  }
+
+  @Test
+  void aWriteOverAKeyShowsAfterACompaction() {
+    site.begin();
+    site.all().forEach(Box::kill);
+    List<Path> images = List.of(m1.image("image"), m2.image("image"));
+    site.all().forEach(Box::start);
+    m3.put("base");
+    m3.noteCommitted();
+    site.all().forEach(Box::kill);
+    m1.putBack(images.getFirst());
+    m2.putBack(images.getLast());
+    List.of(m1, m2).forEach(Box::start);
+    m1.put("last", "last", "last");
+    m1.compact();
+    m3.node("join").ends(4, "reads differently there");
+  }
+
+  @Test
+  void aRecoveryFindsAMemberFolderThatWasRenamed() throws IOException {
+    site.size = 1;
+    site.begin();
+    site.write("paid");
+    m1.noteCommitted();
+    m1.kill();
+    Site.run("mv", m1.data.resolve("member"), m1.data.resolve("member.bak"));
+    site.awaitStaleBackup();
+    m1.node("recover").ends(4, "member.bak is at revision 13");
+    Site.run("mv", m1.data.resolve("member.bak"), m1.data.resolve("member"));
+    m1.node("recover").ends(0);
+    site.requireRecovered();
+  }
+
+  @Test
+  void aRecoveryFindsTheDirectoryOfAnotherClusterOnWhichThisMemberRan() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    Path image = m1.image("image");
+    restore(site.repository, List.of(m1));
+    m1.put("paid");
+    m1.noteCommitted();
+    m1.kill();
+    moveAside(m1, "etcd-new");
+    Site.run("mv", image, m1.data);
+    planForAll();
+    m1.node("recover").ends(4, "etcd-new is at revision");
+  }
+
+  @Test
+  void aShorterDirectoryBesideTheReportedOneIsComparedToo() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    Path image = m1.image("image");
+    m1.start();
+    m1.put("paid");
+    m1.noteCommitted();
+    m1.kill();
+    Path aside = moveAside(m1, "data.before-force");
+    Site.run("mv", image, m1.data);
+    m1.start();
+    m1.put("one", "two", "three", "four", "five");
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(3, "committed other writes", aside.toString());
+  }
+
+  @Test
+  void aLateDbWithoutItsLogIsTold() throws IOException {
+    site.begin();
+    m1.put("paid");
+    m3.ask(client -> client.ask(Rpc.DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
+    m3.header();
+    m3.ask(client -> client.ask(Rpc.DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
+    m3.kill();
+    site.lose(m1, m2);
+    Site.run("rm", "-r", m3.walDir());
+    site.onEach(List.of(m1, m2), "recover --without m3", 0);
+    m3.node("join").ends(3, "came too late");
+  }
+
+  @Test
+  void aLateMachineKeepsAClusterThatHasBridgedTheOutage() throws IOException {
+    site.begin();
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    m1.fireweed("recover --founder m1").ends(0);
+    m3.founding = Optional.of(List.of(m3));
+    m3.start();
+    m3.put("paid");
+    m3.noteCommitted();
+    m3.kill();
+    m1.node("restore --lost m2,m3").ends(0);
+    m3.node("join").ends(4, "writes of its own", "--directory ignore");
+    m3.node("join --directory ignore").ends(0);
+  }
+
+  @Test
+  void theDirectoryThatAnAbandonedPlanHasPutAsideIsUsed() throws IOException {
+    site.size = 1;
+    site.begin();
+    site.write("paid");
+    m1.noteCommitted();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --at rev:5").ends(0);
+    m1.node("recover").ends(0);
+    m1.kill();
+    m1.fireweed("recover cancel --lost m1").ends(0);
+    Site.run("rm", "-r", m1.data);
+    m1.fireweed("recover").ends(0);
+    m1.node("recover").ends(0);
+    assertThat(m1.keys()).containsKey("paid");
+  }
+
+  @Test
+  void whatADiskHasReportedToACancelledPlanOutlivesIt() throws IOException {
+    loseAllButTheFirst();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover --lost m2,m3 --timeout 10s").ends(6, "for the reports of");
+    m1.fireweed("recover cancel").ends(0);
+    m1.wipe();
+    List<Call> calls = new ArrayList<>(List.of(m2.node("recover"), m3.node("recover")));
+    m1.node("recover").ends(4, "has reported revision 13", "--directory use");
+    calls.add(m1.node("recover --directory use"));
+    site.finish(calls, 0);
+    site.requireRecovered();
+  }
+
+  @Test
+  void aLateMachineTellsOfWhatItHasBackedUp() throws IOException {
+    site.begin();
+    Path copy = site.folder.resolve("copy");
+    Site.run("cp", "-a", site.store(), copy);
+    site.write("paid");
+    site.backup(m3);
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    site.all().forEach(box -> box.otherRepository = Optional.of("file:" + copy));
+    site.onEach(List.of(m1, m2), "recover --without m3", 0);
+    m3.node("join").ends(3, "this machine has backed up revision 13");
+  }
+}

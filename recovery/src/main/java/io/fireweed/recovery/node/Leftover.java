@@ -1,0 +1,80 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.rows.Ancestry;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// A directory of this machine's member, or what is left of one, and what a later state lacks of
+/// it.
+///
+/// That a comparison shows nothing is usual for a member that was down for long. Beside a cluster
+/// that may have been forced it is no agreement.
+record Leftover(Node node, MemberDir place) {
+  /// Why a later state may not have all its writes.
+  enum Lack {
+    AHEAD,
+    DIFFERS,
+    USERS,
+    /// Its log ends with writes that it had not noted as committed.
+    LOGGED,
+    COMPACTED,
+    DAMAGED
+  }
+
+  /// {@return whether a cluster with these voters may come from `--force-new-cluster`} That removes
+  /// all members but one, and their ids never come back.
+  static boolean mayBeForced(Directories directories, MemberDir place, List<Peer> others)
+      throws IOException {
+    List<Long> voters = others.stream().map(Peer::id).toList();
+    List<Peer> known = directories.findVoters(place);
+    return known.isEmpty()
+        ? voters.size() == 1
+            && directories
+                .findIdentity(place)
+                .filter(own -> voters.contains(own.nodeId()))
+                .isEmpty()
+        : Set.copyOf(Peer.names(known)).size() > 1
+            && known.stream().filter(one -> voters.contains(one.id())).count() < 2;
+  }
+
+  /// @param tail what counts of its log beside a cluster that may have been forced
+  Optional<Lack> findLack(Workshop.Later later, boolean mayBeForced, UncommittedTail tail)
+      throws IOException {
+    Optional<Ancestry> committed = later.of(place, UncommittedTail.DROP);
+    return switch (committed.orElse(Ancestry.UNSHOWN)) {
+      case AHEAD -> Optional.of(Lack.AHEAD);
+      case DIFFERS -> Optional.of(Lack.DIFFERS);
+      case HAS_LATER_USERS -> Optional.of(Lack.USERS);
+      case CONTAINED, UNSHOWN -> mayBeForced ? findDoubt(later, tail) : Optional.empty();
+    };
+  }
+
+  private Optional<Lack> findDoubt(Workshop.Later later, UncommittedTail tail) throws IOException {
+    Optional<Ancestry> all =
+        node.workshop().isWhole(place) ? later.of(place, tail) : Optional.empty();
+    return all.isEmpty()
+        ? Optional.of(Lack.DAMAGED)
+        : all.filter(found -> found != Ancestry.CONTAINED)
+            .map(found -> found == Ancestry.UNSHOWN ? Lack.COMPACTED : Lack.LOGGED);
+  }
+
+  String howToSalvage() {
+    String word = ShellWord.of(place.dataDir());
+    return place.dataDir().equals(place.memberDir())
+        ? "move "
+            + word
+            + " into a new folder as member, and get its writes from that with fireweed salvage"
+        : "get its writes with: fireweed salvage "
+            + word
+            + (place.equals(MemberDir.of(place.dataDir()))
+                ? ""
+                : " --wal-dir " + ShellWord.of(place.walDir()))
+            + " --uncommitted keep --output FILE";
+  }
+}

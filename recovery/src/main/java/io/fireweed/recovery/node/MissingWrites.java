@@ -1,0 +1,230 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.plan.Verdict;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What this machine has, or knows of, that the fixed point of a plan lacks.
+final class MissingWrites {
+  private final Node node;
+  private final Plan plan;
+  private final Verdict verdict;
+  private final String seat;
+  private final Arrival arrival;
+  private final OldDirectory old;
+
+  /// Whether the point was fixed with this machine's report.
+  enum Arrival {
+    IN_TIME,
+    LATE
+  }
+
+  MissingWrites(Node node, Plan plan, String seat, Arrival arrival) throws IOException {
+    this.node = node;
+    this.plan = plan;
+    this.verdict = plan.findVerdict().orElseThrow();
+    this.seat = seat;
+    this.arrival = arrival;
+    this.old = new OldDirectory(node, plan, seat);
+  }
+
+  /// @param place what was this machine's data directory
+  List<String> all(Optional<MemberDir> place) throws IOException {
+    List<String> missing = onDisk(place);
+    long reached = Math.max(verdict.offer().revision(), verdict.droppedRevision());
+    if (arrival == Arrival.LATE && missing.isEmpty()) {
+      new Unsaved(node, plan).findBeyond(reached).map(Unsaved.Found::text).ifPresent(missing::add);
+    }
+    new Successors(node).findMissing(plan, verdict).ifPresent(missing::add);
+    return missing;
+  }
+
+  /// {@return the same for its directories alone}
+  List<String> onDisk(Optional<MemberDir> place) throws IOException {
+    List<MemberDir> others = new ArrayList<>();
+    for (MemberDir other : old.isWanted() ? old.neighbours() : List.<MemberDir>of()) {
+      if (place.isEmpty() || !isSame(place.get(), other)) {
+        others.add(other);
+      }
+    }
+    List<String> missing = new ArrayList<>();
+    if (old.counts(place)) {
+      MemberDir own = place.orElseThrow();
+      find(own, !others.isEmpty() || isUncompared(own)).ifPresent(missing::add);
+    }
+    for (MemberDir other : others) {
+      find(other, node.directories().isRecent(other)).ifPresent(missing::add);
+    }
+    return missing;
+  }
+
+  private static boolean isSame(MemberDir one, MemberDir other) throws IOException {
+    return one.equals(other)
+        || (Files.exists(one.memberDir()) && Files.isSameFile(one.memberDir(), other.memberDir()));
+  }
+
+  private Optional<String> find(MemberDir place, boolean isToCompare) throws IOException {
+    Plan first = successor(place);
+    boolean isOfThisPlan = first.id().equals(plan.id());
+    Optional<String> found =
+        arrival == Arrival.LATE || !isOfThisPlan ? findBeyond(place, first) : Optional.empty();
+    if (found.isEmpty() && isOfThisPlan) {
+      found = findUnread(place);
+    }
+    if (found.isEmpty() && isToCompare) {
+      found = findOtherWrites(place);
+    }
+    if (found.isEmpty() && isOfThisPlan) {
+      found = findBeyondRestore(place);
+    }
+    return found.map(
+        text -> "the old directory " + text + "; " + new Leftover(node, place).howToSalvage());
+  }
+
+  /// {@return the first plan that has replaced a directory's cluster; else this one}
+  private Plan successor(MemberDir place) throws IOException {
+    Optional<Long> cluster = old.findCluster(Optional.of(place));
+    for (Plan earlier : node.plans().all()) {
+      if (earlier.hasReplaced()
+          && cluster.filter(earlier.opening().oldClusters()::contains).isPresent()) {
+        return earlier;
+      }
+    }
+    return plan;
+  }
+
+  /// @param first the plan at whose point its cluster ended
+  private Optional<String> findBeyond(MemberDir place, Plan first) throws IOException {
+    Optional<Verdict> then = first.findVerdict();
+    if (then.isEmpty() || first.opening().at().isPresent()) {
+      return Optional.empty();
+    }
+    // A point beyond the bump is of a later cluster, and says nothing of this one's revisions.
+    long reached =
+        Stream.of(then.get(), verdict)
+            .mapToLong(one -> Math.max(one.offer().revision(), one.droppedRevision()))
+            .filter(revision -> revision < then.get().startRevision())
+            .max()
+            .orElseThrow();
+    return old.findRevision(place)
+        .filter(revision -> revision > reached)
+        .map(
+            revision ->
+                "is at revision %d, and came too late for the point %d"
+                    .formatted(revision, reached));
+  }
+
+  /// The whole logs of a majority have all that another disk may have.
+  private Optional<String> findUnread(MemberDir place) throws IOException {
+    return arrival == Arrival.LATE
+            && !Verdict.hasQuorumOfLogs(plan.reports().values(), plan.opening().oldVoters().size())
+            && old.findRevision(place).isEmpty()
+        ? Optional.of(
+            "came too late for the point, and cannot be read alone; it may have later writes")
+        : Optional.empty();
+  }
+
+  /// {@return what it has beyond the newest backup, from which the point's cluster was made}
+  ///
+  /// `fireweed restore` knows no disks.
+  private Optional<String> findBeyondRestore(MemberDir place) throws IOException {
+    long cluster = old.findCluster(Optional.of(place)).orElse(0L);
+    Optional<RestoreRecord> restore =
+        node.restoresFrom(cluster).stream()
+            .filter(
+                record ->
+                    record.revision() < record.startRevision()
+                        && record.startRevision() <= verdict.offer().revision()
+                        && record.revision() >= record.reached()
+                        && record.clusterId() != cluster)
+            .max(Comparator.comparingLong(RestoreRecord::revision));
+    return restore.isEmpty()
+        ? Optional.empty()
+        : old.findRevision(place)
+            .filter(
+                revision ->
+                    revision > restore.get().revision() && revision < restore.get().startRevision())
+            .map(
+                revision ->
+                    "is at revision %d, and the cluster was restored from revision %d"
+                        .formatted(revision, restore.get().revision()));
+  }
+
+  /// {@return whether the reports could not show that the point goes on from a directory}
+  ///
+  /// They tell the changes of recent revisions only, and none that a compaction has taken.
+  private boolean isUncompared(MemberDir place) throws IOException {
+    Report own = plan.reports().get(seat);
+    Report source = plan.reports().get(verdict.source());
+    if (arrival == Arrival.LATE
+        || own == null
+        || source == null
+        || own.trace().cluster() != old.findCluster(Optional.of(place)).orElse(0L)) {
+      return true;
+    }
+    boolean adds = own.committed().revision() > own.committed().last().to();
+    if (own.trace().traits().authRevision() > source.trace().traits().loggedAuthRevision()
+        || (own.witness().isEmpty() && !adds && mayBeForced(place))) {
+      return own.doubts().isEmpty();
+    }
+    return !seat.equals(verdict.source())
+        && adds
+        && own.doubts().isEmpty()
+        && !own.trace().isComparable(source.trace(), own.committed().revision());
+  }
+
+  /// {@return whether the point may be that of a member which has left this one's cluster by force}
+  private boolean mayBeForced(MemberDir place) throws IOException {
+    List<Peer> voters =
+        Optional.ofNullable(plan.reports().get(verdict.source()))
+            .map(report -> report.trace().voters())
+            .filter(some -> !some.isEmpty())
+            .orElse(plan.opening().oldVoters());
+    return Leftover.mayBeForced(node.directories(), place, voters);
+  }
+
+  private Optional<String> findOtherWrites(MemberDir place) throws IOException {
+    try (Workshop.Later point = node.workshop().later(plan, verdict)) {
+      return new Leftover(node, place)
+          .findLack(
+              point,
+              mayBeForced(place),
+              plan.has(Step.DROP, "") ? UncommittedTail.DROP : UncommittedTail.KEEP)
+          .map(MissingWrites::told);
+    } catch (CorruptException | NotFoundException expired) {
+      node.patience()
+          .say(
+              "warning: "
+                  + place.dataDir()
+                  + " could not be compared with the point: "
+                  + expired.getMessage());
+      return Optional.of("may have other writes than the point, which can no longer be read");
+    }
+  }
+
+  private static String told(Leftover.Lack lack) {
+    String forced = "may have writes that were lost with --force-new-cluster: ";
+    return switch (lack) {
+      case AHEAD, DIFFERS ->
+          "has committed other writes than the point has, as after --force-new-cluster";
+      case USERS -> "has later changes of users or roles than the point";
+      case LOGGED -> forced + "the point lacks the end of its log";
+      case COMPACTED -> forced + "its last revisions are compacted in the point";
+      case DAMAGED -> forced + "it is damaged";
+    };
+  }
+}
