@@ -11,7 +11,6 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValue;
-/// Two clusters with a common past, each compacted at will, against what their whole histories say.
 import io.fireweed.format.schema.MetaKey;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
@@ -31,6 +30,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Two clusters with a common past, each compacted at will, against what their whole histories say.
 class AncestryPropertyTest {
   private final Disk disk = new LocalDisk();
   @TempDir Path folder;

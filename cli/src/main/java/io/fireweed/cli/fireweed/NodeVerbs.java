@@ -2,6 +2,7 @@ package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.Shortcut;
+import io.fireweed.archive.point.StandbyFolder;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.ArgumentCount;
@@ -239,6 +240,16 @@ final class NodeVerbs {
       if (role != Orders.Role.JOIN) {
         OtherPlace.requireNoOpenPlan(call, other);
       }
+      Optional<Backups.Standby> standby = Optional.empty();
+      if (settings.agent().standby().isPresent()) {
+        Path dir = settings.agent().standby().get();
+        standby =
+            Optional.of(
+                new Backups.Standby(
+                    Shortcut.fromStandby(dir, patience::say),
+                    new StandbyFolder(dir, machine.cluster().name())
+                        .findPoint(access.repository().keys())));
+      }
       outcome =
           new NodeRecovery(
                   new LocalDisk(),
@@ -250,10 +261,7 @@ final class NodeVerbs {
                       scratch,
                       progress,
                       other,
-                      settings
-                          .agent()
-                          .standby()
-                          .map(dir -> Shortcut.fromStandby(dir, patience::say))),
+                      standby),
                   patience,
                   InstantSource.system())
               .carryOut();

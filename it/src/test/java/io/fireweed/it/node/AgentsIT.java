@@ -360,6 +360,8 @@ class AgentsIT extends Scenarios {
   void theWholeLogsOfAMajorityContradictTicksBeyondThem() throws IOException {
     startCopiesThatAreBehindTheTicks();
     long revision = site.catalog().folders().getFirst().savedRevision();
+    // A member that is killed while it starts may leave its log cut short.
+    List.of(m2, m3).forEach(Box::header);
     List.of(m2, m3).forEach(Box::kill);
     String told = site.onEach(site.all(), "recover --timeout 100s", 4);
     assertThat(told).contains("may be a clone's", "--at rev:" + revision);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -136,5 +137,22 @@ class FormerClustersIT extends Scenarios {
     m2.kill();
     site.awaitStaleBackup();
     m1.node("restore --lost m2,m3").ends(4, "was restored since", "recover cancel");
+  }
+
+  @Test
+  void theBackupsUnderAFormerNameAreNotTheNewest() throws IOException {
+    site.size = 1;
+    site.begin();
+    site.write("paid");
+    Path renamed = m1.home.resolve("renamed.yaml");
+    Files.writeString(
+        renamed,
+        Files.readString(m1.configure())
+            .replace("name: prod", "name: live")
+            .replace("work-dir: work", "work-dir: other"));
+    m1.fireweed("backup -c " + renamed).ends(0);
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(4, "seems to go on as live");
   }
 }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.it.backup.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -241,5 +243,24 @@ class LeftoversIT extends Scenarios {
     site.all().forEach(box -> box.otherRepository = Optional.of("file:" + copy));
     site.onEach(List.of(m1, m2), "recover --without m3", 0);
     m3.node("join").ends(3, "this machine has backed up revision 13");
+  }
+
+  @Test
+  void aRecoveryDoesNotPassOverAStandbyThatIsFurther() throws IOException {
+    site.size = 1;
+    site.begin();
+    Path copy = site.folder.resolve("copy");
+    Site.run("cp", "-a", site.store(), copy);
+    long paid = site.write("paid");
+    site.backup();
+    m1.settings = "capture: off\ndrill: off\nstandby: {dir: standby}";
+    try (RunningAgent spare = new RunningAgent(m1.configure(), Map.of())) {
+      spare.await(coverage -> coverage.standby().filter(at -> at.revision() == paid).isPresent());
+    }
+    m1.wipe();
+    Site.run("rm", "-r", m1.home.resolve("work"));
+    m1.otherRepository = Optional.of("file:" + copy);
+    site.awaitStaleBackup();
+    m1.node("recover").ends(4, "the standby of this machine has up to 13");
   }
 }

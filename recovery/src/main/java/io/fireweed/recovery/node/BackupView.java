@@ -7,6 +7,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.StandbyPoint;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Opening;
@@ -55,6 +56,16 @@ public interface BackupView {
 
   default OtherRepository other() {
     return OtherRepository.NONE;
+  }
+
+  /// {@return where this machine's standby stood when the command began}
+  default Optional<StandbyPoint> findStandby() {
+    return Optional.empty();
+  }
+
+  /// {@return the list with the clusters of other names}
+  default Catalog whole() throws IOException {
+    return catalog();
   }
 
   default Repository repository() {

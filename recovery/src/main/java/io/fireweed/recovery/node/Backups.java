@@ -15,6 +15,7 @@ import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.Shortcut;
+import io.fireweed.archive.point.StandbyPoint;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.plan.Offer;
@@ -38,24 +39,29 @@ public final class Backups implements BackupView {
   private final Scratch scratch;
   private final Progress progress;
   private final OtherRepository other;
-  private final Optional<Shortcut> standby;
+  private final Optional<Standby> standby;
   private Shortcuts shortcuts = configured -> configured.stream().toList();
   private Catalog catalog;
   private Optional<BuiltPoint> built = Optional.empty();
+
+  /// This machine's standby.
+  ///
+  /// @param shortcut is asked for each point that the last one does not lead to
+  /// @param point where it stands, if it was built
+  public record Standby(Shortcut shortcut, Optional<StandbyPoint> point) {}
 
   /// @param catalog of one cluster, listed from the top of the repository
   public Backups(Catalog catalog, String cluster, Scratch scratch, Progress progress) {
     this(catalog, cluster, scratch, progress, OtherRepository.NONE, Optional.empty());
   }
 
-  /// @param standby is asked for each point that the last one does not lead to
   public Backups(
       Catalog catalog,
       String cluster,
       Scratch scratch,
       Progress progress,
       OtherRepository other,
-      Optional<Shortcut> standby) {
+      Optional<Standby> standby) {
     this.standby = standby;
     this.other = other;
     this.catalog = catalog;
@@ -72,6 +78,16 @@ public final class Backups implements BackupView {
   @Override
   public OtherRepository other() {
     return other;
+  }
+
+  @Override
+  public Optional<StandbyPoint> findStandby() {
+    return standby.flatMap(Standby::point);
+  }
+
+  @Override
+  public Catalog whole() throws IOException {
+    return Catalog.read(repository(), "");
   }
 
   /// Chooses the dbs that may spare the base, whenever a point is built.
@@ -93,7 +109,7 @@ public final class Backups implements BackupView {
 
   @Override
   public void refresh() throws IOException {
-    catalog = Catalog.read(repository(), "").ofCluster(Optional.of(cluster));
+    catalog = whole().ofCluster(Optional.of(cluster));
   }
 
   @Override
@@ -120,7 +136,9 @@ public final class Backups implements BackupView {
   private BuiltPoint build(Catalog from, Moment moment, Optional<String> history)
       throws IOException {
     List<Shortcut> all =
-        Stream.concat(built.map(Shortcut::from).stream(), shortcuts.beside(standby).stream())
+        Stream.concat(
+                built.map(Shortcut::from).stream(),
+                shortcuts.beside(standby.map(Standby::shortcut)).stream())
             .toList();
     built = Optional.empty();
     built =

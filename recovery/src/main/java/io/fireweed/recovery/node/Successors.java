@@ -2,6 +2,8 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.RefusedException;
@@ -11,6 +13,7 @@ import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
+import io.fireweed.recovery.point.LaterWrites;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -109,6 +112,17 @@ public record Successors(BackupView backups, Plans plans) {
               "expected the repository with the newest writes, found that the other has later changes of users or roles",
               "run this command on every machine " + other.switching(),
               "To go on with this one"));
+    }
+    for (Line line : own.isEmpty() ? new Lines(catalog).current() : List.<Line>of()) {
+      Optional<String> renamed = LaterWrites.findUnderOtherName(backups.whole(), line);
+      if (renamed.isPresent()) {
+        return Optional.of(
+            new Sign(
+                "expected the newest backups of this cluster, found that "
+                    + renamed.get().replaceFirst("; for that.*", ""),
+                "set cluster.name to that on every machine",
+                "If that is a clone"));
+      }
     }
     long furthest = there.revisionOf(_ -> true);
     return Optional.of(

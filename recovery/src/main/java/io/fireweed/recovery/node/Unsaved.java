@@ -2,13 +2,15 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.point.StandbyPoint;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.point.LaterWrites;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /// What this machine has backed up of a plan's cluster, and the plan's repository lacks: that may
-/// be an old copy, or its disk not mounted, or the writes lie in a spool.
+/// be an old copy, or its disk not mounted, or the writes lie in a spool or a standby.
 record Unsaved(Node node, Plan plan) {
   /// @param revision that this machine has backed up
   record Found(long revision, String text) {}
@@ -17,6 +19,18 @@ record Unsaved(Node node, Plan plan) {
     if (plan.opening().at().isPresent() || node.orders().access() != Orders.Access.SHARED) {
       return Optional.empty();
     }
+    Optional<Found> kept = findKept(revision);
+    Optional<StandbyPoint> standby = node.backups().findStandby();
+    return kept.isPresent()
+            || standby.isEmpty()
+            || !DiskSalvage.isOfOneLife(revision, standby.get().revision())
+        ? kept
+        : LaterWrites.findInStandby(
+                standby.get(), node.backups().catalog(), node.lineOf(plan), revision)
+            .map(text -> new Found(standby.get().revision(), text));
+  }
+
+  private Optional<Found> findKept(long revision) throws IOException {
     List<String> line = node.lineOf(plan).folders().stream().map(Folder::history).toList();
     List<String> known = node.backups().catalog().folders().stream().map(Folder::history).toList();
     Optional<Long> made = plan.findClusterId();
