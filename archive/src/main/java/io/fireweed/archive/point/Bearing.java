@@ -30,7 +30,7 @@ public record Bearing(Line line, long revision, List<String> losses, List<String
     PointRequest plain =
         new PointRequest(
                 moment, history, PointRequest.Shape.WITH_HISTORY, PointRequest.Dissent.REFUSED)
-            .withoutPin(catalog);
+            .withPinnedHistory(catalog);
     Choice choice = new Choice(catalog, lines, plain.moment(), plain.history());
     long found = choice.way().revision();
     Line line = choice.line();
@@ -41,6 +41,7 @@ public record Bearing(Line line, long revision, List<String> losses, List<String
                 && names.stream().noneMatch(name -> name.time().isAfter(time)));
     long revision = isNewest ? line.lastRevision() : found;
     List<String> losses = new ArrayList<>(choice.splits(revision));
+    losses.addAll(choice.elsewhere(found));
     if (!isNewest
         && moment instanceof Moment.AtTime(Instant time)
         && names.stream()

@@ -7,6 +7,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Pin;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.catalog.Shortfall;
@@ -15,6 +16,7 @@ import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.catalog.Undoing;
 import io.fireweed.archive.catalog.Windows;
+import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RevisionTimes;
@@ -26,10 +28,13 @@ import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -52,6 +57,11 @@ final class Choice {
   private final Lines lines;
   private final Moment asked;
   private final Optional<String> history;
+  private final Optional<Pin> pin;
+
+  /// The paths of the folders whose rows were found to be of another cluster than the named one's.
+  private final Set<String> strangers = new HashSet<>();
+
   private Line line;
   private Moment moment;
   private TickDisputes disputes;
@@ -66,9 +76,10 @@ final class Choice {
   Choice(Catalog catalog, Lines lines, Moment moment, Optional<String> history) throws IOException {
     this.lines = lines;
     this.catalog = catalog;
-    this.asked = moment;
+    this.pin = PointRequest.findPin(catalog, moment);
+    this.asked = pin.<Moment>map(one -> new Moment.AtRevision(one.revision())).orElse(moment);
     this.history = history;
-    begin(lines.choose(moment, history));
+    begin(lines.choose(asked, history));
   }
 
   private void begin(Line chosen) throws IOException {
@@ -98,7 +109,15 @@ final class Choice {
   /// @throws RefusedException if none was named
   void part(Folder one, Folder other) throws IOException {
     requireNamed(one, other);
+    noteStrangers(one, other);
     begin(lines.lineOf(List.of(line.folders().getFirst())));
+  }
+
+  private void noteStrangers(Folder one, Folder other) {
+    List<String> pair = List.of(one.path(), other.path());
+    if (pair.contains(line.folders().getFirst().path())) {
+      strangers.addAll(pair);
+    }
   }
 
   private void requireNamed(Folder one, Folder other) throws IOException {
@@ -156,6 +175,7 @@ final class Choice {
       // Where two clusters go on from the named folder, its name stands for neither.
       Folder named = line.folders().getFirst();
       List<TickDisputes.Strangers> own = pairs.stream().filter(pair -> pair.has(named)).toList();
+      own.forEach(pair -> noteStrangers(pair.one(), pair.other()));
       List<TickDisputes.Strangers> leaving = own.isEmpty() ? pairs : own;
       begin(
           lines.lineOf(
@@ -196,7 +216,7 @@ final class Choice {
                                   + ": expected a proven point, found none: that takes the HashKV of a second member",
                               "the newest complete point is REPO@latest")
                           : damaged("expected a proven point, found none"));
-      case Moment.AtRevision(long revision) -> to(revision);
+      case Moment.AtRevision(long revision) -> pin.isPresent() ? asPinned(pin.get()) : to(revision);
       case Moment.Pinned _ -> throw new IllegalStateException("a pin is looked up first");
       case Moment.AtTime(Instant time) -> asAt(time, revisionAt(time));
     };
@@ -218,6 +238,50 @@ final class Choice {
     }
     Optional<Way> way = find(revision, without(isLater.and(hasRows.negate())));
     return way.isPresent() ? way.get() : to(revision);
+  }
+
+  /// Users and leases change without a revision, so the pin's own objects come first.
+  private Way asPinned(Pin pinned) throws IOException {
+    long last =
+        pinned.objects().stream()
+            .filter(name -> name.kind() != ObjectKind.WITNESS && name.to() == pinned.revision())
+            .mapToLong(ObjectName::serial)
+            .max()
+            .orElse(Long.MAX_VALUE);
+    Predicate<ObjectName> isOther =
+        name ->
+            name.kind() == ObjectKind.BASE
+                ? !name.equals(pinned.objects().getFirst())
+                : name.kind() == ObjectKind.SEGMENT
+                    && name.from() == pinned.revision()
+                    && name.to() == name.from()
+                    && name.serial() > last;
+    Optional<Route> route =
+        findBest(
+            pinned.revision(),
+            without(isOther).stream()
+                .filter(folder -> folder.id().equals(pinned.history()))
+                .toList());
+    return route.isPresent() ? Way.of(route.get()) : to(pinned.revision());
+  }
+
+  /// {@return why a base that stands in for that of a pin may have other users or roles}
+  private Optional<String> findUnpinned(Pin pinned, Route route, String baseAccounts)
+      throws IOException {
+    ObjectName base = pinned.objects().getFirst();
+    if (route.base().equals(base)) {
+      return Optional.empty();
+    }
+    Optional<String> accounts = Optional.empty();
+    for (Folder folder : line.folders()) {
+      if (folder.id().equals(pinned.history())) {
+        accounts = catalog.findLabel(folder, base).flatMap(label -> label.find("accounts"));
+      }
+    }
+    return accounts.map(baseAccounts::equals).orElse(!route.base().time().isAfter(pinned.time()))
+        ? Optional.empty()
+        : Optional.of(
+            "the objects of the pin cannot be used, and the base that stands in for them may have other users or roles");
   }
 
   private List<Folder> without(Predicate<ObjectName> names) {
@@ -417,6 +481,10 @@ final class Choice {
     Route route = way.route();
     long revision = way.revision();
     List<String> losses = new ArrayList<>(splits(revision));
+    losses.addAll(elsewhere(revision));
+    if (pin.isPresent()) {
+      findUnpinned(pin.get(), route, baseAccounts).ifPresent(losses::add);
+    }
     long wanted = moment instanceof Moment.Latest ? line.lastRevision() : revision;
     disputes.strays().stream()
         .filter(stray -> stray.concerns(route, wanted))
@@ -484,6 +552,81 @@ final class Choice {
             .orElse(route.base().to());
     return "users or roles changed between the runs at revisions %d and %d, perhaps before this point; it has those of the earlier run"
         .formatted(before, end.to());
+  }
+
+  /// {@return why the end of the line is not, or may not be, the moment that was asked for}
+  List<String> elsewhere(long revision) throws IOException {
+    if (!(moment instanceof Moment.Latest)) {
+      return List.of();
+    }
+    List<String> losses = new ArrayList<>();
+    for (Folder other : catalog.folders()) {
+      if (goesFurther(other)) {
+        losses.add(
+            "%s has saved up to revision %d, and nothing shows that it is of another cluster; for that, give --history %s"
+                .formatted(other.told(), other.lastRevision(), Bytes.ofUtf8(other.id())));
+      }
+    }
+    if (asked instanceof Moment.AtTime(Instant time) && !isNamed()) {
+      findUnsavedHeir(time, revision).ifPresent(losses::add);
+    }
+    return losses;
+  }
+
+  /// A name stands only for the folders that are known to go on from it, and for none if two
+  /// clusters do.
+  private boolean goesFurther(Folder other) throws IOException {
+    if (other.lastRevision() <= line.lastRevision()
+        || !other.reached().isAfter(line.reached())
+        || other.findNewest().isEmpty()
+        || strangers.contains(other.path())
+        || line.folders().stream().anyMatch(own -> own.path().equals(other.path()))) {
+      return false;
+    }
+    List<Folder> all = Stream.concat(line.folders().stream(), Stream.of(other)).toList();
+    Lines together = new Lines(new Catalog(catalog.repository(), all, List.of()));
+    return together.current().size() == 1 && together.replaced().isEmpty();
+  }
+
+  private boolean isNamed() {
+    return history
+        .map(id -> id.strip().toLowerCase(Locale.ROOT))
+        .filter(id -> line.folders().stream().anyMatch(folder -> folder.id().startsWith(id)))
+        .isPresent();
+  }
+
+  /// {@return what tells of a cluster that was restored before a time, and first saved after it}
+  private Optional<String> findUnsavedHeir(Instant time, long revision) {
+    List<String> own = line.folders().stream().map(Folder::history).toList();
+    return catalog.folders().stream()
+        .flatMap(folder -> folder.record().stream())
+        .filter(
+            record ->
+                own.stream()
+                        .anyMatch(
+                            id ->
+                                record.continues().equals(Optional.of(id))
+                                    || record.replaces().containsKey(id))
+                    && record
+                        .restore()
+                        .filter(restore -> restore.time().isBefore(time))
+                        .isPresent())
+        .min(Comparator.comparing(HistoryRecord::time))
+        // One that had taken no write by its first backup was what it was restored from.
+        .filter(
+            record -> {
+              ObjectName restore = record.restore().orElseThrow();
+              return restore.from() != revision || restore.to() != record.revision();
+            })
+        .map(
+            record ->
+                "this is the end of a cluster that was replaced: one was restored from revision %d at %s, and first saved at %s; for that one, name @rev:%d with --history %s"
+                    .formatted(
+                        record.restore().orElseThrow().from(),
+                        record.restore().orElseThrow().time().truncatedTo(ChronoUnit.SECONDS),
+                        record.time().truncatedTo(ChronoUnit.SECONDS),
+                        record.revision(),
+                        record.id()));
   }
 
   /// {@return why a revision that was asked for as the newest may be that of only some members}

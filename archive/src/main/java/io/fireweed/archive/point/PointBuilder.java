@@ -40,7 +40,7 @@ public final class PointBuilder {
   public PointBuilder(Catalog catalog, PointRequest request, Scratch scratch, Progress progress)
       throws IOException {
     this.catalog = catalog;
-    this.request = request.withoutPin(catalog);
+    this.request = request.withPinnedHistory(catalog);
     this.scratch = scratch;
     this.progress = progress;
     this.lines = new Lines(catalog);
@@ -81,7 +81,7 @@ public final class PointBuilder {
 
   /// {@return the way that [#build] tries first, which names alone tell}
   public static Way locate(Catalog catalog, PointRequest request) throws IOException {
-    PointRequest plain = request.withoutPin(catalog);
+    PointRequest plain = request.withPinnedHistory(catalog);
     return new Choice(catalog, new Lines(catalog), plain.moment(), plain.history()).way();
   }
 

@@ -11,17 +11,16 @@ import java.util.Optional;
 ///
 /// @param history the id of a folder, where histories contradict each other
 public record PointRequest(Moment moment, Optional<String> history, Shape shape, Dissent dissent) {
-  /// {@return this with the revision and history of its pin, if it names one}
-  PointRequest withoutPin(Catalog catalog) throws IOException {
-    if (!(moment instanceof Moment.Pinned(String name))) {
-      return this;
-    }
-    Pin pin = new Pins(catalog.repository()).require(catalog.clusters().getFirst(), name);
-    return new PointRequest(
-        new Moment.AtRevision(pin.revision()),
-        history.or(() -> Optional.of(pin.history())),
-        shape,
-        dissent);
+  /// {@return this with the history of its pin, if it names one}
+  PointRequest withPinnedHistory(Catalog catalog) throws IOException {
+    Optional<String> pinned = findPin(catalog, moment).map(Pin::history);
+    return new PointRequest(moment, history.or(() -> pinned), shape, dissent);
+  }
+
+  static Optional<Pin> findPin(Catalog catalog, Moment moment) throws IOException {
+    return moment instanceof Moment.Pinned(String name)
+        ? Optional.of(new Pins(catalog.repository()).require(catalog.clusters().getFirst(), name))
+        : Optional.empty();
   }
 
   /// How much of the past the db holds.

@@ -136,7 +136,8 @@ class ClonesTest extends ModelScene {
     ModelMachine b = site.machine("b", prod).save();
     advance(site.machine("staging", prod.cloned()).save(), 4);
     advance(b, 2);
-    requireWhole(site.restore(new Moment.Latest(), Optional.of(a.history())), 3);
+    assertThat(point(site.restore(new Moment.Latest(), Optional.of(a.history()))).revision())
+        .isEqualTo(3);
   }
 
   @Test

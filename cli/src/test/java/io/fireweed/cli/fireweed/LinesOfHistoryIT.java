@@ -168,7 +168,10 @@ class LinesOfHistoryIT extends BackupScene {
     String history = repo.save(quiet, "a");
     RecordedCluster busy = only("busy").write(20).compact(compacted);
     String other = repo.save(busy, machine);
-    requireLatest(quiet, history);
+    // Until the quiet one is saved again, it may be the same cluster, whose machine has stopped.
+    quiet.requireShown(
+        repo.ls("latest", history).requireExit(compacted > quiet.revision() ? 3 : 0),
+        quiet.revision());
     repo.now = repo.now.plusSeconds(60);
     quiet = only("quiet").write(2);
     assertThat(repo.save(quiet, "a")).isEqualTo(history);

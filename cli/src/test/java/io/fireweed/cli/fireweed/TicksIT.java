@@ -257,7 +257,7 @@ class TicksIT extends TickScene {
     repo.run("pin", "latest", "--name=x").requireExit(4);
     requireLatest(left, a.history());
     requireLatest(right, clone.history());
-    left.requireShown(repo.ls("latest", idle).requireExit(0), 3);
+    left.requireShown(repo.ls("latest", idle).requireExit(3), 3);
     left.requireShown(repo.ls("rev:3").requireExit(0), 3);
 
     // Neither a new base nor expiry makes that go away.
