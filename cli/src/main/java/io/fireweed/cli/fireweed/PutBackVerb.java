@@ -1,6 +1,9 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.Persistence;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -19,6 +22,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.TemporaryFolders;
 import io.fireweed.kubernetes.key.ObjectFilter;
 import io.fireweed.kubernetes.revival.Hazard;
+import io.fireweed.recovery.node.OtherRepository;
 import io.fireweed.recovery.point.OpenPoint;
 import io.fireweed.recovery.point.PointName;
 import io.fireweed.recovery.putback.Liberty;
@@ -140,14 +144,16 @@ final class PutBackVerb implements Action {
         PutBackPrinter printer = new PutBackPrinter(call)) {
       PutBack putBack = new PutBack(client, scratch, printer);
       if (selection.isEmpty()) {
-        return finish(
-            call, putBack, putBack.preview(call.pathFlag(PLAN), liberties(call)), printer);
+        PutBack.Preview planned = putBack.preview(call.pathFlag(PLAN), liberties(call));
+        requireNotReplaced(call, planned, Optional.empty());
+        return finish(call, putBack, planned, printer);
       }
       // A cluster that does not answer is told before the point is downloaded.
       long _ = putBack.revision();
       PutBack.Preview preview;
       try (OpenPoint point = PastFlags.open(disk, call, 0)) {
         preview = putBack.preview(point, selection.get(), liberties(call));
+        requireNotReplaced(call, preview, point.built());
         if (!point.isComplete() && !call.isOn(FORCE)) {
           printer.preview(preview);
           throw new CorruptException(
@@ -156,6 +162,55 @@ final class PutBackVerb implements Action {
         }
       }
       return finish(call, putBack, preview, printer);
+    }
+  }
+
+  /// A cluster that a plan has replaced still has the point's ids and keys.
+  private static void requireNotReplaced(
+      Invocation call, PutBack.Preview preview, Optional<BuiltPoint> point) throws IOException {
+    if (liberties(call).contains(Liberty.OTHER_CLUSTER)) {
+      return;
+    }
+    Optional<String> location =
+        point.isEmpty()
+            ? Optional.empty()
+            : PointFlags.findInRepository(call, 0).orElseThrow().location();
+    Optional<Settings> settings =
+        isConfigured(call)
+            ? Optional.of(Configuration.read(call))
+            : point.isPresent() ? RepositoryFlags.findSettings(call, location) : Optional.empty();
+    List<String> places =
+        Stream.concat(
+                location.stream(), settings.stream().flatMap(one -> one.repositories().stream()))
+            .distinct()
+            .toList();
+    List<String> names =
+        Stream.concat(
+                point.stream().map(built -> built.route().folder().cluster()),
+                settings.stream()
+                    .flatMap(one -> one.clusters().stream())
+                    .map(Settings.Cluster::name))
+            .distinct()
+            .toList();
+    for (String place : places) {
+      for (String name : names) {
+        try (OtherRepository repository =
+            new OtherRepository(
+                () ->
+                    RepositoryFlags.open(call, Optional.of(place), settings, Persistence.NONE)
+                        .repository(),
+                name,
+                "",
+                _ ->
+                    call.terminal()
+                        .err()
+                        .println(
+                            "warning: the plans in "
+                                + place
+                                + " cannot be read; one may have replaced this cluster"))) {
+          PutBack.requireNotReplaced(preview, repository.plans());
+        }
+      }
     }
   }
 
@@ -243,7 +298,9 @@ final class PutBackVerb implements Action {
                     .append(flag)
                     .append(' ')
                     .append(ShellWord.of(call.text(flag))));
-    return command + " --confirm";
+    return command
+        + (liberties(call).contains(Liberty.OTHER_CLUSTER) ? " --other-cluster" : "")
+        + " --confirm";
   }
 
   private static ClientOptions cluster(Invocation call) throws IOException {

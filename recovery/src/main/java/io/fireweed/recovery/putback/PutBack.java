@@ -9,6 +9,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.revival.Hazard;
 import io.fireweed.recovery.history.Moment;
+import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.point.OpenPoint;
 import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
@@ -159,6 +160,18 @@ public final class PutBack {
       batches.flush();
       hazards.addAll(survey.hazards());
       return new Preview(plan.finish(), undo.finish(), cluster, tally, hazards);
+    }
+  }
+
+  /// Refuses the cluster of a preview if a recovery has made another in its place.
+  public static void requireNotReplaced(Preview preview, List<Plan> plans) throws IOException {
+    for (Plan plan : plans) {
+      if (plan.opening().oldClusters().contains(preview.clusterId()) && plan.hasReplaced()) {
+        throw new RefusedException(
+            "expected the cluster that counts, found %x, which plan %s has replaced"
+                .formatted(preview.clusterId(), plan.id()),
+            "check --endpoints; to write into it all the same, add --other-cluster");
+      }
     }
   }
 

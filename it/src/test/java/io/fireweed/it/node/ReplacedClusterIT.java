@@ -1,0 +1,34 @@
+package io.fireweed.it.node;
+
+import io.fireweed.fixtures.Slow;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// What a plan has replaced is not taken for the cluster that counts.
+@Slow
+class ReplacedClusterIT extends Scenarios {
+  @Test
+  void nothingIsPutBackIntoIt() throws IOException {
+    site.size = 1;
+    site.begin();
+    Path saved = site.folder.resolve("saved.plan");
+    String putBack = "put-back @rev:5 --key last --overwrite";
+    m1.fireweed(putBack + " --output " + saved).ends(0);
+    m1.kill();
+    site.awaitStaleBackup();
+    m2.fireweed("recover --members m2=" + m2.peerUrl + " --lost m1 --without m1").ends(0);
+    m2.listed = Optional.of(List.of(m2));
+    m2.node("recover").ends(0);
+    site.backup(m2);
+    m1.start();
+    m1.header();
+
+    m1.fireweed(putBack).ends(4, "has replaced");
+    m1.fireweed("put-back --plan " + saved).ends(4, "has replaced");
+    m1.fireweed(putBack + " --other-cluster").ends(0);
+    m2.fireweed(putBack).ends(0);
+  }
+}
