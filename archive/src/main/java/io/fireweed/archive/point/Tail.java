@@ -197,7 +197,7 @@ public final class Tail implements AutoCloseable {
   /// {@return whether nothing speaks against the point going on from a db that is
   /// [Relation#BEHIND]}
   public boolean leadsToPoint() {
-    return Ancestry.of(tx, pointTx) != Ancestry.DIFFERS;
+    return Ancestry.of(tx, pointTx, Optional.empty()) != Ancestry.DIFFERS;
   }
 
   public List<MemberRow> members() {

@@ -1,11 +1,18 @@
 package io.fireweed.archive.rows;
 
+import io.fireweed.format.bbolt.Bucket;
+import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.MetaRows;
+import io.fireweed.format.schema.UserRow;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /// How the state in one db stands to a state that is said to have gone on from it.
 public enum Ancestry {
@@ -15,18 +22,58 @@ public enum Ancestry {
   AHEAD,
   /// The later one has other writes in the place of its own.
   DIFFERS,
-  /// It has more changes of users and roles.
-  HAS_LATER_USERS,
+  /// It has changes of users and roles that the later one lacks.
+  HAS_OTHER_USERS,
+  /// The later one has its keys, and has changed users or roles since, which hides what it had.
+  USERS_UNSHOWN,
   /// A compaction has taken its last revision from the later one, and what is left fits.
   UNSHOWN;
 
-  public static Ancestry of(ReadTx earlier, ReadTx later) {
+  /// @param isSaved whether the backups that lead to the later one have the last revision of the
+  ///     earlier one, if they tell
+  public static Ancestry of(ReadTx earlier, ReadTx later, Optional<Boolean> isSaved) {
     long revision = HashKv.currentRevision(earlier);
     if (revision > HashKv.currentRevision(later)) {
       return AHEAD;
     }
     Ancestry byRows = byRows(earlier, later, revision);
-    return byRows != DIFFERS && hasLaterUsers(earlier, later) ? HAS_LATER_USERS : byRows;
+    if (byRows == UNSHOWN && isSaved.isPresent()) {
+      byRows = isSaved.get() ? CONTAINED : DIFFERS;
+    }
+    Ancestry byUsers = byUsers(earlier, later);
+    return byRows == CONTAINED || (byRows == UNSHOWN && byUsers == HAS_OTHER_USERS)
+        ? byUsers
+        : byRows;
+  }
+
+  private static Ancestry byUsers(ReadTx earlier, ReadTx later) {
+    if (hasLaterUsers(earlier, later)) {
+      return HAS_OTHER_USERS;
+    }
+    if (authRevisionOf(earlier) <= 1) {
+      return CONTAINED;
+    }
+    if (hasLaterUsers(later, earlier)) {
+      return USERS_UNSHOWN;
+    }
+    return roster(earlier).equals(roster(later)) ? CONTAINED : HAS_OTHER_USERS;
+  }
+
+  /// {@return users and roles without passwords, which 3.4 salts on each member anew}
+  private static List<Object> roster(ReadTx db) {
+    Origin where = new Origin(db.file().toString(), 0);
+    List<Object> rows = new ArrayList<>();
+    for (EtcdBucket bucket : List.of(EtcdBucket.AUTH_USERS, EtcdBucket.AUTH_ROLES)) {
+      Optional<Cursor> row = db.findBucket(bucket.bytes()).map(Bucket::cursor);
+      while (row.isPresent() && row.get().next()) {
+        rows.add(Bytes.of(row.get().key()));
+        rows.add(
+            bucket == EtcdBucket.AUTH_USERS
+                ? UserRow.decode(row.get().key(), row.get().value(), where).roles()
+                : Bytes.of(row.get().value()));
+      }
+    }
+    return rows;
   }
 
   private static Ancestry byRows(ReadTx earlier, ReadTx later, long revision) {

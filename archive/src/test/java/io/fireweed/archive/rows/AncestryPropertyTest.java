@@ -114,7 +114,7 @@ class AncestryPropertyTest {
             db("later", later, random.nextBoolean() ? later.size() : random.nextInt(later.size()));
         ReadTx before = one.db().read();
         ReadTx after = other.db().read()) {
-      return Ancestry.of(before, after);
+      return Ancestry.of(before, after, Optional.empty());
     }
   }
 

@@ -74,6 +74,7 @@ class FormerClustersIT extends Scenarios {
     m1.node("recover --history " + history).ends(0);
     assertThat(m1.keys()).containsAllEntriesOf(site.acknowledged);
     site.requireBackupsGoOn();
+    m1.node("wait --all --history " + history).ends(0);
   }
 
   @Test
@@ -133,9 +134,7 @@ class FormerClustersIT extends Scenarios {
     m2.listed = Optional.of(List.of(m2));
     restore(site.repository, List.of(m2));
     m2.put("paid");
-    site.backup(m2);
     m2.kill();
-    site.awaitStaleBackup();
     m1.node("restore --lost m2,m3").ends(4, "was restored since", "recover cancel");
   }
 
@@ -152,7 +151,12 @@ class FormerClustersIT extends Scenarios {
             .replace("work-dir: work", "work-dir: other"));
     m1.fireweed("backup -c " + renamed).ends(0);
     m1.wipe();
+    m1.start();
+    m1.header();
+    m1.kill();
     site.awaitStaleBackup();
     m1.node("recover").ends(4, "seems to go on as live");
+    m1.fireweed("recover").ends(0);
+    m1.node("recover").ends(3, "seems to go on as live");
   }
 }

@@ -8,11 +8,12 @@ import io.fireweed.fixtures.Slow;
 import io.fireweed.it.backup.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every directory that a machine still has of its member is held against the cluster that goes
 /// on: wherever it was moved, and whatever is left of it.
@@ -216,19 +217,19 @@ class LeftoversIT extends Scenarios {
     assertThat(m1.keys()).containsKey("paid");
   }
 
-  @Test
-  void whatADiskHasReportedToACancelledPlanOutlivesIt() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void whatADiskHasReportedToACancelledPlanOutlivesIt(boolean takesPart) throws IOException {
     loseAllButTheFirst();
     m1.kill();
     site.awaitStaleBackup();
     m1.node("recover --lost m2,m3 --timeout 10s").ends(6, "for the reports of");
     m1.fireweed("recover cancel").ends(0);
     m1.wipe();
-    List<Call> calls = new ArrayList<>(List.of(m2.node("recover"), m3.node("recover")));
-    m1.node("recover").ends(4, "has reported revision 13", "--directory use");
-    calls.add(m1.node("recover --directory use"));
-    site.finish(calls, 0);
-    site.requireRecovered();
+    List<Box> taking = takesPart ? site.all() : List.of(m2, m3);
+    assertThat(site.onEach(taking, takesPart ? "recover" : "recover --lost m1 --without m1", 0))
+        .contains("what m1 has reported to plan");
+    assertThat(m2.keys()).isEqualTo(site.acknowledged);
   }
 
   @Test
@@ -262,5 +263,77 @@ class LeftoversIT extends Scenarios {
     m1.otherRepository = Optional.of("file:" + copy);
     site.awaitStaleBackup();
     m1.node("recover").ends(4, "the standby of this machine has up to 13");
+  }
+
+  @Test
+  void aLogThatWasMovedWithItsDirectoryIsFound() {
+    m2.keepWalApart();
+    forceALaggingMember(box -> box.put("paid"));
+    moveAside(m2, "data.left");
+    Site.run("mv", m2.walDir(), m2.walDir() + ".left");
+    join(m2).ends(4, "reads differently", "log.left");
+  }
+
+  @Test
+  void oneChangeOfUsersDoesNotHideAnother() {
+    forceALaggingMember(box -> box.addUser("hired"));
+    m1.addUser("other");
+    join(m2).ends(4, "changes of users or roles");
+    m1.addUser("more");
+    join(m2).ends(4, "has changed users or roles since");
+  }
+
+  @Test
+  void oldCopiesThatLackOnlyUsersAreNotJoined() {
+    site.begin();
+    site.all().forEach(Box::kill);
+    List<Path> images = List.of(m1.image("image"), m2.image("image"));
+    site.all().forEach(Box::start);
+    m3.addUser("hired");
+    m3.noteCommitted();
+    site.all().forEach(Box::kill);
+    m1.putBack(images.getFirst());
+    m2.putBack(images.getLast());
+    List.of(m1, m2).forEach(Box::start);
+    m1.header();
+    m3.node("join").ends(4, "changes of users or roles");
+  }
+
+  @Test
+  void aMemberIsComparedWhileItsPlanIsStillOpen() throws IOException {
+    site.begin();
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    m1.node("restore --lost m2,m3").ends(0);
+    m2.node("join").ends(0);
+    m1.kill();
+    Path image = m1.image("image");
+    m1.start();
+    m2.put("paid");
+    m2.noteCommitted();
+    List.of(m1, m2).forEach(Box::kill);
+    m1.putBack(image);
+    m1.force();
+    m1.put("one", "two");
+    m2.node("join").ends(4, "reads differently");
+  }
+
+  @Test
+  void aLaterJoinNeedsNothingOfTheLastRecovery() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    site.onEach(List.of(m1, m2), "recover --without m3", 0);
+    m3.node("join").ends(0);
+    site.write("afterwards");
+    site.backup();
+    Site.run(
+        "sh", "-c", "rm " + site.store() + "/plans/*-point* " + site.store() + "/plans/*-report.*");
+    for (Box box : List.of(m2, m3)) {
+      box.kill();
+      Site.run("rm", "-r", box.data);
+      box.node("join").ends(0);
+    }
+    site.requireOneCluster(site.all());
   }
 }

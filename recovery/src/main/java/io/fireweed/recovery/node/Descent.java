@@ -257,6 +257,17 @@ record Descent(
     Lines lines = new Lines(catalog);
     long id = serving.clusterId();
     Line line = history.isPresent() ? lines.choose(new Moment.Latest(), history) : all.getFirst();
+    // The history that the operator names goes on in the cluster that was restored from it.
+    List<String> named = line.folders().stream().map(Folder::id).toList();
+    for (Line own : isOf(line, id) ? List.<Line>of() : all) {
+      if (isOf(own, id)
+          && own.findContinuation()
+              .flatMap(HistoryRecord::continues)
+              .filter(named::contains)
+              .isPresent()) {
+        line = own;
+      }
+    }
     if (!isOf(line, id) && isGivenBack(id)) {
       line = lines.lineOf(catalog.folders().stream().filter(folder -> isOf(folder, id)).toList());
     }

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.OpenObject;
@@ -68,7 +69,7 @@ abstract sealed class DiskComparison implements Workshop.Later {
             // What was restored, and has taken no write, is only ahead by its bump.
             if (revision == start && revision > point.revision()) {
               return hasLaterUsers(tx, point.file())
-                  ? Ancestry.HAS_LATER_USERS
+                  ? Ancestry.HAS_OTHER_USERS
                   : Ancestry.CONTAINED;
             }
             return DiskSalvage.isOfOneLife(revision, point.revision())
@@ -100,7 +101,12 @@ abstract sealed class DiskComparison implements Workshop.Later {
     public Optional<Ancestry> of(MemberDir place, UncommittedTail tail) throws IOException {
       if (snapshot.isEmpty() && saved.isPresent() && !isSuspect) {
         Optional<Boolean> isSaved =
-            workshop.findIn(place, tail, tx -> findSaved(tx, saved.get()).orElse(false));
+            workshop.findIn(
+                place,
+                tail,
+                tx ->
+                    Ancestry.authRevisionOf(tx) <= authRevisionOf(saved.get())
+                        && findSaved(tx, saved.get()).orElse(false));
         if (isSaved.orElse(true)) {
           return isSaved.map(_ -> Ancestry.CONTAINED);
         }
@@ -111,6 +117,12 @@ abstract sealed class DiskComparison implements Workshop.Later {
           tail,
           tx ->
               compare(tx, file, saved.isPresent() ? findSaved(tx, saved.get()) : Optional.empty()));
+    }
+
+    private static long authRevisionOf(Line line) {
+      return line.folders().stream()
+          .flatMap(folder -> folder.head().flatMap(Head::findAuthRevision).stream())
+          .reduce(1L, Math::max);
     }
 
     private Path fetch() throws IOException {
@@ -139,10 +151,7 @@ abstract sealed class DiskComparison implements Workshop.Later {
   final Ancestry compare(ReadTx earlier, Path later, Optional<Boolean> isSaved) throws IOException {
     try (SnapshotImage image = SnapshotImage.open(backups.scratch().disk(), later);
         ReadTx tx = image.db().read()) {
-      Ancestry found = Ancestry.of(earlier, tx);
-      return found == Ancestry.UNSHOWN && isSaved.isPresent()
-          ? (isSaved.get() ? Ancestry.CONTAINED : Ancestry.DIFFERS)
-          : found;
+      return Ancestry.of(earlier, tx, isSaved);
     }
   }
 

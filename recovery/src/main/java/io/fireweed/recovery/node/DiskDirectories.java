@@ -334,8 +334,9 @@ final class DiskDirectories implements Directories {
 
   /// {@return a place to and from which the content of a directory can be renamed}
   private static Path side(Path directory, String word) throws IOException {
-    Path real = directory.toRealPath();
-    return isMountPoint(real) || !Files.isWritable(real.resolveSibling(""))
+    boolean exists = Files.exists(directory);
+    Path real = exists ? directory.toRealPath() : directory;
+    return exists && (isMountPoint(real) || !Files.isWritable(real.resolveSibling("")))
         ? real.resolve(word)
         : real.resolveSibling(real.getFileName() + "." + word);
   }

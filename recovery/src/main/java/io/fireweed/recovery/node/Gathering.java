@@ -60,7 +60,7 @@ final class Gathering {
     }
     requirePlace(node, Census.Subject.of(plan));
     node.orders().decisions().requireFit(plan);
-    new Successors(node).requireNotOvertaken(plan);
+    new Successors(node).requireNotOvertaken(plan, node.now());
     PlanRole seat = seat();
     if (isFixed()) {
       requireNoOldCluster();
@@ -324,11 +324,12 @@ final class Gathering {
             plan.starters(),
             plan.has(Step.DROP, "") ? UncommittedTail.DROP : UncommittedTail.KEEP);
     node.backups().refresh();
+    new Successors(node).requireNotOvertaken(plan, node.now());
     requireNotUndone(verdict.offer());
     requireAllSaved(verdict.offer());
     requireTicksOfTheLogs(verdict.offer());
     plan.fix(
-        verdict,
+        verdict.lacking(new EarlierReports(node, plan).losses(verdict.offer().revision())),
         node.backups().objects(verdict.offer()).stream().limit(MAX_NAMED_OBJECTS).toList());
   }
 

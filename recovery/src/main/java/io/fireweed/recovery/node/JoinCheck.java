@@ -31,6 +31,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     Optional<Plan> maker = node.plans().findMaker(serving.clusterId());
     if (own.isEmpty()
         && maker.isPresent()
+        && directories.findRemains().isPresent()
         && directories.findVoters(directories.place()).stream()
             .noneMatch(voter -> isListed(voter.id()))) {
       // A db without its log names no cluster, and this one is from before the plan.
@@ -68,9 +69,10 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     Optional<WalMetadata> identity = directories.findIdentity(other);
     return Neighbours.findTag(other).isEmpty()
         && directories.isRecent(other)
-        && identity.isPresent()
-        && (identity.get().clusterId() == serving.clusterId()
-            || findRestore(identity.get().clusterId()).isPresent())
+        && (identity.isEmpty()
+            ? directories.findVoters(other).stream().anyMatch(voter -> isListed(voter.id()))
+            : identity.get().clusterId() == serving.clusterId()
+                || findRestore(identity.get().clusterId()).isPresent())
         && !directories.isInUse(other);
   }
 
@@ -146,6 +148,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
           "that the last revision reads differently there: it was forced from a member that was behind, or runs on old copies";
       case USERS ->
           "that it lacks changes of users or roles: it was forced from a member that was behind";
+      case USERS_CHANGED -> forced + "has changed users or roles since";
       case LOGGED -> forced + "lacks the last writes of this log, which may have been acknowledged";
       case COMPACTED -> forced + "has compacted the revisions that would show it";
       case DAMAGED -> forced + "this directory is damaged";
@@ -189,9 +192,9 @@ record JoinCheck(Node node, RollCall.Voice serving) {
   private void requireNothingUnreported(Plan plan) throws IOException {
     String name = node.machine().name();
     if (plan.has(Step.IN, name) || !plan.findClusterId().equals(Optional.of(serving.clusterId()))) {
+      Optional<MissingWrites> late = MissingWrites.findLate(node, plan);
       List<String> missing =
-          new MissingWrites(node, plan, name, MissingWrites.Arrival.LATE)
-              .onDisk(Optional.of(node.machine().place()));
+          late.isPresent() ? late.get().onReturn(node.machine().place()) : List.of();
       if (!missing.isEmpty()) {
         throw new RefusedException(
             "expected a disk that plan "

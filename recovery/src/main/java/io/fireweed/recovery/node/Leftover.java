@@ -21,6 +21,7 @@ record Leftover(Node node, MemberDir place) {
     AHEAD,
     DIFFERS,
     USERS,
+    USERS_CHANGED,
     /// Its log ends with writes that it had not noted as committed.
     LOGGED,
     COMPACTED,
@@ -46,22 +47,25 @@ record Leftover(Node node, MemberDir place) {
   /// @param tail what counts of its log beside a cluster that may have been forced
   Optional<Lack> findLack(Workshop.Later later, boolean mayBeForced, UncommittedTail tail)
       throws IOException {
-    Optional<Ancestry> committed = later.of(place, UncommittedTail.DROP);
-    return switch (committed.orElse(Ancestry.UNSHOWN)) {
+    Optional<Ancestry> all =
+        mayBeForced && node.workshop().isWhole(place) ? later.of(place, tail) : Optional.empty();
+    if (all.equals(Optional.of(Ancestry.CONTAINED))) {
+      return Optional.empty();
+    }
+    return switch (later.of(place, UncommittedTail.DROP).orElse(Ancestry.UNSHOWN)) {
       case AHEAD -> Optional.of(Lack.AHEAD);
       case DIFFERS -> Optional.of(Lack.DIFFERS);
-      case HAS_LATER_USERS -> Optional.of(Lack.USERS);
-      case CONTAINED, UNSHOWN -> mayBeForced ? findDoubt(later, tail) : Optional.empty();
+      case HAS_OTHER_USERS -> Optional.of(Lack.USERS);
+      case CONTAINED, USERS_UNSHOWN, UNSHOWN ->
+          Optional.of(all.map(Leftover::doubtOf).orElse(Lack.DAMAGED)).filter(_ -> mayBeForced);
     };
   }
 
-  private Optional<Lack> findDoubt(Workshop.Later later, UncommittedTail tail) throws IOException {
-    Optional<Ancestry> all =
-        node.workshop().isWhole(place) ? later.of(place, tail) : Optional.empty();
-    return all.isEmpty()
-        ? Optional.of(Lack.DAMAGED)
-        : all.filter(found -> found != Ancestry.CONTAINED)
-            .map(found -> found == Ancestry.UNSHOWN ? Lack.COMPACTED : Lack.LOGGED);
+  /// @param all how it stands with every entry of its log
+  private static Lack doubtOf(Ancestry all) {
+    return all == Ancestry.UNSHOWN
+        ? Lack.COMPACTED
+        : all == Ancestry.USERS_UNSHOWN ? Lack.USERS_CHANGED : Lack.LOGGED;
   }
 
   String howToSalvage() {

@@ -9,6 +9,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -85,8 +86,7 @@ public final class MemberWait {
         case Agreement.Look.Pending(String what) -> patience.pause(what);
         case Agreement.Look.Agreed(Agreement agreement) -> {
           if (wish.scope() == Scope.ALL
-              && directories
-                  .findMark()
+              && findMark()
                   .filter(
                       found ->
                           found.member().equals(machine.name())
@@ -228,8 +228,17 @@ public final class MemberWait {
     return listed.orElseThrow().getValue();
   }
 
+  /// The user of a client's unit may not look into the data directory.
+  private Optional<RecoveryMark> findMark() throws IOException {
+    try {
+      return directories.findMark();
+    } catch (AccessDeniedException closed) {
+      return Optional.empty();
+    }
+  }
+
   private Agreement.Demand demand(Optional<Plans> plans, Optional<Plan> open) throws IOException {
-    Optional<RecoveryMark> mark = directories.findMark();
+    Optional<RecoveryMark> mark = findMark();
     Optional<Plan> plan =
         open.or(
             () ->

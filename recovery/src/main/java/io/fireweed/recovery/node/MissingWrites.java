@@ -4,6 +4,7 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// What this machine has, or knows of, that the fixed point of a plan lacks.
@@ -33,10 +35,17 @@ final class MissingWrites {
     LATE
   }
 
-  MissingWrites(Node node, Plan plan, String seat, Arrival arrival) throws IOException {
+  /// {@return nothing if the plan's point was deleted}
+  static Optional<MissingWrites> findLate(Node node, Plan plan) throws IOException {
+    return plan.findVerdict()
+        .map(
+            verdict -> new MissingWrites(node, plan, verdict, node.machine().name(), Arrival.LATE));
+  }
+
+  MissingWrites(Node node, Plan plan, Verdict verdict, String seat, Arrival arrival) {
     this.node = node;
     this.plan = plan;
-    this.verdict = plan.findVerdict().orElseThrow();
+    this.verdict = verdict;
     this.seat = seat;
     this.arrival = arrival;
     this.old = new OldDirectory(node, plan, seat);
@@ -44,7 +53,7 @@ final class MissingWrites {
 
   /// @param place what was this machine's data directory
   List<String> all(Optional<MemberDir> place) throws IOException {
-    List<String> missing = onDisk(place);
+    List<String> missing = onDisk(place, _ -> true);
     long reached = Math.max(verdict.offer().revision(), verdict.droppedRevision());
     if (arrival == Arrival.LATE && missing.isEmpty()) {
       new Unsaved(node, plan).findBeyond(reached).map(Unsaved.Found::text).ifPresent(missing::add);
@@ -53,18 +62,23 @@ final class MissingWrites {
     return missing;
   }
 
-  /// {@return the same for its directories alone}
-  List<String> onDisk(Optional<MemberDir> place) throws IOException {
+  /// {@return the same for a directory that has come back, and those that the operator has moved}
+  List<String> onReturn(MemberDir place) throws IOException {
+    return onDisk(Optional.of(place), other -> Neighbours.findTag(other).isEmpty());
+  }
+
+  private List<String> onDisk(Optional<MemberDir> place, Predicate<MemberDir> counts)
+      throws IOException {
     List<MemberDir> others = new ArrayList<>();
     for (MemberDir other : old.isWanted() ? old.neighbours() : List.<MemberDir>of()) {
-      if (place.isEmpty() || !isSame(place.get(), other)) {
+      if (counts.test(other) && (place.isEmpty() || !isSame(place.get(), other))) {
         others.add(other);
       }
     }
     List<String> missing = new ArrayList<>();
     if (old.counts(place)) {
       MemberDir own = place.orElseThrow();
-      find(own, !others.isEmpty() || isUncompared(own)).ifPresent(missing::add);
+      find(own, isUncompared(own)).ifPresent(missing::add);
     }
     for (MemberDir other : others) {
       find(other, node.directories().isRecent(other)).ifPresent(missing::add);
@@ -173,18 +187,19 @@ final class MissingWrites {
     if (arrival == Arrival.LATE
         || own == null
         || source == null
+        || own.disk().startsWith(OldDirectory.KEPT)
         || own.trace().cluster() != old.findCluster(Optional.of(place)).orElse(0L)) {
       return true;
     }
-    boolean adds = own.committed().revision() > own.committed().last().to();
-    if (own.trace().traits().authRevision() > source.trace().traits().loggedAuthRevision()
-        || (own.witness().isEmpty() && !adds && mayBeForced(place))) {
-      return own.doubts().isEmpty();
+    if (verdict.offer().losses().stream().anyMatch(loss -> loss.startsWith(seat + ": "))) {
+      return false;
     }
-    return !seat.equals(verdict.source())
-        && adds
-        && own.doubts().isEmpty()
-        && !own.trace().isComparable(source.trace(), own.committed().revision());
+    boolean adds = own.committed().revision() > own.committed().last().to();
+    return own.trace().traits().authRevision() > source.trace().traits().loggedAuthRevision()
+        || (!seat.equals(verdict.source())
+            && (!own.doubts().isEmpty()
+                || (adds && !own.trace().isComparable(source.trace(), own.committed().revision()))))
+        || mayBeForced(place);
   }
 
   /// {@return whether the point may be that of a member which has left this one's cluster by force}
@@ -205,14 +220,14 @@ final class MissingWrites {
               mayBeForced(place),
               plan.has(Step.DROP, "") ? UncommittedTail.DROP : UncommittedTail.KEEP)
           .map(MissingWrites::told);
-    } catch (CorruptException | NotFoundException expired) {
+    } catch (CorruptException | NotFoundException | RefusedException expired) {
       node.patience()
           .say(
               "warning: "
                   + place.dataDir()
                   + " could not be compared with the point: "
                   + expired.getMessage());
-      return Optional.of("may have other writes than the point, which can no longer be read");
+      return Optional.of("may have other writes than the point, which can no longer be read here");
     }
   }
 
@@ -221,7 +236,8 @@ final class MissingWrites {
     return switch (lack) {
       case AHEAD, DIFFERS ->
           "has committed other writes than the point has, as after --force-new-cluster";
-      case USERS -> "has later changes of users or roles than the point";
+      case USERS -> "has changes of users or roles that the point lacks";
+      case USERS_CHANGED -> forced + "users or roles were changed since";
       case LOGGED -> forced + "the point lacks the end of its log";
       case COMPACTED -> forced + "its last revisions are compacted in the point";
       case DAMAGED -> forced + "it is damaged";

@@ -66,7 +66,7 @@ final class Neighbours {
         .map(name -> name.group(1));
   }
 
-  /// A log that is kept apart is put aside under the same word as the rest.
+  /// A log that is kept apart is put aside, or moved, under the same word as the rest.
   private static MemberDir withLog(Path data, MemberDir place) {
     String name = String.valueOf(data.getFileName());
     int at = name.lastIndexOf(Directories.BEFORE);
@@ -76,7 +76,12 @@ final class Neighbours {
     }
     Path wal = place.walDir();
     if (at < 0) {
-      return MemberDir.of(data, wal);
+      String usual = String.valueOf(place.dataDir().getFileName());
+      Path moved =
+          wal.resolveSibling(
+              wal.getFileName()
+                  + name.substring(name.startsWith(usual) ? usual.length() : name.length()));
+      return MemberDir.of(data, Files.isDirectory(moved) ? moved : wal);
     }
     Path inside = wal.resolve(name.substring(at));
     return MemberDir.of(

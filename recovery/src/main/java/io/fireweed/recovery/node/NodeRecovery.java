@@ -159,9 +159,15 @@ public final class NodeRecovery {
               .draft(new Moment.Latest(), orders.history(), Optional.empty(), founder, node.now())
               .opening();
       requireWorthOpening(opening);
+      // A package may have started etcd once.
+      boolean isUnused =
+          node.directories().findRoster().filter(roster -> roster.revision() <= 1).isPresent();
       new Successors(node)
           .requireNone(
-              node.directories().findWholeIdentity().map(WalMetadata::clusterId),
+              node.directories()
+                  .findWholeIdentity()
+                  .map(WalMetadata::clusterId)
+                  .filter(_ -> !isUnused),
               node.patience(),
               node.now());
     } catch (RefusedException refusal) {

@@ -1,12 +1,10 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.catalog.Folder;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
@@ -22,6 +20,9 @@ import java.util.Optional;
 
 /// Finds this machine's old directory for a plan, and refuses to pass over one that has more.
 final class OldDirectory {
+  /// How a report begins that is of another directory than the data directory.
+  static final String KEPT = "kept as ";
+
   private final Node node;
   private final Plan plan;
   private final String seat;
@@ -197,47 +198,14 @@ final class OldDirectory {
         Report kept = node.workshop().report(plan, Optional.of(other), stopped);
         best =
             kept.whole().revision() > reached
-                ? kept.told("kept as " + other.dataDir() + ", " + kept.disk(), own.doubts())
+                ? kept.told(KEPT + other.dataDir() + ", " + kept.disk(), own.doubts())
                 : best.told(best.disk(), List.of(other.dataDir() + " " + Report.UNUSED));
       }
     }
     if (best.whole().equals(own.whole())) {
       requireNoFurtherStranger(place, savedRevision);
     }
-    return orEarlier(best);
-  }
-
-  /// {@return the same, or what a disk that has died since has added to a plan that came to
-  /// nothing}
-  private Report orEarlier(Report now) throws IOException {
-    List<String> line = node.lineOf(plan).folders().stream().map(Folder::id).toList();
-    for (Plan earlier : isWanted() ? node.plans().all().reversed() : List.<Plan>of()) {
-      Report then = earlier.reports().get(seat);
-      if (then == null
-          || earlier.hasReplaced()
-          || !line.contains(earlier.opening().history())
-          || then.committed().revision() <= now.whole().revision()
-          || !DiskSalvage.isOfOneLife(now.whole().revision(), then.committed().revision())
-          || then.committed().tail().isEmpty()) {
-        continue;
-      }
-      String found =
-          "%s has reported revision %d to plan %s, and gives %d now"
-              .formatted(seat, then.committed().revision(), earlier.id(), now.whole().revision());
-      if (!then.whole().last().equals(now.whole().last())) {
-        return now.withUnsaved(then.committed().revision(), found);
-      }
-      if (node.orders().directory() != Orders.Directory.USE) {
-        throw new RefusedException(
-            "expected the directory as it was, found that " + found,
-            "the repository still has those writes: run the command again with --directory use. To leave them out, with --directory ignore");
-      }
-      for (Offer offer : List.of(then.committed(), then.whole())) {
-        node.workshop().carryOver(earlier, plan, offer.tail().orElseThrow());
-      }
-      return now.withOffersOf(then, "what it has reported to plan " + earlier.id() + " is used");
-    }
-    return now;
+    return isWanted() ? new EarlierReports(node, plan).orBest(best, seat) : best;
   }
 
   /// {@return where a voter's whole log ends, if it has all of the segments and not all of the

@@ -55,7 +55,11 @@ final class Rebuilding {
                 && (plan.has(Step.WITHOUT, seat) || plan.isLost(machine.name())));
     MissingWrites lacking =
         new MissingWrites(
-            node, plan, seat, isLate ? MissingWrites.Arrival.LATE : MissingWrites.Arrival.IN_TIME);
+            node,
+            plan,
+            verdict,
+            seat,
+            isLate ? MissingWrites.Arrival.LATE : MissingWrites.Arrival.IN_TIME);
     Optional<Peer> member = plan.opening().findMember(seat);
     if (!plan.has(Step.IN, seat)) {
       node.stopClients();
@@ -73,6 +77,9 @@ final class Rebuilding {
     }
     NewCluster cluster = plan.opening().clusterOf(verdict.voters());
     requireAsSaved(cluster.id().value());
+    if (plan.has(Step.IN, seat)) {
+      requireOwnWrites(cluster.id().value());
+    }
     List<String> urls = member.get().peerUrls();
     Optional<Long> own =
         findOwn(
@@ -205,8 +212,15 @@ final class Rebuilding {
       own = Optional.empty();
     }
     requireNoStranger(cluster);
+    boolean isInterrupted = directories.findNote().isPresent();
     Optional<Plan> missed = findMissed(cluster);
-    boolean isAtWork = own.isEmpty() || directories.findNote().isPresent();
+    if (missed.isPresent()
+        && !isInterrupted
+        && (own.isPresent() || directories.findKept(missed.get().id()).isPresent())) {
+      // An earlier join has told what there was to tell.
+      missed = Optional.empty();
+    }
+    String tag = missed.map(Plan::id).orElse(Directories.JOIN_TAG);
     if (own.isEmpty()) {
       workshop.requireRoom(dbBytes);
       if (missed.isPresent()) {
@@ -222,18 +236,10 @@ final class Rebuilding {
             .carryOut(
                 own,
                 added ->
-                    install(
-                        workshop.stageEmpty(new WalMetadata(added, cluster)),
-                        "",
-                        missed.map(Plan::id).orElse(Directories.JOIN_TAG),
-                        urls));
+                    install(workshop.stageEmpty(new WalMetadata(added, cluster)), "", tag, urls));
     directories.keep(new Directories.Note("", "", urls));
     Agreement agreement = startAndAwait(cluster, id);
-    List<String> missing =
-        missed.isPresent() && isAtWork
-            ? new MissingWrites(node, missed.get(), machine.name(), MissingWrites.Arrival.LATE)
-                .all(directories.findKept(missed.get().id()))
-            : List.of();
+    List<String> missing = missed.isPresent() ? missingAfter(missed.get()) : List.of();
     Optional<Aftermath> aftermath = Optional.empty();
     if (node.clients().isPresent() && node.clients().get().areStopped()) {
       node.clients().get().start();
@@ -250,6 +256,19 @@ final class Rebuilding {
     node.remember();
     return new Outcome(
         Optional.empty(), Optional.empty(), Optional.of(agreement), kept, missing, aftermath);
+  }
+
+  private List<String> missingAfter(Plan missed) throws IOException {
+    Optional<MemberDir> old = directories.findKept(missed.id());
+    Optional<MissingWrites> late = MissingWrites.findLate(node, missed);
+    return late.isPresent()
+        ? late.get().all(old)
+        : old.filter(_ -> node.orders().directory() != Orders.Directory.IGNORE).stream()
+            .map(
+                place ->
+                    "the old directory may have other writes than the point of plan %s, which was deleted; %s"
+                        .formatted(missed.id(), new Leftover(node, place).howToSalvage()))
+            .toList();
   }
 
   /// With `--initial-cluster-state existing`, etcd takes its old id from the others and begins an
@@ -430,6 +449,17 @@ final class Rebuilding {
         }
       }
       node.process().requireAlive();
+    }
+  }
+
+  /// A plan may stay open for a day, in which a member that was in can be left behind by a forced
+  /// one.
+  private void requireOwnWrites(long cluster) throws IOException {
+    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
+      Optional<RollCall.Voice> serving = call.findServing(one -> one == cluster);
+      if (serving.isPresent()) {
+        new JoinCheck(node, serving.get()).require();
+      }
     }
   }
 

@@ -91,10 +91,7 @@ public record Successors(BackupView backups, Plans plans) {
       }
     }
     for (RestoreRecord restore : restoredLast(catalog)) {
-      // A plan records its restore with its own time, and may be cancelled before a member is
-      // built.
-      if (!known.contains(restore.clusterId())
-          && plans.all().stream().noneMatch(plan -> plan.opening().time().equals(restore.time()))) {
+      if (!known.contains(restore.clusterId()) && !isOfAPlan(restore)) {
         return Optional.of(
             new Sign(
                 noOther
@@ -113,16 +110,13 @@ public record Successors(BackupView backups, Plans plans) {
               "run this command on every machine " + other.switching(),
               "To go on with this one"));
     }
-    for (Line line : own.isEmpty() ? new Lines(catalog).current() : List.<Line>of()) {
-      Optional<String> renamed = LaterWrites.findUnderOtherName(backups.whole(), line);
-      if (renamed.isPresent()) {
-        return Optional.of(
-            new Sign(
-                "expected the newest backups of this cluster, found that "
-                    + renamed.get().replaceFirst("; for that.*", ""),
-                "set cluster.name to that on every machine",
-                "If that is a clone"));
-      }
+    Optional<String> renamed = own.isEmpty() ? findRenamed(0) : Optional.empty();
+    if (renamed.isPresent()) {
+      return Optional.of(
+          new Sign(
+              "expected the newest backups of this cluster, found that " + renamed.get(),
+              "set cluster.name to that on every machine",
+              "If that is a clone"));
     }
     long furthest = there.revisionOf(_ -> true);
     return Optional.of(
@@ -134,8 +128,36 @@ public record Successors(BackupView backups, Plans plans) {
         .filter(_ -> own.isEmpty() && furthest > revisionOf(catalog));
   }
 
+  /// {@return what tells that the cluster has gone beyond a revision under another `cluster.name`}
+  private Optional<String> findRenamed(long revision) throws IOException {
+    Catalog whole = backups.whole();
+    Catalog further =
+        new Catalog(
+            whole.repository(),
+            whole.folders().stream()
+                .filter(
+                    folder ->
+                        folder.cluster().equals(plans.cluster())
+                            || folder.lastRevision() > revision)
+                .toList(),
+            List.of());
+    for (Line line : new Lines(backups.catalog()).current()) {
+      Optional<String> found = LaterWrites.findUnderOtherName(further, line);
+      if (found.isPresent()) {
+        return found.map(text -> text.replaceFirst("; for that.*", ""));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// A plan records its restore with its own time, and may be cancelled before a member is built.
+  private boolean isOfAPlan(RestoreRecord restore) {
+    return plans.all().stream()
+        .anyMatch(plan -> plan.opening().time().toEpochMilli() == restore.time().toEpochMilli());
+  }
+
   /// Refuses a plan in whose place another cluster was made since it was opened.
-  void requireNotOvertaken(Plan plan) throws IOException {
+  void requireNotOvertaken(Plan plan, Instant now) throws IOException {
     Set<Long> known = new HashSet<>(plan.opening().oldClusters());
     plan.findClusterId().ifPresent(known::add);
     Optional<Long> later =
@@ -144,6 +166,14 @@ public record Successors(BackupView backups, Plans plans) {
             .filter(record -> record.restore().isPresent() && !known.contains(record.clusterId()))
             .map(HistoryRecord::clusterId)
             .findFirst();
+    for (RestoreRecord restore : backups.catalog().restores().values()) {
+      if (restore.clusterId() != 0
+          && restore.time().isAfter(plan.opening().time())
+          && restore.time().isBefore(now)
+          && !isOfAPlan(restore)) {
+        later = Optional.of(restore.clusterId());
+      }
+    }
     for (Plan other : backups.other().plans()) {
       if (other.hasReplaced() && other.opening().time().isAfter(plan.opening().time())) {
         later = other.findClusterId();
@@ -155,7 +185,7 @@ public record Successors(BackupView backups, Plans plans) {
               .formatted(plan.id(), new ClusterId(later.get())),
           "end this plan: fireweed recover cancel REPO --id "
               + plan.id()
-              + "; then join that cluster, or recover it");
+              + "; then join that cluster, or recover it. If it was only a trial, write a new plan: fireweed recover REPO");
     }
   }
 
@@ -217,6 +247,10 @@ public record Successors(BackupView backups, Plans plans) {
                     folder.lastRevision() > here
                         && folder.findClusterId().filter(passed::contains).isEmpty())) {
       return Optional.empty();
+    }
+    Optional<String> renamed = findRenamed(here);
+    if (renamed.isPresent()) {
+      return renamed;
     }
     OtherRepository other = backups.other();
     OtherRepository.Holdings there = other.holdings();

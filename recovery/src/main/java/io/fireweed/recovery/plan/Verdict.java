@@ -4,6 +4,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.recovery.salvage.LogPosition;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The fixed point of a plan. It follows from the reports alone, so every machine finds the same.
 ///
@@ -52,7 +54,7 @@ public record Verdict(
     Map.Entry<String, Offer> whole = best(reports, Report::whole, committed);
     Map.Entry<String, Offer> taken = drops ? best(reports, Report::committed, committed) : whole;
     Offer offer = taken.getValue();
-    List<String> losses = new ArrayList<>(offer.losses());
+    List<String> losses = new ArrayList<>();
     long logged =
         all.stream()
             .filter(report -> report.witness().isPresent())
@@ -69,13 +71,14 @@ public record Verdict(
             findLeftOut(report, taken.getKey(), source.trace(), offer.revision(), drops)
                 .ifPresent(loss -> losses.add(name + ": " + loss)));
     return new Verdict(
-        new Offer(offer.revision(), offer.base(), offer.last(), offer.tail(), offer.end(), losses),
-        taken.getKey(),
-        committed,
-        drops ? whole.getValue().revision() : 0,
-        all.stream().mapToLong(Report::startRevision).max().orElseThrow(),
-        voters,
-        all.stream().map(Report::release).min(Comparator.naturalOrder()).orElseThrow());
+            offer,
+            taken.getKey(),
+            committed,
+            drops ? whole.getValue().revision() : 0,
+            all.stream().mapToLong(Report::startRevision).max().orElseThrow(),
+            voters,
+            all.stream().map(Report::release).min(Comparator.naturalOrder()).orElseThrow())
+        .lacking(losses);
   }
 
   /// {@return whether most voters have reported whole logs, so that no other disk has more}
@@ -88,7 +91,9 @@ public record Verdict(
   private static Optional<String> findLeftOut(
       Report report, String name, Trace source, long revision, boolean drops) {
     Trace own = report.trace();
+    // A tail without a log is made of ticks.
     if (report.whole().tail().isPresent()
+        && !report.whole().end().equals(LogPosition.START)
         && source.cluster() != 0
         && own.cluster() != 0
         && own.cluster() != source.cluster()) {
@@ -170,6 +175,24 @@ public record Verdict(
         .max(
             Map.Entry.comparingByValue(
                 Comparator.comparing(Offer::end).thenComparingLong(Offer::revision)));
+  }
+
+  /// {@return this with more that its point is known to lack}
+  public Verdict lacking(List<String> more) {
+    return new Verdict(
+        new Offer(
+            offer.revision(),
+            offer.base(),
+            offer.last(),
+            offer.tail(),
+            offer.end(),
+            Stream.concat(offer.losses().stream(), more.stream()).toList()),
+        source,
+        committedRevision,
+        droppedRevision,
+        startRevision,
+        voters,
+        release);
   }
 
   static Verdict of(Label label) {
