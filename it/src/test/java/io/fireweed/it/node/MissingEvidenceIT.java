@@ -84,7 +84,7 @@ class MissingEvidenceIT extends Scenarios {
   }
 
   @Test
-  void theNewestPointWarnsOfARecoveryThatWentBackUntilThatHasABackup() throws IOException {
+  void theNewestPointTellsOfARecoveryThatWentBackUntilThatHasABackup() throws IOException {
     site.size = 1;
     site.begin();
     m1.kill();
@@ -93,8 +93,8 @@ class MissingEvidenceIT extends Scenarios {
     m1.fireweed("recover --at rev:5").ends(0);
     assertThat(m1.node("recover").ends(0).text()).doesNotContain("went back");
 
-    m2.fireweed(restore + "/first").ends(0, "warning", "went back to revision 5");
-    m2.fireweed(restore + "/second").ends(0, "went back to revision 5");
+    m2.fireweed(restore + "/first").ends(3, "went back to revision 5");
+    m2.fireweed(restore + "/second").ends(3, "went back to revision 5");
     assertThat(m2.fireweed("ls @rev:7").ends(0).text()).doesNotContain("went back");
     site.backup();
     assertThat(m2.fireweed("ls @latest").ends(0).text()).doesNotContain("went back");

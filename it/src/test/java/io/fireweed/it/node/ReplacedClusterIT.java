@@ -3,6 +3,7 @@ package io.fireweed.it.node;
 import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,36 @@ import org.junit.jupiter.api.Test;
 /// What a plan has replaced is not taken for the cluster that counts.
 @Slow
 class ReplacedClusterIT extends Scenarios {
+  @Test
+  void whatAPlanHasUndoneIsNotTheNewestPoint() throws IOException {
+    site.size = 1;
+    site.begin();
+    Instant before = Instant.now();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --at rev:5").ends(0);
+    m2.fireweed("ls @latest").ends(0);
+    m1.node("recover").ends(0);
+
+    m2.fireweed("ls @latest").ends(3, "went back to revision 5");
+    m2.fireweed("ls @" + before).ends(0);
+    m2.fireweed("ls @rev:9").ends(0);
+    site.backup();
+    m2.fireweed("ls @latest").ends(0);
+  }
+
+  @Test
+  void aTimeAfterAPlanIsNotThatOfTheOldBackups() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(0);
+
+    m2.fireweed("ls @" + Instant.now()).ends(3, "has no backup yet");
+    m2.fireweed("ls @latest").ends(0);
+  }
+
   @Test
   void nothingIsPutBackIntoIt() throws IOException {
     site.size = 1;

@@ -125,6 +125,9 @@ public record PointOpener(
                   : built.line().lastRevision();
           built = built.lacking(later.beyond(all, built.line(), revision));
         }
+        if (history.isEmpty()) {
+          built = built.lacking(PlannedHeir.find(catalog, built, name.moment()).stream().toList());
+        }
         listener.hear(new PointRemark.Built(name.moment(), built));
         Keys keys = repository.repository().keys();
         if (keys.hasIdentity() && !keys.hasLinkKey()) {

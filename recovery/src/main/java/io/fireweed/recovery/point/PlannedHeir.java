@@ -1,0 +1,74 @@
+package io.fireweed.recovery.point;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/// A cluster that a plan has made, while it has no backups to replace the old ones.
+///
+/// The record of a restore may be that of a trial. A plan says that its cluster is the one that
+/// counts.
+final class PlannedHeir {
+  private PlannedHeir() {}
+
+  /// {@return why a point of the old backups is not the moment that was asked for}
+  static Optional<String> find(Catalog catalog, BuiltPoint point, Moment moment)
+      throws IOException {
+    // A plan records its restore before any member is built.
+    if (moment instanceof Moment.AtRevision
+        || moment instanceof Moment.Pinned
+        || point.line().folders().stream()
+            .allMatch(folder -> folder.all(ObjectKind.RESTORE).isEmpty())) {
+      return Optional.empty();
+    }
+    try {
+      Folder folder = point.route().folder();
+      Map<Long, Plan> replaced = new Plans(catalog.repository(), folder.cluster()).replaced();
+      Optional<Plan> plan = folder.findClusterId().map(replaced::get);
+      if (plan.isEmpty()) {
+        return Optional.empty();
+      }
+      Optional<Long> made = plan.get().findClusterId();
+      return catalog.folders().stream().anyMatch(one -> one.findClusterId().equals(made))
+          ? Optional.empty()
+          : findMisfit(plan.get().opening(), point.revision(), moment);
+    } catch (CorruptException
+        | NotFoundException
+        | RefusedException
+        | UnsupportedException unread) {
+      // Plans that cannot be read are left to `doctor`.
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String> findMisfit(Opening plan, long revision, Moment moment) {
+    if (moment instanceof Moment.AtTime(Instant time) && !time.isAfter(plan.time())) {
+      return Optional.empty();
+    }
+    return plan.at()
+        .filter(at -> at < revision)
+        .map(
+            at ->
+                "plan %s went back to revision %d, and this point has the writes that it undid; back its cluster up, or name @rev:%<d, or @rev:%d for those writes"
+                    .formatted(plan.id(), at, revision))
+        .or(
+            () ->
+                Optional.of(
+                        "plan %s had replaced this cluster by that time, and its cluster has no backup yet; back that up, or name @rev:%d"
+                            .formatted(plan.id(), revision))
+                    .filter(_ -> moment instanceof Moment.AtTime));
+  }
+}
