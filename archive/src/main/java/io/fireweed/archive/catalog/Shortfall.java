@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// What the newest point of a line lacks, as far as names and heads tell. Restores and monitoring
@@ -71,9 +72,12 @@ public final class Shortfall {
                 .flatMap(folder -> folder.head().stream())
                 .filter(
                     head ->
-                        head.revision() == route.revision()
-                            ? head.appliedIndex() > index
-                            : head.revision() > route.revision() && head.revision() <= revision))
+                        LongStream.of(head.revision(), head.seenRevision())
+                            .anyMatch(
+                                at ->
+                                    at == route.revision()
+                                        ? head.appliedIndex() > index
+                                        : at > route.revision() && at <= revision)))
         .anyMatch(head -> !head.accountsSeen().equals(baseAccounts));
   }
 

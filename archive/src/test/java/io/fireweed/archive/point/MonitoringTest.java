@@ -103,6 +103,16 @@ class MonitoringTest extends ModelScene {
   }
 
   @Test
+  void usersThatAMachineSawBeyondWhatItSavedAreMissed() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    advance(a, 1);
+    prod.accounts = "without fired";
+    prod.index++;
+    b.save(Run.FAILING);
+    assertThat(site.monitor().problems()).isNotEmpty().isEqualTo(point(site.latest()).losses());
+  }
+
+  @Test
   void anEmptyFileIsNoBackup() throws IOException {
     advance(a, 1);
     site.store.put(site.store.names("segment").getFirst(), Bytes.EMPTY);
