@@ -322,8 +322,19 @@ final class Kinship {
       if (rows == Rows.SHUT && loose.end().kind() == ObjectKind.SEGMENT) {
         needed.addAll(List.of(loose.end(), loose.holder()));
       }
+      if (rows == Rows.SHUT && mayBeFork(folder, loose)) {
+        new Reach(folder).find(loose.end().end()).map(Route::needed).ifPresent(needed::addAll);
+        needed.add(loose.holder());
+      }
     }
     return needed;
+  }
+
+  /// A killed run leaves one segment, and makes no history end.
+  private boolean mayBeFork(Folder folder, LooseEnd loose) {
+    Set<Joint> own = leadingTo(loose.end(), folder.data());
+    own.removeAll(leadingTo(loose.holder(), folder.data()));
+    return own.size() > 1 || catalog.isContradicted(folder);
   }
 
   private List<Folder> split(Folder folder) throws IOException {

@@ -12,6 +12,7 @@ import io.fireweed.archive.point.ModelSite.Answer;
 import io.fireweed.archive.point.ModelSite.Secrecy;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// That two folders cannot be compared never makes them one line.
 class ClonesTest extends ModelScene {
+  @Test
+  void aBranchThatCannotBeReadStaysWholeWhenItsFolderExpires() throws IOException {
+    begin(ModelSite.Secrecy.ENCRYPTED);
+    ModelMachine twin = site.machine("a", prod.cloned());
+    twin.head = a.head;
+    advance(advance(a, 1), 1);
+    List<String> branch = site.store.names(a.path());
+    site.sources.put(a.path(), twin.cluster);
+    advance(twin, 4);
+    startChain(twin);
+    site.expireNow();
+    assertThat(site.store.names(a.path())).containsAll(branch);
+  }
+
   private ModelMachine cloneThatWritesDifferently() throws IOException {
     ModelMachine staging = site.machine("staging", prod.cloned()).save();
     advance(a, 2);
