@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.format.fault.CorruptException;
@@ -63,9 +64,14 @@ record Ends(Catalog catalog, Workspace workspace) {
     ObjectName name = last.orElseThrow();
     Optional<Boolean> hasTip =
         taken.tip(catalog.repository().keys(), name.to()).hasRowsOf(Position.of(label.get()));
-    return hasTip.isPresent()
-        ? hasTip
-        : new Survivors(catalog, workspace.disk(), workspace.scratch().resolve("ended.db"))
-            .areOf(folder, name, taken.ledger());
+    if (hasTip.isPresent()) {
+      return hasTip;
+    }
+    Survivors survivors =
+        new Survivors(catalog, workspace.disk(), workspace.scratch().resolve("ended.db"));
+    // Older objects can refute, but a cluster that has parted since has their rows too.
+    boolean isNewest =
+        taken.ledger().holdsAnyOf(name.kind() == ObjectKind.BASE ? 0 : name.from(), name.to());
+    return survivors.areOf(folder, taken.ledger()).filter(isSame -> isNewest || !isSame);
   }
 }

@@ -68,6 +68,9 @@ final class HistoryWriter {
   /// Whether the head was taken from the store, where a clone with this machine's id writes too.
   private boolean isHeadAdopted;
 
+  /// Whether its history went on without the work directory.
+  private boolean isSetBack;
+
   /// This machine's last head, if its history is gone from the repository.
   private Optional<Head> removed = Optional.empty();
 
@@ -142,7 +145,9 @@ final class HistoryWriter {
   }
 
   /// Takes up the head that this machine wrote last, or the store's if that is further.
-  void resume(Consumer<String> notes) throws IOException {
+  ///
+  /// @return whether the work directory is behind the store, as when its machine was set back
+  boolean resume(Consumer<String> notes) throws IOException {
     List<Head> heads = new ArrayList<>();
     try {
       workspace
@@ -159,31 +164,73 @@ final class HistoryWriter {
       notes.accept(damaged.getMessage() + "; it is written anew");
     }
     heads.forEach(one -> knownHistories.add(one.history()));
-    if (heads.size() == 2 && heads.getFirst().history().equals(heads.getLast().history())) {
-      heads.remove(
-          ObjectName.ORDER.compare(heads.getFirst().newest(), heads.getLast().newest()) < 0
-              ? 0
-              : 1);
+    boolean isOfOneHistory =
+        heads.size() == 2 && heads.getFirst().history().equals(heads.getLast().history());
+    if (isOfOneHistory) {
+      heads.remove(isFurther(heads.getLast(), heads.getFirst()) ? 0 : 1);
     } else if (heads.size() == 2) {
       notes.accept(CLONE);
     }
     ObjectStore store = repository.store();
-    for (Head one : heads) {
+    for (Head found : heads) {
+      Head one = !isOfOneHistory && kept.contains(found) ? heldAgainstFolder(found) : found;
       String path = machinePath + one.history() + "/";
       isHeadAdopted = kept.stream().noneMatch(own -> own.newest().equals(one.newest()));
+      isSetBack = (isOfOneHistory && isHeadAdopted) || one.findPassedBy().isPresent();
       if (store.exists(path + one.base())
           && (one.newest().equals(one.base()) || store.exists(path + one.newest()))) {
         head = Optional.of(one);
-        return;
+        return isSetBack;
       }
       if (!store.list(path).isEmpty()) {
         head = Optional.of(one.wantingBase("objects that the head names are gone"));
-        return;
+        return isSetBack;
       }
       notes.accept("history " + one.history() + " is gone from the repository");
       removed = removed.or(() -> Optional.of(one));
     }
+    head = Optional.empty();
     isFirst = true;
+    return false;
+  }
+
+  /// A run that saves nothing may still have seen more.
+  private static boolean isFurther(Head stored, Head kept) {
+    int order = ObjectName.ORDER.compare(stored.newest(), kept.newest());
+    return order != 0
+        ? order > 0
+        : stored.seenRevision() > kept.seenRevision()
+            || (stored.isSplit() && stored.written().isAfter(kept.written()));
+  }
+
+  /// Without a head of that history in the store, only its folder tells how far it went.
+  private Head heldAgainstFolder(Head kept) throws IOException {
+    List<ObjectName> beyond =
+        listed(kept).keySet().stream()
+            .filter(name -> name.kind() == ObjectKind.BASE || name.kind() == ObjectKind.SEGMENT)
+            .filter(name -> name.to() > kept.revision())
+            .toList();
+    // The links of the furthest that goes on from the head can be computed without an identity.
+    Set<ObjectName.Joint> joints = new HashSet<>(Set.of(kept.newest().end()));
+    Optional<ObjectName> furthest =
+        beyond.stream().filter(name -> name.kind() == ObjectKind.BASE).findFirst();
+    for (ObjectName name : beyond) {
+      if (name.kind() == ObjectKind.SEGMENT && joints.contains(name.start())) {
+        joints.add(name.end());
+        furthest = Optional.of(name);
+      }
+    }
+    return furthest.map(kept::passedBy).orElse(kept);
+  }
+
+  private NavigableMap<ObjectName, Long> listed(Head of) throws IOException {
+    String path = machinePath + of.history() + "/";
+    NavigableMap<ObjectName, Long> objects = new TreeMap<>(ObjectName.ORDER);
+    for (ObjectStore.Entry entry : repository.store().list(path)) {
+      ObjectName.parse(entry.name().substring(path.length()))
+          .ifPresent(name -> objects.put(name, entry.sizeBytes()));
+    }
+    return objects;
   }
 
   /// Has the store's head read again before it is replaced, since a clone may write it amid a step.
@@ -216,14 +263,7 @@ final class HistoryWriter {
 
   /// {@return whether the store lists a base and every segment from it to the head}
   boolean isUnbroken() throws IOException {
-    NavigableMap<ObjectName, Long> objects = new TreeMap<>(ObjectName.ORDER);
-    repository
-        .store()
-        .list(path())
-        .forEach(
-            entry ->
-                ObjectName.parse(entry.name().substring(path().length()))
-                    .ifPresent(name -> objects.put(name, entry.sizeBytes())));
+    NavigableMap<ObjectName, Long> objects = listed(head());
     objects.put(head().newest(), 0L);
     objects.put(head().base(), 0L);
     return new Reach(new Folder(path(), head().history(), objects, Optional.empty(), head))
@@ -251,6 +291,10 @@ final class HistoryWriter {
 
   boolean isHeadAdopted() {
     return isHeadAdopted;
+  }
+
+  boolean isSetBack() {
+    return isSetBack;
   }
 
   Optional<Head> findRemoved() {

@@ -3,6 +3,7 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Predecessor;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectName;
@@ -64,9 +65,10 @@ final class Lineage {
       Instant time)
       throws IOException {
     long revision = taken.revision();
-    parent
-        .filter(_ -> !isParentTrue)
-        .ifPresent(head -> contradicts.put(head.history(), head.seenRevision()));
+    if (parent.isPresent()
+        && (!isParentTrue || taken.contradictsWhatPassed(continuity.keys(), parent.get()))) {
+      contradicts.put(parent.get().history(), parent.get().seenRevision());
+    }
     for (Folder folder : catalog.folders()) {
       if (folder.head().isPresent() || folder.findNewest().isPresent()) {
         judge(folder);
@@ -139,7 +141,7 @@ final class Lineage {
             || Rivals.hasNewerUsers(folder, authRevision)
             || folder.findClusterId().filter(id -> id != now.member().clusterId()).isPresent()
             || (tick.isPresent() && tick.get().isContradictedBy(now, continuity.keys(), taken));
-    Optional<Head> head = ends.findHead(folder);
+    Optional<Head> head = ends.findHead(folder).filter(last -> last.findPassedBy().isEmpty());
     Optional<Boolean> isSame =
         isOther
             ? Optional.of(false)
@@ -210,49 +212,43 @@ final class Lineage {
     agrees.forEach(replaced::remove);
     // A cluster that went on after the restore was given up only if its own machines go over.
     // Else this may be a rehearsal, which must not take its place on the day that it is down.
-    List<Folder> origins = catalog.origins(restore);
-    long known = origins.stream().mapToLong(Folder::knownRevision).max().orElse(0);
-    boolean goesOver =
-        parent
-            .filter(_ -> !isParentAdopted)
-            .filter(
-                head ->
-                    restore.saw().contains(head.history())
-                        || origins.stream()
-                            .anyMatch(
-                                folder ->
-                                    folder.findClusterId().equals(Optional.of(head.clusterId()))))
-            .isPresent();
-    if (known > restore.reached()
-        && !goesOver
-        && origins.stream().noneMatch(new Lines(catalog)::isReplaced)) {
-      origins.forEach(folder -> replaced.remove(folder.id()));
-    } else {
-      tellOfLaterWrites(restore, origins);
+    Lines lines = new Lines(catalog);
+    for (Predecessor old : Predecessor.of(catalog, restore)) {
+      if (old.findGrown().filter(folder -> !lines.isReplaced(folder)).isPresent()
+          && !goesOver(parent, old)) {
+        old.folders().forEach(folder -> replaced.remove(folder.id()));
+      } else {
+        tellOfLaterWrites(old);
+      }
     }
     return replaced;
   }
 
-  /// Ticks count, also those that come late. The first history that finds them tells.
-  private void tellOfLaterWrites(RestoreRecord restore, List<Folder> origins) {
-    long last = origins.stream().mapToLong(Folder::lastRevision).max().orElse(0);
+  private boolean goesOver(Optional<Head> parent, Predecessor old) {
+    return !isParentAdopted
+        && parent.isPresent()
+        && catalog.kin(old.furthest()).stream()
+            .anyMatch(folder -> folder.id().equals(parent.get().history()));
+  }
+
+  /// The first history that finds them tells.
+  private void tellOfLaterWrites(Predecessor old) {
+    Folder furthest = old.furthest();
     boolean isTold =
         catalog.folders().stream()
             .flatMap(folder -> folder.record().stream())
             .anyMatch(
                 record ->
-                    origins.stream()
-                        .anyMatch(
-                            origin -> record.replaces().getOrDefault(origin.id(), 0L) >= last));
-    if (restore.lacks(last) && !isTold) {
-      problems.add(
-          new Problem(
-              "expected a cluster that was restored from the newest revision, %d, found one from %d: the old one went on after that restore"
-                  .formatted(last, restore.revision()),
-              "this is told only once. Those writes are still in the backups, at @rev:"
-                  + last
-                  + "; see: fireweed points REPO"));
-    }
+                    record.replaces().getOrDefault(furthest.id(), 0L) >= furthest.lastRevision());
+    old.findLaterWrites()
+        .filter(_ -> !isTold)
+        .ifPresent(
+            text ->
+                problems.add(
+                    new Problem(
+                        text,
+                        "a backup tells this only once. Those writes are still in the backups; see their keys with: fireweed ls REPO"
+                            + old.point())));
   }
 
   /// {@return that nothing shows the cluster to be the one of the earlier backups, if that is so}

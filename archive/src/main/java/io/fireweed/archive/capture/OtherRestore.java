@@ -7,6 +7,7 @@ import io.fireweed.archive.object.RestoreRecord;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Brings the record of a restore from the other repository into this one. Without it, the restored
@@ -56,6 +57,7 @@ final class OtherRestore {
             clusterId,
             restore.time(),
             seen.stream().map(Folder::id).toList(),
+            Map.of(),
             restore.reached(),
             restore.last());
     ObjectName _ = own.repository().put(origin.get().path(), copy.label(own.nextRestoreSerial()));

@@ -6,10 +6,13 @@ import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.tick.Journal;
+import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.schema.MemberRow;
 import io.fireweed.host.Room;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -29,6 +32,7 @@ final class Present {
   private final Leases leases;
   private final Staleness staleness;
   private final int ordinal;
+  private final List<MemberRow> formerMembers;
 
   /// As this attempt found it.
   private final Optional<Head> firstHead;
@@ -83,6 +87,7 @@ final class Present {
                 .find(SURROUNDINGS)
                 .map(bytes -> Surroundings.decode(bytes, SURROUNDINGS))
             : Optional.empty();
+    this.formerMembers = known.map(Surroundings::members).orElse(List.of());
     this.leases = new Leases(cluster, now, known.map(Surroundings::leases).orElse(new TreeMap<>()));
     this.surroundings = Survey.take(cluster, now, known);
     this.staleness = Staleness.of(accountsNow(), member, run.keys(), surroundings);
@@ -92,6 +97,14 @@ final class Present {
       run.doubt(cluster, member, cause + " at " + member);
       beginning = Optional.of(cause);
     }
+    firstHead
+        .flatMap(Head::findPassedBy)
+        .ifPresent(
+            name ->
+                beginAnew(
+                    "its history had gone on to revision "
+                        + name.to()
+                        + " without this work directory"));
   }
 
   LiveCluster cluster() {
@@ -126,6 +139,13 @@ final class Present {
     return surroundings;
   }
 
+  /// {@return whether at most one is left of the several members that the last run saw}
+  boolean hasLostMembers() {
+    List<MemberId> ids = surroundings.members().stream().map(MemberRow::id).toList();
+    return formerMembers.size() > 1
+        && formerMembers.stream().map(MemberRow::id).filter(ids::contains).count() <= 1;
+  }
+
   /// {@return whether the cluster is taken to go on from the head}
   boolean goesOn() {
     return beginning.isEmpty();
@@ -141,7 +161,7 @@ final class Present {
 
   /// Asks for a new history, whose record tells which others the cluster contradicts.
   void beginAnew(String cause) {
-    isParentTrue = beginning.isEmpty();
+    isParentTrue |= beginning.isEmpty();
     beginning = beginning.or(() -> Optional.of(cause));
   }
 

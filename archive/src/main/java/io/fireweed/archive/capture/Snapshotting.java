@@ -186,6 +186,12 @@ final class Snapshotting {
       }
       return Optional.empty();
     } catch (Overtaken overtaken) {
+      Optional<String> broken = new AcrossHole(run, present, taken).findBreak();
+      if (broken.isPresent()) {
+        present.unsee();
+        present.beginAnew(broken.get());
+        return Optional.empty();
+      }
       writer.saveHole(
           Math.max(writer.head().revision(), taken.compactRevision()), overtaken.told());
       return Optional.of(overtaken.told());
@@ -200,7 +206,8 @@ final class Snapshotting {
   private boolean hasSavedRows(TakenSnapshot taken) throws IOException {
     Head head = writer.head();
     Optional<Boolean> hasTip = taken.tip(run.keys(), head.revision()).hasRowsOf(head.position());
-    return hasTip.isPresent() ? hasTip.get() : taken.goesOnFrom(run.workspace(), head);
+    return (hasTip.isPresent() ? hasTip.get() : taken.goesOnFrom(run.workspace(), head))
+        && !taken.hasOtherPast(run.workspace(), head);
   }
 
   /// @param isLinked whether segments lead up to it

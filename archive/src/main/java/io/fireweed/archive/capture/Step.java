@@ -66,15 +66,20 @@ final class Step implements SlowWork {
   /// @param spooled the ticks in the spool
   BackupReport carryOut(Spool spool, OwnTicks spooled) throws IOException {
     requireRepository();
+    // The head of a spool hides how far behind the store its work directory was.
+    boolean isBehind = spool.findHead().isPresent() && run.writer().resume(_ -> {});
     if (spool.drain(run)) {
       run.ticks().forget();
       spooled.forget();
     }
-    run.writer().resume(run::note);
+    if (!isBehind) {
+      boolean _ = run.writer().resume(run::note);
+    }
     run.findLasting().ifPresent(_ -> run.writer().watchForClones(run::note));
     findTicks();
+    Namesakes namesakes = new Namesakes(run);
     try {
-      attempts();
+      attempts(namesakes);
     } catch (Fault failure) {
       throw reworded(failure, recorded(failure));
     } catch (IOException failure) {
@@ -82,6 +87,7 @@ final class Step implements SlowWork {
     }
     new FileSaving(run).carryOut();
     Rivals.check(run);
+    namesakes.check();
     run.writer()
         .publish(
             run.report().problems().stream().map(Problem::text).collect(Collectors.joining("; ")));
@@ -168,7 +174,7 @@ final class Step implements SlowWork {
     }
   }
 
-  private void attempts() throws IOException {
+  private void attempts(Namesakes namesakes) throws IOException {
     long began = System.nanoTime();
     Optional<Head> earlier = run.writer().findHead();
     Map<Long, Integer> tries = new HashMap<>();
@@ -182,7 +188,7 @@ final class Step implements SlowWork {
         tries.merge(member.id(), 1, Integer::sum);
         hasUntried = cluster.voters().stream().anyMatch(one -> !tries.containsKey(one.id()));
         save(new Present(run, cluster, member), earlier);
-        recordOtherCluster(member, earlier);
+        recordOtherCluster(namesakes.findUnrecorded(member));
         return;
       } catch (MemberFailure failure) {
         dialer.retireAll();
@@ -219,9 +225,7 @@ final class Step implements SlowWork {
 
   /// An alarm ends with the split, and times are forgotten with the head that has them. What other
   /// machines saved of another cluster stays, so a record must tell of it.
-  private void recordOtherCluster(AnsweringMember saved, Optional<Head> earlier)
-      throws IOException {
-    Optional<String> cause = Rivals.findUnrecorded(run, saved, earlier);
+  private void recordOtherCluster(Optional<String> cause) throws IOException {
     if (cause.isPresent()) {
       Optional<Head> before = run.writer().findHead();
       run.writer().publish("");

@@ -4,6 +4,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Chain;
@@ -18,6 +19,7 @@ import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Optional;
 
 /// A sound snapshot on the local disk, opened to become a base and to give segments.
 final class TakenSnapshot implements AutoCloseable {
@@ -62,6 +64,34 @@ final class TakenSnapshot implements AutoCloseable {
           || (saved.hasSurvivorsOf(ledger, head.revision())
               && saved.hadKeysOf(tx, head.revision()));
     }
+  }
+
+  /// {@return whether the rows up to a witness that agreed are others now, as a later one said}
+  boolean hasOtherPast(Workspace workspace, Head head) throws IOException {
+    Optional<Long> agreed = head.findAgreedBeforeDissent();
+    try (RowLedger saved = new RowLedger()) {
+      return agreed.isPresent()
+          && workspace.loadLedger(saved, head.position().link())
+          && !saved.hasSurvivorsOf(ledger, agreed.get());
+    }
+  }
+
+  /// {@return whether its rows after a head give another link than the segment that passed that}
+  boolean contradictsWhatPassed(Keys keys, Head head) throws IOException {
+    Optional<ObjectName> segment =
+        head.findPassedBy()
+            .filter(name -> name.kind() == ObjectKind.SEGMENT && name.to() > head.revision());
+    if (segment.isEmpty() || compactRevision() > head.revision()) {
+      return false;
+    }
+    Chain chain = new Chain(keys, head.revision(), head.position().link());
+    RowSource rows = rows();
+    while (chain.revision() < segment.get().to()) {
+      if (!chain.extend(rows, _ -> {})) {
+        return false;
+      }
+    }
+    return !chain.link().toHex().startsWith(segment.get().end().link());
   }
 
   RowSource rows() {

@@ -15,7 +15,8 @@
 /// against a [Sighting] of the cluster.
 ///
 /// [Staleness] and [Leases] see what changes without an event. [Backlog] and [LastRow] spare the
-/// member. [Proxies] are kept out. A [Split] and [Rivals] are each a [Problem] of the report.
+/// member. [Proxies] are kept out. A [Split], [Rivals] and [Namesakes] are each a [Problem] of the
+/// report. [AcrossHole] compares what no link joins.
 @NullMarked
 package io.fireweed.archive.capture;
 

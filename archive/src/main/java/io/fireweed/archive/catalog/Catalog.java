@@ -417,24 +417,23 @@ public record Catalog(
 
   /// {@return the folders of the cluster that a restore was made from}
   public List<Folder> origins(RestoreRecord restore) {
-    Optional<Long> cluster =
-        folders.stream()
-            .filter(folder -> folder.id().equals(restore.history()))
-            .flatMap(folder -> folder.findClusterId().stream())
-            .findFirst();
+    return folders.stream()
+        .filter(folder -> folder.id().equals(restore.history()))
+        .limit(1)
+        .flatMap(origin -> kin(origin).stream())
+        .filter(folder -> restore.saw().contains(folder.id()))
+        .toList();
+  }
+
+  /// {@return the folders with the cluster id of one, itself too, that no record tells apart from
+  /// it}
+  public List<Folder> kin(Folder one) {
     return folders.stream()
         .filter(
             folder ->
-                cluster.isPresent()
-                    && cluster.equals(folder.findClusterId())
-                    && restore.saw().contains(folder.id()))
-        .filter(
-            folder ->
-                folders.stream()
-                    .noneMatch(
-                        origin ->
-                            origin.id().equals(restore.history())
-                                && Kinship.isToldApart(origin, folder)))
+                one.findClusterId().isPresent()
+                    && one.findClusterId().equals(folder.findClusterId())
+                    && !Kinship.isToldApart(one, folder))
         .toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.fireweed.archive.catalog;
 
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -73,6 +74,27 @@ public final class Lines {
   /// {@return the lines that restores have left behind}
   public List<Line> replaced() throws IOException {
     return group(folders.stream().filter(this::isReplaced).toList());
+  }
+
+  /// {@return the folders that are known to be of another cluster than a head's, and not replaced}
+  public List<Folder> contradicting(Head head) throws IOException {
+    Optional<Folder> own =
+        folders.stream()
+            .filter(
+                folder ->
+                    folder.history().equals(head.history())
+                        && folder.objects().containsKey(head.newest()))
+            .findFirst();
+    List<Folder> others = new ArrayList<>();
+    for (Folder folder : folders) {
+      if (own.isPresent()
+          && !folder.isSameAs(own.get())
+          && !isReplaced(folder)
+          && kinship.between(own.get(), folder) == Kinship.Verdict.CONTRADICTING) {
+        others.add(folder);
+      }
+    }
+    return others;
   }
 
   /// {@return whether a restored cluster has taken the place of that folder's}
@@ -232,15 +254,19 @@ public final class Lines {
     return Optional.empty();
   }
 
-  /// {@return for each part of a line that ended before a folder began, and that nothing links to
-  /// it, the folder that went furthest}
+  /// {@return for each part of a line that ended before a folder began or in a hole of it, and that
+  /// nothing links to it, the folder that went furthest}
   public List<Folder> unlinkedBefore(Line line, Folder own) throws IOException {
     return group(line.folders()).stream()
         .filter(part -> part.folders().stream().noneMatch(own::isSameAs))
         .map(
             part ->
                 Collections.max(part.folders(), Comparator.comparingLong(Folder::savedRevision)))
-        .filter(other -> other.savedRevision() > 0 && other.savedRevision() < own.firstRevision())
+        .filter(
+            other ->
+                other.savedRevision() > 0
+                    && (other.savedRevision() < own.firstRevision()
+                        || hasHoleAt(own, other.savedRevision())))
         .toList();
   }
 

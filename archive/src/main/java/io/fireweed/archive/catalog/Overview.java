@@ -1,5 +1,6 @@
 package io.fireweed.archive.catalog;
 
+import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -83,6 +84,23 @@ public record Overview(
     return of(catalog, now, Optional.of(Duration.ZERO), Optional.empty());
   }
 
+  /// {@return the problems of the backups themselves: not their age, the settings of machines, or
+  /// news of a restore}
+  public static List<String> faults(Catalog catalog, Instant now) throws IOException {
+    Overview overview = ofAnyAge(catalog, now);
+    List<String> faults = new ArrayList<>(overview.problems());
+    overview.alarms().stream()
+        .filter(
+            told ->
+                told.alarm().kind() == Alarm.Kind.SETTING
+                    || told.alarm().kind() == Alarm.Kind.UNSHARED)
+        .forEach(told -> faults.remove(told.text()));
+    for (Line line : overview.lines()) {
+      faults.removeAll(Predecessor.news(catalog, new Lines(catalog), line, now));
+    }
+    return faults;
+  }
+
   /// @param maxAge if monitoring asks
   public static Overview of(Catalog catalog, Instant now, Optional<Duration> maxAge)
       throws IOException {
@@ -143,6 +161,9 @@ public record Overview(
     alarms.stream()
         .filter(alarm -> maxAge.isPresent() && alarm.standing() == Alarms.Standing.RAISED)
         .forEach(alarm -> problems.add(alarm.text()));
+    for (Line line : maxAge.isPresent() ? lines : List.<Line>of()) {
+      problems.addAll(Predecessor.news(catalog, all, line, now));
+    }
     if (newest.isEmpty()) {
       problems.add("expected something to restore, found no base");
     }

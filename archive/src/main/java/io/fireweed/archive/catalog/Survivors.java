@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Compares a cluster with a folder that ended before its compaction, by the old rows that still
 /// live in it.
@@ -32,13 +31,12 @@ public record Survivors(Catalog catalog, Disk disk, Path file) {
   }
 
   /// {@return whether the old rows of a cluster are those of a folder; nothing if none tell}
+  ///
+  /// The newest object that has one of them tells, back to the newest base.
   public Optional<Boolean> areOf(Folder folder, RowLedger later) throws IOException {
-    Optional<ObjectName> base =
-        folder.online().all(ObjectKind.BASE).reversed().stream().findFirst();
-    for (ObjectName name :
-        Stream.concat(findLastRows(folder).stream(), base.stream()).distinct().toList()) {
+    for (ObjectName name : folder.online().data().reversed()) {
       Optional<Boolean> verdict = areOf(folder, name, later);
-      if (verdict.isPresent()) {
+      if (verdict.isPresent() || name.kind() == ObjectKind.BASE) {
         return verdict;
       }
     }
@@ -49,8 +47,11 @@ public record Survivors(Catalog catalog, Disk disk, Path file) {
   public Optional<Boolean> areOf(Folder folder, ObjectName name, RowLedger later)
       throws IOException {
     long from = name.kind() == ObjectKind.BASE ? 0 : name.from();
+    // Rows that live in a ledger which ends earlier need not have survived.
     Optional<Label> label =
-        later.holdsAnyOf(from, name.to()) ? catalog.findLabel(folder, name) : Optional.empty();
+        later.holdsAnyOf(from, name.to()) && later.holdsAnyOf(name.to() - 1, Long.MAX_VALUE)
+            ? catalog.findLabel(folder, name)
+            : Optional.empty();
     if (label.isEmpty()
         || (name.kind() == ObjectKind.BASE
             && !Room.fits(file.resolveSibling(""), label.get().number("bytes")))) {

@@ -97,6 +97,7 @@ public final class Head {
             .withAll("release", stored.all("release"))
             .with("base-tried", 0)
             .withAll("witness", List.of())
+            .withAll("agreed", List.of())
             .withAll("base-wanted", List.of()));
   }
 
@@ -139,7 +140,29 @@ public final class Head {
   }
 
   public Head withWitness(ObjectName name) {
-    return new Head(label.with("witness", name.text()));
+    Label next = label.with("witness", name.text());
+    return new Head(
+        name.has(Witness.Verdict.EQUAL) || name.has(Witness.Verdict.ALONE)
+            ? next.with("agreed", name.to())
+            : next);
+  }
+
+  /// {@return the revision of the last witness that agreed, if a later one has differed}
+  public Optional<Long> findAgreedBeforeDissent() {
+    return label
+        .find("agreed")
+        .filter(_ -> named().getLast().has(Witness.Verdict.DIFFERS))
+        .map(_ -> label.number("agreed"));
+  }
+
+  /// {@return an object beyond this head, which its folder got while its work directory stood
+  /// still}
+  public Optional<ObjectName> findPassedBy() {
+    return label.find("passed-by").map(_ -> label.name("passed-by"));
+  }
+
+  public Head passedBy(ObjectName name) {
+    return new Head(label.with("passed-by", name.text()));
   }
 
   public Head witnessedAt(Instant time) {

@@ -77,7 +77,7 @@ public record HistoryRecord(
     return id;
   }
 
-  private static Map<String, Long> ends(Label label, String field) {
+  static Map<String, Long> ends(Label label, String field) {
     Map<String, Long> ends = new HashMap<>();
     for (String line : label.all(field)) {
       int blank = line.lastIndexOf(' ');
@@ -90,7 +90,7 @@ public record HistoryRecord(
     return ends;
   }
 
-  private static List<String> lines(Map<String, Long> ends) {
+  static List<String> lines(Map<String, Long> ends) {
     return ends.entrySet().stream()
         .map(end -> end.getKey() + " " + end.getValue())
         .sorted()

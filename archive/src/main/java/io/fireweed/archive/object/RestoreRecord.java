@@ -3,11 +3,13 @@ package io.fireweed.archive.object;
 import io.fireweed.format.wire.Bytes;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /// A cluster that was made from a point.
 ///
 /// @param startRevision where it starts: above `revision` after a bump
 /// @param saw the histories that the operator could choose from
+/// @param ends the last revision of each of them then; empty if not told
 /// @param reached how far the restored one was known to go then; [Long#MAX_VALUE] if not told
 /// @param last the restored revision, by which the cluster is known again; it has no link
 public record RestoreRecord(
@@ -17,10 +19,12 @@ public record RestoreRecord(
     long clusterId,
     Instant time,
     List<String> saw,
+    Map<String, Long> ends,
     long reached,
     Position last) {
   public RestoreRecord {
     saw = List.copyOf(saw);
+    ends = Map.copyOf(ends);
   }
 
   public static RestoreRecord of(Label label) {
@@ -31,6 +35,7 @@ public record RestoreRecord(
         label.number("cluster-id"),
         label.time("time"),
         label.all("saw"),
+        HistoryRecord.ends(label, "saw-to"),
         label.find("reached").isPresent() ? label.number("reached") : Long.MAX_VALUE,
         new Position(
             label.number("from"),
@@ -45,6 +50,7 @@ public record RestoreRecord(
         .with("history", history)
         .with("cluster-id", clusterId)
         .withAll("saw", saw)
+        .withAll("saw-to", HistoryRecord.lines(ends))
         .with("reached", reached)
         .with("tip", last.tip())
         .with("tip-puts", last.tipPuts());

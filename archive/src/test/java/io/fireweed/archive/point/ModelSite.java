@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /// A repository with the true time and the truth about its folders, and the operator's commands.
 final class ModelSite implements AutoCloseable {
@@ -284,7 +285,9 @@ final class ModelSite implements AutoCloseable {
                     made.id,
                     now,
                     saw,
-                    point.line().knownRevision(),
+                    catalog().folders().stream()
+                        .collect(Collectors.toMap(Folder::id, Folder::lastRevision, Math::max)),
+                    point.line().lastRevision(),
                     made.tip(writing.keys(), revision))
                 .label(fresh()));
     return made;

@@ -3,6 +3,7 @@ package io.fireweed.archive.point;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Overview;
 import io.fireweed.archive.object.Head;
@@ -36,8 +37,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Timers and agents, clones, wipes, restores, wrong clocks, expiry, lost files and late ticks,
-/// against three promises:
+/// Timers and agents, clones, wipes, restores, returns, wrong clocks, expiry, lost files and late
+/// ticks, against three promises:
 ///
 /// 1. No point is the state of another line, or of a later time than the names allow.
 /// 2. Neither expiry nor a loss turns a refusal into another line's answer, or clears its alarm,
@@ -55,6 +56,7 @@ class RepositoryModelPropertyTest {
     CLOCKS,
     LOSSES,
     FAILURES,
+    RETURNS,
     TICKS
   }
 
@@ -89,6 +91,7 @@ class RepositoryModelPropertyTest {
     private final List<ModelMachine> machines = new ArrayList<>();
     private final List<Moment.AtTime> times = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
+    private final List<ModelCluster> replaced = new ArrayList<>();
     private int judgedChangeCount;
 
     Story(Random random, Path scratch) throws IOException {
@@ -185,6 +188,7 @@ class RepositoryModelPropertyTest {
 
     private void requireSound(ModelMachine machine) throws IOException {
       assertThat(site.monitor().problems()).as("the monitor, over sound backups").isEmpty();
+      assertThat(contradicting(machine)).as("a run, over sound backups").isEmpty();
       assertThat(site.latest())
           .isInstanceOfSatisfying(
               Answer.Point.class,
@@ -225,6 +229,7 @@ class RepositoryModelPropertyTest {
           site.write(cluster, 1);
           save(machine, Run.USUAL);
         }
+        case RETURNS -> bringBack(machine);
         case LOSSES -> lose(someNames());
         case TICKS -> spoilTicks(machine);
         case FAILURES -> {
@@ -264,6 +269,21 @@ class RepositoryModelPropertyTest {
           lose(site.store.names(clone.path() + "segment"));
         }
       }
+    }
+
+    /// A cluster that a restore has replaced is started again, and backed up.
+    private void bringBack(ModelMachine machine) throws IOException {
+      if (!replaced.isEmpty()) {
+        machine.cluster = site.write(pick(replaced), random.nextInt(2));
+        save(machine, Run.USUAL);
+        if (!troubles.contains(Trouble.LOSSES)) {
+          assertThat(contradicting(machine)).as("what its run finds beside it").isNotEmpty();
+        }
+      }
+    }
+
+    private List<Folder> contradicting(ModelMachine machine) throws IOException {
+      return new Lines(site.catalog()).contradicting(machine.head.orElseThrow());
     }
 
     private void join(ModelCluster cluster) throws IOException {
@@ -330,6 +350,7 @@ class RepositoryModelPropertyTest {
           instanceof Answer.Point point) {
         log.add("restore of " + point.revision() + " from " + point.route().folder().path());
         ModelCluster made = site.restored(point, oneIn(2) ? 0 : 1_000);
+        replaced.add(machines.getFirst().cluster);
         machines.forEach(machine -> machine.cluster = made);
         site.pass(Duration.ofSeconds(10));
         save(pick(machines), Run.USUAL);

@@ -174,11 +174,14 @@ class LinesOfHistoryIT extends BackupScene {
         quiet.revision());
     repo.now = repo.now.plusSeconds(60);
     quiet = only("quiet").write(2);
-    assertThat(repo.save(quiet, "a")).isEqualTo(history);
+    // After its pause it records the other, unless that one could tell them apart.
+    String later = repo.save(quiet, "a");
+    assertThat(later.equals(history)).isEqualTo(compacted == 2);
     repo.ls("latest").requireExit(4);
-    requireLatest(quiet, history);
+    requireLatest(quiet, later);
     requireLatest(busy, other);
-    repo.verify().requireExit(0);
+    repo.verify().requireExit(3);
+    repo.run("verify", "", "--history", history).requireExit(0);
   }
 
   @Test
@@ -232,7 +235,7 @@ class LinesOfHistoryIT extends BackupScene {
     repo.save(clone.write(1).compact(clone.revision()), "staging", Due.BASE);
     repo.run("expire", "", "--keep-last=1", "--confirm", "--now").requireExit(0);
     repo.ls("latest").requireExit(4);
-    assertThat(repo.verify().requireExit(0).err()).contains("not of one cluster");
+    assertThat(repo.verify().requireExit(3).err()).contains("not of one cluster");
     assertThat(repo.run("points", "", "--max-age=2h").requireExit(3).err())
         .contains("--history " + other);
     repo.run("expire", "", "--history", other, "--confirm").requireExit(0);

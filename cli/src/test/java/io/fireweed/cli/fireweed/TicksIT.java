@@ -352,7 +352,9 @@ class TicksIT extends TickScene {
     if (!isEarly) {
       Files.move(underWay, late);
     }
-    requireSound(next);
+    requireLatest(next, "");
+    repo.verify().requireExit(0);
+    assertThat(monitor().requireExit(3).err()).contains("@rev:5").doesNotContain("contradict");
     old.requireShown(repo.ls("rev:4").requireExit(0), 4);
     old.requireShown(repo.ls("latest", a.history()).requireExit(0), 5);
   }

@@ -69,6 +69,7 @@ final class Saver {
   String settings = "";
 
   Optional<String> second = Optional.empty();
+  Elsewhere elsewhere = Elsewhere.NOTHING;
 
   /// Those of one folder share a repository.
   Saver(Path folder, List<String> urls) throws IOException {
@@ -95,7 +96,7 @@ final class Saver {
         FileSelection.NONE,
         BackupJob.Scope.WHAT_IS_DUE,
         Inspection.NONE,
-        Elsewhere.NOTHING);
+        elsewhere);
   }
 
   /// Runs `fireweed backup`, which takes only the settings of [#configuration].

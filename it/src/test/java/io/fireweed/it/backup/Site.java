@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /// A cluster that can be lost and brought back at its old addresses, with its old id.
 final class Site implements AutoCloseable {
@@ -62,19 +63,16 @@ final class Site implements AutoCloseable {
   }
 
   void restore(Saver saver, String moment, String bump) throws IOException {
+    restore(saver, moment, List.of("--bump", bump, "--token", cluster.present().token()));
+  }
+
+  void restore(Saver saver, String moment, List<String> flags) throws IOException {
     lose();
+    Stream<String> places =
+        Stream.of(
+            "--members", cluster.present().initialCluster(), "--output-dir", folder.toString());
     saver
-        .read(
-            "restore",
-            moment,
-            "--bump",
-            bump,
-            "--members",
-            cluster.present().initialCluster(),
-            "--token",
-            cluster.present().token(),
-            "--output-dir",
-            folder.toString())
+        .read("restore", moment, Stream.concat(places, flags.stream()).toArray(String[]::new))
         .requireSuccess();
     start();
   }

@@ -86,6 +86,36 @@ class SplitIT {
     }
   }
 
+  @Test
+  @Slow
+  void forcedMemberThatHasCompactedWhatAnotherMachineSavedIsNotKnownToBeItsCluster()
+      throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+      site.client().put("a", "1");
+      Saver forced = machine("forced", site.urls().subList(0, 1));
+      Saver old = machine("old", site.urls().subList(1, 2));
+      forced.backup();
+      old.backup();
+      site.lead(1);
+      site.member(0).kill();
+      try (Client rest = site.member(1).connect()) {
+        rest.patientFor(Member.PATIENCE).put("a", "lost");
+      }
+      old.backup();
+      force(site);
+      try (Client alone = site.member(0).connect()) {
+        IntStream.range(0, 9).forEach(i -> alone.patientFor(Member.PATIENCE).put("a", "v" + i));
+        alone.compact(alone.revision());
+      }
+
+      ProgramRun run = forced.command();
+
+      assertThat(run.exitCode()).as("%s", run).isEqualTo(3);
+      assertThat(run.err()).contains("lost its other members", old.head().history());
+      forced.command().requireSuccess();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @Slow

@@ -95,7 +95,13 @@ class TwoRepositoriesIT extends Scenarios {
     m1.node("recover").ends(3, "the other repository has revisions up to " + paid);
 
     assertThat(m1.header().getRevision()).isGreaterThan(paid);
-    m1.fireweed("backup").ends(3, "fireweed points " + site.second.orElseThrow());
+    m1.fireweed("backup")
+        .ends(
+            3,
+            "restored from revision",
+            "up to revision " + paid,
+            "fireweed ls " + site.second.orElseThrow(),
+            "for good");
     m1.fireweed("points --second-repository --max-age 1h").ends(3, "contradict");
   }
 

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// The restore of a point that was built from a repository: its bump, its token, its members, and
 /// then its record.
@@ -115,6 +116,8 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
             cluster.value(),
             now,
             catalog.folders().stream().map(Folder::id).distinct().toList(),
+            catalog.folders().stream()
+                .collect(Collectors.toMap(Folder::id, Folder::lastRevision, Math::max)),
             Math.max(undoneUpTo, Math.max(point.revision(), point.line().lastRevision())),
             last());
     ObjectName _ =

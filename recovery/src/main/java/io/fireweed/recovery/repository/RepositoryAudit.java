@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Overview;
 import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.files.StoredSet;
 import io.fireweed.archive.object.Repository;
@@ -11,9 +12,11 @@ import io.fireweed.archive.point.Audit;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,11 +29,11 @@ import java.util.stream.Stream;
 /// What a whole repository is worth.
 ///
 /// @param results one for each folder that was read
-/// @param findings what is damaged or missing
-/// @param lostHeads where a head should be. No finding: a copy of one folder, and a machine whose
-///     last history was removed, have none
-/// @param conflicts for each cluster with several lines of history, their ids. No finding: each may
-///     be sound by itself
+/// @param findings what is damaged or missing; unless a history was named, also the
+///     [Overview#faults]
+/// @param lostHeads where a head should be. Not each is a finding: a copy of one folder, and a
+///     machine whose last history was removed, have none
+/// @param conflicts for each cluster with several lines of history, their ids
 public record RepositoryAudit(
     List<Audit.Result> results,
     List<String> findings,
@@ -52,6 +55,8 @@ public record RepositoryAudit(
     Audit audit = new Audit(catalog, scratch, progress);
     List<Audit.Result> results = new ArrayList<>();
     SequencedSet<String> findings = new LinkedHashSet<>(audit.findings());
+    // Before the reading, during which agents delete the ticks that were listed.
+    List<String> faults = history.isEmpty() ? faults(catalog) : List.of();
     for (Folder folder : catalog.folders()) {
       if (folder.id().startsWith(history)) {
         results.add(
@@ -63,8 +68,19 @@ public record RepositoryAudit(
     if (results.stream().allMatch(result -> result.windows().complete().isEmpty())) {
       findings.add("expected something to restore, found no base");
     }
+    findings.addAll(faults);
     return new RepositoryAudit(
         results, List.copyOf(findings), lostHeads(catalog), conflicts(catalog));
+  }
+
+  private static List<String> faults(Catalog catalog) throws IOException {
+    List<String> faults = new ArrayList<>();
+    for (String cluster : catalog.clusters()) {
+      String start = catalog.clusters().size() > 1 ? Bytes.ofUtf8(cluster) + ": " : "";
+      Overview.faults(catalog.ofCluster(Optional.of(cluster)), Instant.now())
+          .forEach(text -> faults.add(start + text));
+    }
+    return faults;
   }
 
   /// They are small, so a sample reads them all.

@@ -1,0 +1,208 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.tick.TickClaim;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// One step's look for other clusters that have come under its name since its history began.
+///
+/// That takes a list of all objects. So it goes with the witness, or needs a sign.
+final class Namesakes {
+  /// A file in the [Workspace].
+  private static final String AGAIN = "look-again";
+
+  /// A cluster that was not saved for more runs than this may have been replaced meanwhile.
+  private static final int PAUSE_RUNS = 3;
+
+  private final Run run;
+  private final Optional<Head> earlier;
+  private final boolean isOwed;
+  private Optional<Catalog> listed = Optional.empty();
+  private boolean hasFailed;
+
+  /// Made before the step saves.
+  Namesakes(Run run) throws IOException {
+    this.run = run;
+    this.earlier = run.writer().findHead();
+    this.isOwed = run.workspace().find(AGAIN).filter(mark -> !mark.isEmpty()).isPresent();
+  }
+
+  private boolean isDue() {
+    Head head = run.writer().head();
+    Duration pause = run.job().schedule().every().multipliedBy(PAUSE_RUNS);
+    return isOwed
+        || earlier
+            .filter(last -> last.history().equals(head.history()))
+            .filter(last -> last.witnessed().equals(head.witnessed()))
+            .filter(last -> last.rivals().equals(head.rivals()))
+            .filter(
+                last ->
+                    Duration.between(last.reached(), head.reached()).abs().compareTo(pause) <= 0)
+            .isEmpty();
+  }
+
+  private Catalog catalog() throws IOException {
+    String history = run.writer().head().history();
+    if (listed.stream()
+        .flatMap(all -> all.folders().stream())
+        .noneMatch(folder -> folder.history().equals(history))) {
+      listed = Optional.of(run.readCatalog());
+    }
+    return listed.orElseThrow();
+  }
+
+  /// {@return why a new history must record that other machines have saved another cluster}
+  ///
+  /// A linearizable read gives every revision that was saved of this cluster before it. Without a
+  /// record, readers would take a clone, or the other side of a split, for the newer part of this
+  /// one.
+  Optional<String> findUnrecorded(AnsweringMember member) throws IOException {
+    Head head = run.writer().head();
+    listed = Optional.empty();
+    if (head.isSplit() || earlier.filter(Head::isSplit).isPresent()) {
+      return findBeyond(member, "the cluster was split, and");
+    }
+    Optional<Head> last = earlier.filter(one -> one.history().equals(head.history()));
+    try {
+      return last.isPresent() && (isDue() || isClaimedBeyond(last.get()))
+          ? findBeyond(member, "a clone saves under this name: this cluster")
+          : Optional.empty();
+    } catch (MemberFailure | Fault | IOException unread) {
+      failed(unread);
+      return Optional.empty();
+    }
+  }
+
+  private void failed(Exception unread) {
+    hasFailed = true;
+    run.note("the other histories could not be read: " + unread.getMessage());
+  }
+
+  /// {@return whether the cluster is idle below what an agent says to have stored} One that writes
+  /// gives readers rows to compare.
+  private boolean isClaimedBeyond(Head last) throws IOException {
+    Head head = run.writer().head();
+    return head.seenRevision() == last.seenRevision()
+        && TickClaim.read(run.job().repository(), run.job().cluster().name(), head.clusterId())
+            > head.seenRevision();
+  }
+
+  private Optional<String> findBeyond(AnsweringMember member, String cause) throws IOException {
+    Head head = run.writer().head();
+    Catalog catalog = catalog();
+    long revision = member.revision();
+    Optional<Long> users = Accounts.findRevision(head.accountsSeen(), member);
+    List<Folder> ahead =
+        catalog.folders().stream()
+            .filter(
+                folder -> folder.lastRevision() > revision || Rivals.hasNewerUsers(folder, users))
+            .toList();
+    if (ahead.isEmpty()) {
+      return Optional.empty();
+    }
+    Lines lines = new Lines(catalog);
+    Set<String> recorded = new HashSet<>(head.rivals());
+    for (Folder folder : catalog.folders()) {
+      Set<String> denied =
+          folder.record().map(record -> record.contradicts().keySet()).orElse(Set.of());
+      if (folder.id().equals(head.history())) {
+        // A clone with this machine's id leaves its ticks here.
+        if (LastTick.find(folder).filter(tick -> tick.name().to() > revision).isEmpty()) {
+          recorded.add(folder.id());
+        }
+        recorded.addAll(denied);
+      } else if (denied.contains(head.history())) {
+        recorded.add(folder.id());
+      }
+    }
+    return ahead.stream()
+        .filter(folder -> folder.head().isPresent() || folder.findNewest().isPresent())
+        .filter(folder -> !recorded.contains(folder.id()) && !lines.isReplaced(folder))
+        .findFirst()
+        .map(
+            folder ->
+                folder.lastRevision() > revision
+                    ? "%s stood at revision %d after history %s had saved %d"
+                        .formatted(cause, revision, folder.id(), folder.lastRevision())
+                    : "%s lacked changes of users or roles that history %s had saved"
+                        .formatted(cause, folder.id()));
+  }
+
+  /// Tells of a cluster beside this one, unless [Rivals] do. Then each run looks, until it is gone.
+  void check() throws IOException {
+    Optional<Problem> problem = Optional.empty();
+    try {
+      if (!hasFailed && isDue() && run.writer().head().rivals().isEmpty()) {
+        Optional<Problem> beside = findBeside();
+        problem = beside.isPresent() ? beside : findPlan();
+      }
+    } catch (Fault | IOException unread) {
+      failed(unread);
+    }
+    problem.ifPresent(run::problem);
+    if ((hasFailed || problem.isPresent()) != isOwed) {
+      run.workspace().keep(AGAIN, isOwed ? Bytes.EMPTY : Bytes.ofLong(1));
+    }
+  }
+
+  private Optional<Problem> findBeside() throws IOException {
+    Head head = run.writer().head();
+    List<Folder> others = new Lines(catalog()).contradicting(head);
+    if (others.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean isReplaced =
+        others.stream()
+            .flatMap(folder -> folder.record().stream())
+            .anyMatch(record -> record.replaces().containsKey(head.history()));
+    return Optional.of(
+        new Problem(
+            "expected one cluster under this name, found this one in history %s, and in history %s another%s; both are kept"
+                .formatted(
+                    head.history(),
+                    others.stream()
+                        .map(Folder::id)
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(", ")),
+                    isReplaced ? " that was restored to take its place" : ""),
+            "no restore chooses between them. Stop the backups of the cluster that you do not want, and move its folders out of the repository; see them with: fireweed points REPO"));
+  }
+
+  /// Until the new cluster is backed up, only the plan tells of it.
+  private Optional<Problem> findPlan() throws IOException {
+    return isRecovered()
+        ? Optional.of(
+            new Problem(
+                "expected the cluster that a recovery plan replaces to be stopped, found it running: the new cluster lacks what it takes now",
+                "if the plan was a rehearsal or a mistake, cancel it; else stop this cluster. See how with: fireweed recover status REPO"))
+        : Optional.empty();
+  }
+
+  private boolean isRecovered() throws IOException {
+    try {
+      return run.job().elsewhere().isRecovered(run.writer().head().clusterId());
+    } catch (CorruptException
+        | NotFoundException
+        | RefusedException
+        | UnsupportedException unread) {
+      // That is left to `doctor`: another look would not mend it.
+      return false;
+    }
+  }
+}

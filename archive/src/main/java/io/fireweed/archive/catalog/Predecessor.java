@@ -1,0 +1,113 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// A cluster whose place a restored one may take: the one that it was restored from, or one that an
+/// earlier restore has made.
+///
+/// @param folders those that the restore saw
+/// @param reached how far they went then
+public record Predecessor(RestoreRecord restore, List<Folder> folders, long reached) {
+  /// For so long monitoring tells of writes that a restore has left behind. Nothing mends that.
+  private static final Duration NEWS = Duration.ofDays(1);
+
+  public Predecessor {
+    folders = List.copyOf(folders);
+  }
+
+  public static List<Predecessor> of(Catalog catalog, RestoreRecord restore) {
+    List<Predecessor> all = new ArrayList<>();
+    List<Folder> origins = catalog.origins(restore);
+    if (!origins.isEmpty()) {
+      all.add(
+          new Predecessor(
+              restore, origins, Math.max(restore.reached(), reached(restore, origins))));
+    }
+    for (Folder folder : catalog.folders()) {
+      if (restore.ends().containsKey(folder.id())
+          && folder.record().flatMap(HistoryRecord::restore).isPresent()
+          && all.stream().noneMatch(known -> known.has(folder.id()))) {
+        List<Folder> seen =
+            catalog.kin(folder).stream().filter(one -> restore.saw().contains(one.id())).toList();
+        all.add(new Predecessor(restore, seen, reached(restore, seen)));
+      }
+    }
+    return all;
+  }
+
+  private static long reached(RestoreRecord restore, List<Folder> folders) {
+    return folders.stream()
+        .mapToLong(folder -> restore.ends().getOrDefault(folder.id(), 0L))
+        .max()
+        .orElse(0);
+  }
+
+  /// {@return the writes that restores of the last day have left behind, unknown to the operator}
+  static List<String> news(Catalog catalog, Lines lines, Line line, Instant now)
+      throws IOException {
+    Optional<HistoryRecord> first =
+        line.folders().stream()
+            .flatMap(folder -> folder.record().stream())
+            .filter(record -> record.restore().isPresent())
+            .min(Comparator.comparing(HistoryRecord::time))
+            .filter(record -> Duration.between(record.time(), now).abs().compareTo(NEWS) < 0);
+    if (first.isEmpty()) {
+      return List.of();
+    }
+    return Optional.ofNullable(catalog.restores().get(first.get().restore().orElseThrow())).stream()
+        .flatMap(restore -> of(catalog, restore).stream())
+        .filter(old -> lines.isReplaced(old.furthest()))
+        .flatMap(
+            old ->
+                old
+                    .findLaterWrites()
+                    .map(
+                        text ->
+                            text
+                                + ". They are in the backups, at "
+                                + old.point()
+                                + "; this alarm ends after a day")
+                    .stream())
+        .toList();
+  }
+
+  public boolean has(String history) {
+    return folders.stream().anyMatch(folder -> folder.id().equals(history));
+  }
+
+  public Folder furthest() {
+    return Collections.max(folders, Comparator.comparingLong(Folder::lastRevision));
+  }
+
+  /// {@return a folder that has gone on since the restore, ticks aside}
+  public Optional<Folder> findGrown() {
+    return folders.stream()
+        .max(Comparator.comparingLong(Folder::knownRevision))
+        .filter(folder -> folder.knownRevision() > reached);
+  }
+
+  /// {@return what is wrong, if it took writes after the restore} Ticks count, also late ones.
+  public Optional<String> findLaterWrites() {
+    long last = furthest().lastRevision();
+    return last > reached
+        ? Optional.of(
+            "expected a cluster that was restored from the newest revision, %d, found one from %d: the old one went on after that restore, with the writes after revision %d"
+                .formatted(last, restore.revision(), reached))
+        : Optional.empty();
+  }
+
+  /// {@return the words that name its last revision on a command line}
+  public String point() {
+    return "@rev:" + furthest().lastRevision() + " --history " + Bytes.ofUtf8(furthest().id());
+  }
+}

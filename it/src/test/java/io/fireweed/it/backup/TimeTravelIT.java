@@ -1,0 +1,453 @@
+package io.fireweed.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.capture.Elsewhere;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.cluster.Member;
+import io.fireweed.it.served.Ask;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Clusters that come back: old ones, rehearsals, and machines that were set back to a snapshot.
+///
+/// One member plays them all, from copies of its disk.
+@Slow
+class TimeTravelIT {
+  @TempDir Path folder;
+  private Site site;
+  private Saver saver;
+  private String real;
+  private int restoreCount;
+
+  @BeforeEach
+  void begin() throws IOException {
+    site = new Site(folder, Kind.GO_3_4, 1);
+    saver = machine("one");
+    write("ab");
+  }
+
+  @AfterEach
+  void end() {
+    site.close();
+  }
+
+  private Saver machine(String id) throws IOException {
+    Saver machine = new Saver(folder, site.urls());
+    machine.id = id;
+    return machine;
+  }
+
+  /// A letter puts that key, `.` only lengthens the log, and `!` compacts.
+  private void write(String steps) {
+    for (char step : steps.toCharArray()) {
+      switch (step) {
+        case '.' -> site.client().delete(Ask.delete("none"));
+        case '!' -> site.client().compact(site.client().revision());
+        default -> site.client().put(String.valueOf(step), "1");
+      }
+    }
+  }
+
+  private Path copy(Path source) throws IOException {
+    Path copy = Files.createTempDirectory(folder, "copy").resolve("all");
+    copy(source, copy);
+    return copy;
+  }
+
+  private static void copy(Path source, Path target) throws IOException {
+    new LocalDisk().deleteTree(target);
+    ProgramRun.of(
+            List.of("cp", "-a", source.toString(), target.toString()), Map.of(), Member.PATIENCE)
+        .requireSuccess();
+  }
+
+  private Path disk() throws IOException {
+    site.close();
+    Path copy = copy(site.member(0).directory());
+    site.start();
+    return copy;
+  }
+
+  private void run(Path disk) throws IOException {
+    site.close();
+    copy(disk, site.member(0).directory());
+    site.start();
+  }
+
+  /// Each makes a cluster with an id of its own.
+  private void restore(String moment, String... more) throws IOException {
+    site.restore(
+        saver,
+        moment,
+        Stream.concat(Stream.of("--token", "t" + ++restoreCount), Stream.of(more)).toList());
+  }
+
+  /// {@return the disk of a cluster that is restored now, while the running one goes on}
+  private Path restored(String moment) throws IOException {
+    Path running = disk();
+    restore(moment);
+    Path restored = disk();
+    run(running);
+    return restored;
+  }
+
+  /// Its runs have no identity; its commands have.
+  private void encrypt(Saver... machines) throws IOException {
+    Keys.Pair pair = Keys.newPair();
+    String link = Keys.newLinkKey();
+    Path kit = Files.writeString(folder.resolve("kit"), pair.identity());
+    for (Saver machine : machines) {
+      machine.keys = Keys.NONE.withRecipient(pair.recipient(), "test").withSecrets(link, "test");
+      machine.settings =
+          "encryption: {recipients: [" + pair.recipient() + "], link-key: " + link + "}";
+      machine.environment = Map.of("FIREWEED_IDENTITY", kit.toString());
+    }
+  }
+
+  private void expire(String history) throws IOException {
+    saver.read("expire", "", "--history", history, "--confirm").requireSuccess();
+  }
+
+  private static String told(Saver machine) throws IOException {
+    return machine.backup().problems().toString();
+  }
+
+  private static void requireQuiet(Saver machine) throws IOException {
+    assertThat(machine.backup().problems()).isEmpty();
+  }
+
+  @Test
+  void aRestoredClusterIsToldWhatItLacksAndHowToFetchIt() throws IOException {
+    real = saver.backup().history();
+    Path early = restored("@latest");
+    write("c");
+    saver.backup();
+    run(early);
+    ProgramRun run = machine("new").command();
+    assertThat(run.exitCode()).isEqualTo(3);
+    assertThat(run.err())
+        .contains(
+            "up to revision 4",
+            "restored from revision 3",
+            "fireweed serve",
+            "--history " + real,
+            "for good")
+        .doesNotContain("no recorded restore", "if it was wiped");
+  }
+
+  @Test
+  void aReplacedClusterThatReturnsIsSavedAndToldOnBothSides() throws IOException {
+    real = saver.backup().history();
+    Path old = disk();
+    restore("@latest");
+    Saver fresh = machine("new");
+    requireQuiet(fresh);
+    requireQuiet(fresh.whenWitnessIsDue());
+    Path restored = disk();
+
+    run(old);
+    write("c");
+    saver.ahead = Duration.ofMinutes(2);
+    for (int run = 0; run < 2; run++) {
+      assertThat(told(saver))
+          .contains(fresh.head().history(), "was restored to take its place")
+          .doesNotContain("clone");
+    }
+    assertThat(saver.head().revision()).isEqualTo(4);
+    assertThat(saver.read("verify", "").exitCode()).isEqualTo(3);
+    saver.read("verify", "", "--history", real).requireSuccess();
+
+    run(restored);
+    assertThat(told(fresh.whenWitnessIsDue())).contains(real);
+    Files.move(folder.resolve("repo/prod/one"), folder.resolve("kept"));
+    requireQuiet(fresh);
+    saver.read("verify", "").requireSuccess();
+  }
+
+  @Test
+  void aClusterThatAPlanHasReplacedIsToldUntilThePlanIsGivenUp() throws IOException {
+    AtomicBoolean isReplaced = new AtomicBoolean();
+    saver.elsewhere =
+        new Elsewhere() {
+          @Override
+          public boolean isRecovered(long clusterId) {
+            return isReplaced.get();
+          }
+
+          @Override
+          public Optional<Restored> findRestore(long clusterId) {
+            return Optional.empty();
+          }
+        };
+    requireQuiet(saver);
+    isReplaced.set(true);
+    assertThat(told(saver.whenWitnessIsDue())).contains("recovery plan");
+    assertThat(told(saver)).contains("recovery plan");
+    isReplaced.set(false);
+    requireQuiet(saver);
+  }
+
+  @Test
+  void anIdleRunListsNothingUnlessTheLastListHasFailed() throws IOException {
+    saver.backup();
+    AtomicInteger listed = new AtomicInteger();
+    AtomicBoolean fails = new AtomicBoolean(true);
+    saver.store =
+        store ->
+            new HookedStore(
+                store,
+                _ -> {},
+                name -> {
+                  if (name.equals("prod/one/head") && listed.incrementAndGet() > 0 && fails.get()) {
+                    throw new UnavailableException("no list", "wait");
+                  }
+                  return true;
+                });
+    assertThat(saver.whenWitnessIsDue().backup().notes().toString()).contains("no list");
+    fails.set(false);
+    for (int expected : List.of(1, 0)) {
+      listed.set(0);
+      requireQuiet(saver);
+      assertThat(listed).hasValue(expected);
+    }
+  }
+
+  /// The cluster is behind what was saved, or has passed it before its first run.
+  @ParameterizedTest
+  @CsvSource({"'', true", "xyz, true", "xyz, false"})
+  void aMachineThatIsSetBackWithItsWorkDirectoryDoesNotGoOnUnnoticed(
+      String after, boolean removesWipe) throws IOException {
+    encrypt(saver);
+    real = saver.backup().history();
+    Path disk = disk();
+    Path work = copy(saver.workDir);
+    write("cd");
+    saver.backup();
+    site.lose();
+    site.start();
+    String wiped = saver.backup().history();
+    if (removesWipe) {
+      expire(wiped);
+    }
+    copy(work, saver.workDir);
+    run(disk);
+    write(after);
+    for (int run = 0; run < 2; run++) {
+      assertThat(told(saver)).contains("expected the cluster of history", real);
+    }
+  }
+
+  @Test
+  void aWorkDirectoryThatIsSetBackAloneIsNoAlarm() throws IOException {
+    encrypt(saver);
+    saver.backup();
+    Path work = copy(saver.workDir);
+    write("cd");
+    saver.backup();
+    copy(work, saver.workDir);
+    Files.delete(folder.resolve("repo/prod/one/head"));
+    write("e");
+    requireQuiet(saver);
+    requireQuiet(saver.whenWitnessIsDue());
+    assertThat(saver.contents("@latest").pairs()).hasSize(5);
+  }
+
+  @Test
+  void aSpoolThatPassesWhatWasSavedDoesNotHideIt() throws IOException {
+    encrypt(saver);
+    saver.backupSettings = ", every: 1s";
+    saver.environment = Map.of();
+    saver.command().requireSuccess();
+    real = saver.head().history();
+    Path disk = disk();
+    Path work = copy(saver.workDir);
+    write("cd");
+    saver.command().requireSuccess();
+    copy(work, saver.workDir);
+    run(disk);
+    write("xyz....");
+    Path away = Files.move(folder.resolve("repo"), folder.resolve("away"));
+    try (RunningAgent agent = saver.agent()) {
+      Eventually.within(
+          Member.PATIENCE,
+          agent::log,
+          () -> {
+            try (Stream<Path> all = Files.walk(saver.workDir)) {
+              return all.anyMatch(file -> file.toString().matches(".*/spool/.*/head"));
+            } catch (UncheckedIOException moved) {
+              return false;
+            }
+          });
+    }
+    Files.move(away, folder.resolve("repo"));
+    assertThat(saver.command().err()).contains("expected the cluster of history " + real);
+  }
+
+  @Test
+  void whatTheStoresHeadHasSeenCounts() throws IOException {
+    real = saver.backup().history();
+    Path file = folder.resolve("repo/prod/one/head");
+    Head head = saver.head();
+    Files.write(
+        file,
+        head.seeing(9, head.appliedIndex(), head.accountsSeen())
+            .label(head.written(), "")
+            .encode(Keys.NONE)
+            .toArray());
+    assertThat(told(saver)).contains(real);
+  }
+
+  @Test
+  void aRehearsalOfAPointBeforeAnEarlierRestoreDoesNotReplaceProduction() throws IOException {
+    saver.backup();
+    restore("@latest");
+    real = saver.backup().history();
+    Path rehearsal = restored("@rev:2");
+    write("c");
+    saver.backup();
+    run(rehearsal);
+    assertThat(told(machine("lab"))).contains(real);
+    assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
+  }
+
+  @Test
+  void aSecondRehearsalDoesNotReplaceProduction() throws IOException {
+    real = saver.backup().history();
+    Saver lab = machine("lab");
+    for (String moment : List.of("@rev:3", "@rev:2")) {
+      Path running = disk();
+      restore(moment, "--history", real);
+      Path rehearsal = disk();
+      run(running);
+      write("c");
+      saver.backup();
+      running = disk();
+      run(rehearsal);
+      write(moment.endsWith("3") ? "xyz" : "");
+      assertThat(told(lab)).contains("expected the cluster of history " + real);
+      run(running);
+    }
+  }
+
+  @Test
+  void writesAfterTheRestoreOfAnEarlierPointAreShownForADay() throws IOException {
+    real = saver.backup().history();
+    Path monday = restored("@rev:2");
+    write("c");
+    saver.backup();
+    run(monday);
+    assertThat(told(saver)).contains("went on after that restore", "@rev:4");
+    requireQuiet(saver);
+    ProgramRun points = saver.read("points", "", "--max-age", "1h");
+    assertThat(points.exitCode()).isEqualTo(3);
+    assertThat(points.err()).contains("went on after that restore", "@rev:4");
+    saver.read("verify", "").requireSuccess();
+    saver.read("get", "@rev:4", "c", "--history", real).requireSuccess();
+    try (ObjectStore store = Stores.open(saver.location, Map.of())) {
+      Catalog catalog = Catalog.read(new Repository(store, Keys.NONE), "");
+      assertThat(Overview.ofAnyAge(catalog, Instant.now().plus(Duration.ofHours(25))).problems())
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void goingBackFromAClusterThatHasStoppedIsNoAlarm() throws IOException {
+    saver.backup();
+    restore("@rev:2");
+    requireQuiet(saver);
+    saver.read("points", "", "--max-age", "1h").requireSuccess();
+  }
+
+  /// Only a key of the last segment but one survives in the cluster that went on.
+  @ParameterizedTest
+  @CsvSource({"true, false", "true, true", "false, false", "false, true"})
+  void rowsThatSurviveAHoleAreCompared(boolean isForced, boolean isEncrypted) throws IOException {
+    Saver late = machine("late");
+    if (isEncrypted) {
+      encrypt(saver, late);
+    }
+    saver.backup();
+    late.backup();
+    Path disk = disk();
+    write("c");
+    saver.backup();
+    write("d");
+    real = saver.backup().history();
+    if (isForced) {
+      run(disk);
+      write("xd");
+    }
+    write("ddd!");
+    assertThat(told(late).contains(real)).isEqualTo(isForced && !isEncrypted);
+    assertThat(late.restore("@latest").exitCode()).isEqualTo(isForced ? 4 : 0);
+    if (!isForced) {
+      late.restore("@rev:3").requireSuccess();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "true, true", "false, false", "false, true"})
+  void rowsThatSurviveAHoleInTheOwnFolderAreCompared(boolean isSetBack, boolean isEncrypted)
+      throws IOException {
+    if (isEncrypted) {
+      encrypt(saver);
+    }
+    saver.backup();
+    Path disk = disk();
+    Path work = copy(saver.workDir);
+    write("cd");
+    saver.backup();
+    copy(work, saver.workDir);
+    if (isSetBack) {
+      run(disk);
+      write("xy");
+    }
+    write("efg....!");
+    assertThat(saver.backup().problems().isEmpty()).isEqualTo(!isSetBack || isEncrypted);
+    assertThat(saver.restore("@latest").exitCode()).isEqualTo(isSetBack ? 4 : 0);
+  }
+
+  /// No run asks so large a db for its hash, and the last saved revision is the same in both.
+  @Test
+  void aLargeClusterWhosePastHasChangedIsAnotherOne() throws IOException {
+    String value = "v".repeat(1 << 20);
+    IntStream.range(0, 34).forEach(i -> site.client().put("large" + i, value));
+    Path disk = disk();
+    write("cd");
+    real = saver.backup().history();
+    run(disk);
+    write("xd....");
+    saver.whenWitnessIsDue().backup();
+    assertThat(told(saver)).contains("expected the cluster of history " + real);
+  }
+}
