@@ -336,4 +336,50 @@ class LeftoversIT extends Scenarios {
     }
     site.requireOneCluster(site.all());
   }
+
+  @Test
+  void aForcedDiskBehindTheBackupsIsComparedWithTheirRows() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    m3.force();
+    m3.put("paid", "too");
+    m3.kill();
+    List.of(m1, m2).forEach(Box::start);
+    m1.put("last", "last", "last", "last");
+    m1.fireweed("backup").exitCode();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
+    calls.getLast().ends(3, "committed other writes");
+  }
+
+  @Test
+  void aJoinBesideOneVoterCanBeRunAgain() {
+    site.begin();
+    site.lose(m2, m3);
+    m1.kill();
+    m1.force();
+    m2.launcher = "false";
+    assertThat(m2.node("join --timeout 5s --peer-urls " + m2.peerUrl).exitCode()).isEqualTo(6);
+    m2.launcher = "";
+    join(m2).ends(0);
+  }
+
+  @Test
+  void aDirectoryThatWasLeftBehindOnPurposeDoesNotHoldUpAJoin() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    Path out = site.folder.resolve("out");
+    m1.fireweed(
+            "restore @rev:5 --format 3.4 --members %s --output-dir %s"
+                .formatted(site.initialCluster(m1), out))
+        .ends(0);
+    for (Box box : List.of(m1, m2)) {
+      box.putBack(out.resolve(box.name));
+      box.start();
+    }
+    m1.header();
+    moveAside(m3, "data.old");
+    join(m3).ends(0);
+  }
 }

@@ -94,7 +94,7 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
     if (Set.copyOf(hashes.values()).size() > 1) {
       throw new CorruptException(
           "HashKV at revision " + revision + " expected equal, found " + hashes,
-          "keep clients out; stop the member that differs, move its directory away, and there: fireweed node join");
+          "keep clients out; stop the member that differs, and there: fireweed node join --directory ignore");
     }
     return new Look.Agreed(
         new Agreement(cluster, List.copyOf(in.keySet()), revision, hashes.firstEntry().getValue()));

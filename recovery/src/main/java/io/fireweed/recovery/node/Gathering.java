@@ -273,7 +273,10 @@ final class Gathering {
   /// it, that is refused: the repository may be an old copy, or its disk not mounted.
   private Optional<Unsaved.Found> findUnsaved(BackupView.Saved saved) throws IOException {
     Optional<Unsaved.Found> found =
-        new Unsaved(node, plan).findBeyond(saved.revision()).filter(_ -> saved.losses().isEmpty());
+        new Unsaved(node, plan)
+            .findBeyond(saved.revision())
+            .filter(
+                _ -> saved.losses().isEmpty() && node.orders().access() == Orders.Access.SHARED);
     if (found.isPresent()
         && node.orders().directory() == Orders.Directory.ASK
         && node.directories().findWholeIdentity().isEmpty()) {

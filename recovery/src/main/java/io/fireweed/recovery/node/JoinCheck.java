@@ -43,7 +43,10 @@ record JoinCheck(Node node, RollCall.Voice serving) {
         return;
       }
       requireNotForced(own.get());
-      requireContained(directories.findRemains());
+      // A join leaves nothing but ids until its member has started.
+      if (Files.exists(directories.place().db()) || directories.logEnd() > 0) {
+        requireContained(directories.findRemains());
+      }
     } else {
       requireContained(directories.findRemains());
     }
@@ -63,7 +66,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
   }
 
   /// {@return whether the operator has moved it out of the way} What a command has moved, that has
-  /// compared.
+  /// compared; and a restore of an earlier point leaves writes behind on purpose.
   private boolean isMovedAside(MemberDir other) throws IOException {
     Directories directories = node.directories();
     Optional<WalMetadata> identity = directories.findIdentity(other);
@@ -72,7 +75,9 @@ record JoinCheck(Node node, RollCall.Voice serving) {
         && (identity.isEmpty()
             ? directories.findVoters(other).stream().anyMatch(voter -> isListed(voter.id()))
             : identity.get().clusterId() == serving.clusterId()
-                || findRestore(identity.get().clusterId()).isPresent())
+                || findRestore(identity.get().clusterId())
+                    .filter(restore -> restore.revision() >= restore.reached())
+                    .isPresent())
         && !directories.isInUse(other);
   }
 
@@ -191,7 +196,10 @@ record JoinCheck(Node node, RollCall.Voice serving) {
   /// without this disk.
   private void requireNothingUnreported(Plan plan) throws IOException {
     String name = node.machine().name();
-    if (plan.has(Step.IN, name) || !plan.findClusterId().equals(Optional.of(serving.clusterId()))) {
+    if (plan.has(Step.IN, name)
+        || (node.directories().findKept(plan.id()).isPresent()
+            && node.directories().findNote().isEmpty())
+        || !plan.findClusterId().equals(Optional.of(serving.clusterId()))) {
       Optional<MissingWrites> late = MissingWrites.findLate(node, plan);
       List<String> missing =
           late.isPresent() ? late.get().onReturn(node.machine().place()) : List.of();

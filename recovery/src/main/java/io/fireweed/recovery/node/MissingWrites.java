@@ -134,8 +134,9 @@ final class MissingWrites {
             .filter(revision -> revision < then.get().startRevision())
             .max()
             .orElseThrow();
+    long start = node.startOf(old.findCluster(Optional.of(place)).orElse(0L));
     return old.findRevision(place)
-        .filter(revision -> revision > reached)
+        .filter(revision -> revision > reached && revision != start)
         .map(
             revision ->
                 "is at revision %d, and came too late for the point %d"
@@ -198,6 +199,7 @@ final class MissingWrites {
     return own.trace().traits().authRevision() > source.trace().traits().loggedAuthRevision()
         || (!seat.equals(verdict.source())
             && (!own.doubts().isEmpty()
+                || own.trace().traits().isForced()
                 || (adds && !own.trace().isComparable(source.trace(), own.committed().revision()))))
         || mayBeForced(place);
   }

@@ -187,7 +187,9 @@ final class OldDirectory {
         continue;
       }
       long reached = best.whole().revision();
-      if (node.orders().directory() == Orders.Directory.ASK && findRevision(other).isEmpty()) {
+      if (node.orders().directory() == Orders.Directory.ASK
+          && node.directories().isRecent(other)
+          && findRevision(other).isEmpty()) {
         best =
             best.told(
                 best.disk(),

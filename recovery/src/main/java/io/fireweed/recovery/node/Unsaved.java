@@ -16,7 +16,7 @@ record Unsaved(Node node, Plan plan) {
   record Found(long revision, String text) {}
 
   Optional<Found> findBeyond(long revision) throws IOException {
-    if (plan.opening().at().isPresent() || node.orders().access() != Orders.Access.SHARED) {
+    if (plan.opening().at().isPresent()) {
       return Optional.empty();
     }
     Optional<Found> kept = findKept(revision);
