@@ -71,14 +71,17 @@ abstract class Scenarios {
 
   /// Restores the backups into the directories of some machines, and starts them.
   void restore(String repository, List<Box> boxes) {
+    restorePoint(repository + "@latest", boxes);
+  }
+
+  void restorePoint(String point, List<Box> boxes) {
     Path out = site.folder.resolve("out-" + boxes.getFirst().name);
     String members =
         boxes.stream().map(box -> box.name + "=" + box.peerUrl).collect(Collectors.joining(","));
     boxes
         .getFirst()
         .fireweed(
-            "restore %s@latest --members %s --format 3.4 --output-dir %s"
-                .formatted(repository, members, out))
+            "restore %s --members %s --format 3.4 --output-dir %s".formatted(point, members, out))
         .ends(0);
     for (Box box : boxes) {
       box.putBack(out.resolve(box.name));

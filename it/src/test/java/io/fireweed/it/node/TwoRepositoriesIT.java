@@ -301,7 +301,7 @@ class TwoRepositoriesIT extends Scenarios {
     site.write("paid");
     site.backup();
     m1.kill();
-    restore("file:" + site.folder.resolve("copy"), List.of(m1));
+    restorePoint("file:" + site.folder.resolve("copy") + "@rev:9", List.of(m1));
     m1.header();
     Site.run("rm", "-r", site.store());
     m1.node("wait --all --timeout 1s").ends(6, "in the other repository");
