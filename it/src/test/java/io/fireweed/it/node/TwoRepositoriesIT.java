@@ -304,6 +304,7 @@ class TwoRepositoriesIT extends Scenarios {
     restorePoint("file:" + site.folder.resolve("copy") + "@rev:9", List.of(m1));
     m1.header();
     Site.run("rm", "-r", site.store());
-    m1.node("wait --all --timeout 1s").ends(6, "in the other repository");
+    Call waiting = m1.node("wait --all").says("found in the other repository");
+    assertThat(waiting.hasEnded()).isFalse();
   }
 }
