@@ -1,6 +1,5 @@
 package io.fireweed.archive.catalog;
 
-import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -84,21 +83,33 @@ public record Overview(
     return of(catalog, now, Optional.of(Duration.ZERO), Optional.empty());
   }
 
-  /// {@return the problems of the backups themselves: not their age, the settings of machines, or
-  /// news of a restore}
+  /// {@return the problems of the backups themselves: not their age, what is wrong on machines,
+  /// what a run is still saving, or news of a restore}
   public static List<String> faults(Catalog catalog, Instant now) throws IOException {
     Overview overview = ofAnyAge(catalog, now);
     List<String> faults = new ArrayList<>(overview.problems());
     overview.alarms().stream()
         .filter(
             told ->
-                told.alarm().kind() == Alarm.Kind.SETTING
-                    || told.alarm().kind() == Alarm.Kind.UNSHARED)
+                switch (told.alarm().kind()) {
+                  case SETTING, UNSHARED, FILES -> true;
+                  case STALE -> isAtWork(told.folder().head().orElseThrow(), now);
+                  case SPLIT, OTHER -> false;
+                })
         .forEach(told -> faults.remove(told.text()));
     for (Line line : overview.lines()) {
       faults.removeAll(Predecessor.news(catalog, new Lines(catalog), line, now));
+      line.folders().stream()
+          .flatMap(folder -> folder.head().stream())
+          .filter(head -> isAtWork(head, now))
+          .forEach(head -> faults.removeIf(text -> Shortfall.isUnsavedBy(head, text)));
     }
     return faults;
+  }
+
+  private static boolean isAtWork(Head head, Instant now) {
+    return head.findFailure().isEmpty()
+        && head.written().plus(Alarms.silence(head.every())).isAfter(now);
   }
 
   /// @param maxAge if monitoring asks

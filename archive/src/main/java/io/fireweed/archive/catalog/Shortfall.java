@@ -18,6 +18,9 @@ public final class Shortfall {
           .thenComparingLong(route -> route.folder().head().map(Head::appliedIndex).orElse(0L))
           .thenComparingLong(Route::provenByNames);
 
+  private static final String REACHED = "the cluster reached revision ";
+  private static final String ACCOUNTS = "users or roles changed after revision ";
+
   private final Catalog catalog;
   private final Line line;
   private final Route route;
@@ -37,12 +40,7 @@ public final class Shortfall {
 
     List<String> losses = new ArrayList<>();
     if (line.lastRevision() > revision) {
-      losses.add(
-          "the cluster reached revision "
-              + line.lastRevision()
-              + ", but only "
-              + revision
-              + " can be restored");
+      losses.add(REACHED + line.lastRevision() + ", but only " + revision + " can be restored");
     }
     for (Folder folder : line.folders()) {
       if (folder.knownRevision() >= route.revision()) {
@@ -82,9 +80,14 @@ public final class Shortfall {
   }
 
   public static String toldAccounts(Route route) {
-    return "users or roles changed after revision "
-        + route.base().to()
-        + ", and no base with that change can be read";
+    return ACCOUNTS + route.base().to() + ", and no base with that change can be read";
+  }
+
+  /// {@return whether a loss is what the run of a head has seen, and not saved so far}
+  static boolean isUnsavedBy(Head head, String loss) {
+    return (head.seenRevision() > head.revision()
+            && loss.startsWith(REACHED + head.seenRevision() + ","))
+        || (!head.accountsSeen().equals(head.accounts()) && loss.startsWith(ACCOUNTS));
   }
 
   private Optional<Head> findOwnHead() {

@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Overview;
 import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.point.ModelMachine.Run;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -117,5 +118,33 @@ class MonitoringTest extends ModelScene {
     advance(a, 1);
     site.store.put(site.store.names("segment").getFirst(), Bytes.EMPTY);
     assertThat(site.monitor().problems()).singleElement().asString().contains("only up to 3");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SETTING", "UNSHARED", "FILES"})
+  void whatIsWrongOnAMachineIsNoFaultOfTheBackups(Alarm.Kind kind) throws IOException {
+    raise(a, kind);
+    assertThat(Overview.faults(site.catalog(), site.now)).isEmpty();
+  }
+
+  @Test
+  void whatARunIsStillSavingIsAFaultOnlyOnceItHasFailedOrStopped() throws IOException {
+    Head head = a.head.orElseThrow();
+    a.publish(head.seeing(9, head.appliedIndex() + 9, head.accountsSeen()));
+    requireFaultOnlyLater();
+    a.publish(head.seeing(3, head.appliedIndex() + 1, "without fired"));
+    raise(a, Alarm.Kind.STALE);
+    requireFaultOnlyLater();
+
+    String path = site.catalog().folders().getFirst().headPath();
+    site.store.put(
+        path,
+        a.head.orElseThrow().label(site.now, "no room").encode(site.catalog().repository().keys()));
+    assertThat(Overview.faults(site.catalog(), site.now)).hasSize(2);
+  }
+
+  private void requireFaultOnlyLater() throws IOException {
+    assertThat(Overview.faults(site.catalog(), site.now)).isEmpty();
+    assertThat(Overview.faults(site.catalog(), site.now.plus(Duration.ofHours(1)))).isNotEmpty();
   }
 }

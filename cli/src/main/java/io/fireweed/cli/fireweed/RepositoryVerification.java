@@ -42,7 +42,7 @@ final class RepositoryVerification {
           "see them with: fireweed points REPO");
     }
     switch (format) {
-      case TABLE -> print(audit.results(), audit.findings(), share, call.terminal().out());
+      case TABLE -> print(audit, share, call.terminal().out());
       case JSON -> call.terminal().out().println(json(audit.results(), audit.findings()));
     }
     return audit.isSound() ? ExitCode.DONE : ExitCode.DAMAGED;
@@ -74,8 +74,8 @@ final class RepositoryVerification {
     return percent / 100;
   }
 
-  private static void print(
-      List<Audit.Result> results, List<String> findings, double share, PrintStream out) {
+  private static void print(RepositoryAudit audit, double share, PrintStream out) {
+    List<Audit.Result> results = audit.results();
     Table table =
         Table.ofWords("folder", "objects read", "witnesses compared", "complete", "proven");
     results.forEach(
@@ -104,12 +104,17 @@ final class RepositoryVerification {
                                         + hole.span()
                                         + ": "
                                         + hole.cause()))));
-    findings.forEach(text -> out.println("finding    " + text));
-    out.println(
-        "verdict    "
-            + (!findings.isEmpty()
-                ? "damaged"
-                : share < 1 ? "sound as far as names and this sample tell" : "sound"));
+    audit.findings().forEach(text -> out.println("finding    " + text));
+    out.println("verdict    " + verdict(audit, share));
+  }
+
+  private static String verdict(RepositoryAudit audit, double share) {
+    if (!audit.isSound()) {
+      return audit.damage().isEmpty()
+          ? "in doubt, though the files that were read are intact"
+          : "damaged";
+    }
+    return share < 1 ? "sound as far as names and this sample tell" : "sound";
   }
 
   private static Json json(List<Audit.Result> results, List<String> findings) {

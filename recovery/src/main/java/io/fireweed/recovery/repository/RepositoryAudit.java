@@ -14,6 +14,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
+import io.fireweed.recovery.plan.ReplacedBackups;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -29,19 +30,21 @@ import java.util.stream.Stream;
 /// What a whole repository is worth.
 ///
 /// @param results one for each folder that was read
-/// @param findings what is damaged or missing; unless a history was named, also the
-///     [Overview#faults]
+/// @param damage the files that are damaged or missing
+/// @param faults unless a history was named: the [Overview#faults], and [ReplacedBackups]
 /// @param lostHeads where a head should be. Not each is a finding: a copy of one folder, and a
 ///     machine whose last history was removed, have none
 /// @param conflicts for each cluster with several lines of history, their ids
 public record RepositoryAudit(
     List<Audit.Result> results,
-    List<String> findings,
+    List<String> damage,
+    List<String> faults,
     List<String> lostHeads,
     List<List<String>> conflicts) {
   public RepositoryAudit {
     results = List.copyOf(results);
-    findings = List.copyOf(findings);
+    damage = List.copyOf(damage);
+    faults = List.copyOf(faults);
     lostHeads = List.copyOf(lostHeads);
     conflicts = List.copyOf(conflicts);
   }
@@ -68,17 +71,18 @@ public record RepositoryAudit(
     if (results.stream().allMatch(result -> result.windows().complete().isEmpty())) {
       findings.add("expected something to restore, found no base");
     }
-    findings.addAll(faults);
     return new RepositoryAudit(
-        results, List.copyOf(findings), lostHeads(catalog), conflicts(catalog));
+        results, List.copyOf(findings), faults, lostHeads(catalog), conflicts(catalog));
   }
 
   private static List<String> faults(Catalog catalog) throws IOException {
     List<String> faults = new ArrayList<>();
     for (String cluster : catalog.clusters()) {
       String start = catalog.clusters().size() > 1 ? Bytes.ofUtf8(cluster) + ": " : "";
-      Overview.faults(catalog.ofCluster(Optional.of(cluster)), Instant.now())
-          .forEach(text -> faults.add(start + text));
+      Catalog own = catalog.ofCluster(Optional.of(cluster));
+      Overview.faults(own, Instant.now()).forEach(text -> faults.add(start + text));
+      ReplacedBackups.find(own, cluster, Instant.now())
+          .ifPresent(replaced -> faults.add(start + replaced.text()));
     }
     return faults;
   }
@@ -99,8 +103,12 @@ public record RepositoryAudit(
     return damage;
   }
 
+  public List<String> findings() {
+    return Stream.concat(damage.stream(), faults.stream()).distinct().toList();
+  }
+
   public boolean isSound() {
-    return findings.isEmpty();
+    return findings().isEmpty();
   }
 
   private static List<String> lostHeads(Catalog catalog) {
