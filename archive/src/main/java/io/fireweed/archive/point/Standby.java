@@ -55,6 +55,9 @@ public final class Standby implements AutoCloseable {
   private final BaseReader bases;
   private Optional<Held> held = Optional.empty();
 
+  /// The objects that were last found not to lead to the kept db.
+  private List<ObjectName> refused = List.of();
+
   /// How a standby stands.
   ///
   /// @param isUsable false while it has the rows of the newest point, but still reads its base
@@ -89,11 +92,18 @@ public final class Standby implements AutoCloseable {
     if (last.isPresent() && folder.pointOf(last.get()).isAheadOf(catalog)) {
       throw keep(last.get());
     }
+    if (last.isPresent()
+        && !refused.isEmpty()
+        && refused.equals(upTo(last.get(), PointBuilder.locate(catalog, NEWEST).route()))) {
+      throw keep(last.get());
+    }
+    refused = List.of();
     PointBuilder.Replayed replayed =
         new PointBuilder(catalog, NEWEST, scratch, Progress.NONE).buildAndKeep();
     try (DiskFile _ = folder.lock(LockMode.EXCLUSIVE)) {
       if (last.isPresent() && lacks(replayed, last.get(), catalog)) {
         Files.delete(replayed.point().file());
+        refused = upTo(last.get(), replayed.point().route());
         throw keep(last.get());
       }
       folder.unmark();
@@ -112,6 +122,15 @@ public final class Standby implements AutoCloseable {
         replayed.ledger().close();
       }
     }
+  }
+
+  /// {@return the objects of a route that decide what it has at a point; none if it ends before}
+  private static List<ObjectName> upTo(Checkpoint point, Route route) {
+    long revision = point.end().revision();
+    return route.needed().stream()
+        .filter(_ -> route.revision() >= revision)
+        .filter(name -> name.equals(route.base()) || name.from() < revision)
+        .toList();
   }
 
   /// A cluster that was rolled back with its repository comes to the same revisions with other

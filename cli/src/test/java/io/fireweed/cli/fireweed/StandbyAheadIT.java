@@ -13,8 +13,11 @@ import io.fireweed.archive.store.Stores;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -97,7 +100,26 @@ class StandbyAheadIT extends TickScene {
     old.save(other, "a");
     requireKept(old);
     old.save(other.compact(7), "a", BackedUp.Due.BASE);
-    requireKept(old);
+    try (Standby standby = standby();
+        ObjectStore store = store(old)) {
+      assertThatThrownBy(() -> standby.build(catalog(store))).hasMessageContaining("is kept");
+      old.save(other.write(1), "a");
+      Catalog listed = catalog(store);
+      ObjectStore silent =
+          (ObjectStore)
+              Proxy.newProxyInstance(
+                  getClass().getClassLoader(),
+                  new Class<?>[] {ObjectStore.class},
+                  (_, method, words) -> {
+                    assertThat(Arrays.toString(words)).doesNotContain("/base-");
+                    return method.invoke(store, words);
+                  });
+      Catalog unread = new Catalog(new Repository(silent, Keys.NONE), listed.folders(), List.of());
+      assertThatThrownBy(() -> standby.build(unread)).hasMessageContaining("is kept");
+      try (ObjectStore whole = store(repo)) {
+        assertThat(standby.build(catalog(whole)).revision()).isEqualTo(6);
+      }
+    }
   }
 
   @Test
