@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,6 +25,8 @@ record AcrossHole(Run run, Present present, TakenSnapshot taken) {
 
   private Optional<String> compare(Ends ends) throws IOException {
     Head head = run.writer().head();
+    List<Folder> uncompared = new ArrayList<>();
+    long agreed = head.revision();
     for (Folder folder : endingInside(ends.catalog(), head)) {
       Optional<Boolean> isSame = hasEndOf(folder, ends);
       if (!isSame.orElse(true)) {
@@ -34,9 +37,14 @@ record AcrossHole(Run run, Present present, TakenSnapshot taken) {
         return Optional.of(
             "its work directory was set back, and the last saved revision compacted");
       }
-      if (isSame.isEmpty()
-          && folder.savedRevision() > head.revision()
-          && present.hasLostMembers()) {
+      if (isSame.isPresent()) {
+        agreed = Math.max(agreed, folder.savedRevision());
+      } else {
+        uncompared.add(folder);
+      }
+    }
+    for (Folder folder : uncompared) {
+      if (folder.savedRevision() > agreed && present.hasLostMembers()) {
         run.problem(
             new Problem(
                 "expected the cluster that %s saved up to revision %d, found one that has compacted that revision and lost its other members, as after --force-new-cluster: it may lack the writes after revision %d"

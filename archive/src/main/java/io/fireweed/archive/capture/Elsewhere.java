@@ -4,16 +4,20 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.RestoreRecord;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /// What a capture must know from outside its own cluster's folder.
 public interface Elsewhere {
+  /// For a question whose answer is not asked for again.
+  Duration PATIENCE = Duration.ofSeconds(20);
+
   Elsewhere NOTHING =
       new Elsewhere() {
         @Override
-        public boolean isRecovered(long clusterId) {
+        public boolean isRecovered(long clusterId, Duration patience) {
           return false;
         }
 
@@ -24,7 +28,9 @@ public interface Elsewhere {
       };
 
   /// {@return whether a plan has fixed the point from which that cluster is replaced}
-  boolean isRecovered(long clusterId) throws IOException;
+  ///
+  /// @param patience with the other repository, which tells nothing after that
+  boolean isRecovered(long clusterId, Duration patience) throws IOException;
 
   /// {@return the restore that made a cluster, if there is another repository and it tells of one}
   Optional<Restored> findRestore(long clusterId);

@@ -12,6 +12,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -23,15 +24,19 @@ import java.util.stream.Collectors;
 ///
 /// That takes a list of all objects. So it goes with the witness, or needs a sign.
 final class Namesakes {
-  /// A file in the [Workspace].
+  /// A file in the [Workspace]: the text of a problem and after a newline its hint, or any other
+  /// mark.
   private static final String AGAIN = "look-again";
 
   /// A cluster that was not saved for more runs than this may have been replaced meanwhile.
   private static final int PAUSE_RUNS = 3;
 
+  /// The head is written after the look, and another repository that is down must not delay it.
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
   private final Run run;
   private final Optional<Head> earlier;
-  private final boolean isOwed;
+  private final Bytes owed;
   private Optional<Catalog> listed = Optional.empty();
   private boolean hasFailed;
 
@@ -39,13 +44,13 @@ final class Namesakes {
   Namesakes(Run run) throws IOException {
     this.run = run;
     this.earlier = run.writer().findHead();
-    this.isOwed = run.workspace().find(AGAIN).filter(mark -> !mark.isEmpty()).isPresent();
+    this.owed = run.workspace().find(AGAIN).orElse(Bytes.EMPTY);
   }
 
   private boolean isDue() {
     Head head = run.writer().head();
     Duration pause = run.job().schedule().every().multipliedBy(PAUSE_RUNS);
-    return isOwed
+    return !owed.isEmpty()
         || earlier
             .filter(last -> last.history().equals(head.history()))
             .filter(last -> last.witnessed().equals(head.witnessed()))
@@ -154,10 +159,23 @@ final class Namesakes {
     } catch (Fault | IOException unread) {
       failed(unread);
     }
-    problem.ifPresent(run::problem);
-    if ((hasFailed || problem.isPresent()) != isOwed) {
-      run.workspace().keep(AGAIN, isOwed ? Bytes.EMPTY : Bytes.ofLong(1));
+    if (hasFailed && run.writer().head().rivals().isEmpty()) {
+      problem = findLast();
     }
+    problem.ifPresent(run::problem);
+    Bytes mark =
+        problem
+            .map(one -> Bytes.ofUtf8(one.text() + "\n" + one.hint()))
+            .orElse(hasFailed ? Bytes.ofLong(1) : Bytes.EMPTY);
+    if (!mark.equals(owed)) {
+      run.workspace().keep(AGAIN, mark);
+    }
+  }
+
+  /// {@return what the last look has found}
+  private Optional<Problem> findLast() {
+    String[] parts = new String(owed.toArray(), StandardCharsets.UTF_8).split("\n", 2);
+    return parts.length == 2 ? Optional.of(new Problem(parts[0], parts[1])) : Optional.empty();
   }
 
   private Optional<Problem> findBeside() throws IOException {
@@ -196,7 +214,7 @@ final class Namesakes {
 
   private boolean isRecovered() throws IOException {
     try {
-      return run.job().elsewhere().isRecovered(run.writer().head().clusterId());
+      return run.job().elsewhere().isRecovered(run.writer().head().clusterId(), PATIENCE);
     } catch (CorruptException
         | NotFoundException
         | RefusedException

@@ -2,13 +2,17 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Brings the record of a restore from the other repository into this one. Without it, the restored
 /// cluster would count as a stranger here.
@@ -57,11 +61,28 @@ final class OtherRestore {
             clusterId,
             restore.time(),
             seen.stream().map(Folder::id).toList(),
-            Map.of(),
+            ends(restore, seen),
             restore.reached(),
             restore.last());
     ObjectName _ = own.repository().put(origin.get().path(), copy.label(own.nextRestoreSerial()));
     run.note("the restore that made this cluster is known from the other repository");
     return run.readCatalog();
+  }
+
+  /// Two repositories seldom end at one revision. Whoever goes back on purpose gives up what either
+  /// had by then.
+  private static Map<String, Long> ends(RestoreRecord restore, List<Folder> seen) {
+    return seen.stream()
+        .filter(_ -> restore.revision() < restore.reached())
+        .collect(
+            Collectors.toMap(Folder::id, folder -> revisionBy(folder, restore.time()), Math::max));
+  }
+
+  private static long revisionBy(Folder folder, Instant time) {
+    return Stream.concat(folder.data().stream(), folder.all(ObjectKind.TICK).stream())
+        .filter(name -> name.timeMillis() != 0 && !name.time().isAfter(time))
+        .mapToLong(ObjectName::to)
+        .max()
+        .orElse(0);
   }
 }

@@ -252,7 +252,8 @@ public final class Spool {
       Optional<Long> cluster = folder.findClusterId();
       if (paths.stream().anyMatch(path -> path.startsWith(folder.path()))
           && (lines.isReplaced(folder)
-              || (cluster.isPresent() && run.job().elsewhere().isRecovered(cluster.get())))) {
+              || (cluster.isPresent()
+                  && run.job().elsewhere().isRecovered(cluster.get(), Elsewhere.PATIENCE)))) {
         return true;
       }
     }

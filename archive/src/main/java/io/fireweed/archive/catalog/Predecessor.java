@@ -15,7 +15,7 @@ import java.util.Optional;
 /// A cluster whose place a restored one may take: the one that it was restored from, or one that an
 /// earlier restore has made.
 ///
-/// @param folders those that the restore saw
+/// @param folders also those of machines that began to save it after the restore
 /// @param reached how far they went then
 public record Predecessor(RestoreRecord restore, List<Folder> folders, long reached) {
   /// For so long monitoring tells of writes that a restore has left behind. Nothing mends that.
@@ -27,7 +27,12 @@ public record Predecessor(RestoreRecord restore, List<Folder> folders, long reac
 
   public static List<Predecessor> of(Catalog catalog, RestoreRecord restore) {
     List<Predecessor> all = new ArrayList<>();
-    List<Folder> origins = catalog.origins(restore);
+    List<Folder> origins =
+        catalog.folders().stream()
+            .filter(folder -> folder.id().equals(restore.history()))
+            .limit(1)
+            .flatMap(origin -> catalog.kin(origin).stream())
+            .toList();
     if (!origins.isEmpty()) {
       all.add(
           new Predecessor(
@@ -37,9 +42,8 @@ public record Predecessor(RestoreRecord restore, List<Folder> folders, long reac
       if (restore.ends().containsKey(folder.id())
           && folder.record().flatMap(HistoryRecord::restore).isPresent()
           && all.stream().noneMatch(known -> known.has(folder.id()))) {
-        List<Folder> seen =
-            catalog.kin(folder).stream().filter(one -> restore.saw().contains(one.id())).toList();
-        all.add(new Predecessor(restore, seen, reached(restore, seen)));
+        List<Folder> kin = catalog.kin(folder);
+        all.add(new Predecessor(restore, kin, reached(restore, kin)));
       }
     }
     return all;

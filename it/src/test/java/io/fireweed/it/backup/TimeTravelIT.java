@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -197,10 +198,15 @@ class TimeTravelIT {
   @Test
   void aClusterThatAPlanHasReplacedIsToldUntilThePlanIsGivenUp() throws IOException {
     AtomicBoolean isReplaced = new AtomicBoolean();
+    AtomicBoolean isAway = new AtomicBoolean();
     saver.elsewhere =
         new Elsewhere() {
           @Override
-          public boolean isRecovered(long clusterId) {
+          public boolean isRecovered(long clusterId, Duration patience) {
+            assertThat(patience).isLessThan(Duration.ofSeconds(3));
+            if (isAway.get()) {
+              throw new UnavailableException("no list", "wait");
+            }
             return isReplaced.get();
           }
 
@@ -213,6 +219,10 @@ class TimeTravelIT {
     isReplaced.set(true);
     assertThat(told(saver.whenWitnessIsDue())).contains("recovery plan");
     assertThat(told(saver)).contains("recovery plan");
+    isAway.set(true);
+    assertThat(told(saver)).contains("recovery plan");
+    assertThat(told(saver)).contains("recovery plan");
+    isAway.set(false);
     isReplaced.set(false);
     requireQuiet(saver);
   }
@@ -449,5 +459,80 @@ class TimeTravelIT {
     write("xd....");
     saver.whenWitnessIsDue().backup();
     assertThat(told(saver)).contains("expected the cluster of history " + real);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"c, true", "c, false", "'', false"})
+  void writesThatOnlyANewMachineSavedAfterTheRestoreAreTold(String writes, boolean goesOver)
+      throws IOException {
+    saver.backup();
+    Path early = restored("@latest");
+    write(writes);
+    Saver next = machine("next");
+    real = next.backup().history();
+    run(early);
+
+    String told = told(goesOver ? next : machine("new"));
+    if (writes.isEmpty()) {
+      assertThat(told).isEqualTo("[]");
+    } else {
+      assertThat(told).contains(real);
+    }
+    assertThat(saver.read("points", "", "--max-age", "1h").exitCode())
+        .isEqualTo(writes.isEmpty() ? 0 : 3);
+  }
+
+  @Test
+  void aWipedClusterWithTheOldIdThatRanAfterTheRestoreIsReplaced() throws IOException {
+    saver.backup();
+    Path early = restored("@latest");
+    site.lose();
+    site.start();
+    write("wxyz");
+    machine("wiped").backup();
+    run(early);
+    requireQuiet(machine("new"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"''", "d"})
+  void goingBackIsNoAlarmInARepositoryThatHadSavedMore(String after) throws IOException {
+    Saver far = machine("one");
+    far.location = "file:" + folder.resolve("far");
+    saver.backup();
+    write("c");
+    far.backup();
+    Path monday = restored("@rev:2");
+    write(after);
+    far.backup();
+    run(monday);
+
+    saver.second = Optional.of(far.location);
+    saver.workDir = far.workDir;
+    ProgramRun run = saver.command();
+    assertThat(run.exitCode()).as("%s", run).isEqualTo(after.isEmpty() ? 0 : 3);
+    assertThat(far.read("points", "", "--max-age", "1h").exitCode()).isEqualTo(run.exitCode());
+  }
+
+  @Test
+  void aClusterThatALivingMachineVouchesForWasNotForced() throws IOException {
+    site.close();
+    site = new Site(folder, Kind.GO_3_4, 2);
+    List<Saver> machines = new ArrayList<>();
+    for (String id : List.of("off", "retired", "living")) {
+      machines.add(new Saver(folder, site.urls().subList(0, 1)));
+      machines.getLast().id = id;
+      write("aaa");
+      machines.getLast().backup();
+    }
+    site.lead(0);
+    String removal = "member remove " + Long.toHexString(site.id(1));
+    // Members must have been connected for some seconds.
+    Eventually.within(
+        Member.PATIENCE,
+        site.member(0)::lastWords,
+        () -> site.member(0).running().etcdctl(removal.split(" ", -1)).exitCode() == 0);
+    write("!");
+    requireQuiet(machines.getFirst());
   }
 }

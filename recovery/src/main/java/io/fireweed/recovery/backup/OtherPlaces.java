@@ -22,13 +22,10 @@ import java.util.Optional;
 /// @param other the location of that, if the settings have two
 record OtherPlaces(Settings settings, String cluster, Repository own, Optional<String> other)
     implements Elsewhere {
-  /// The other place must not hold this one up. A store that fails, or takes longer, tells nothing.
-  private static final Duration LIMIT = Duration.ofSeconds(20);
-
   @Override
-  public boolean isRecovered(long clusterId) throws IOException {
+  public boolean isRecovered(long clusterId, Duration patience) throws IOException {
     return hasPoint(own, clusterId)
-        || inOther(repository -> hasPoint(repository, clusterId)).orElse(false);
+        || inOther(patience, repository -> hasPoint(repository, clusterId)).orElse(false);
   }
 
   private boolean hasPoint(Repository repository, long clusterId) throws IOException {
@@ -44,7 +41,9 @@ record OtherPlaces(Settings settings, String cluster, Repository own, Optional<S
 
   @Override
   public Optional<Restored> findRestore(long clusterId) {
-    return inOther(repository -> Restored.find(Catalog.read(repository, cluster + "/"), clusterId))
+    return inOther(
+            PATIENCE,
+            repository -> Restored.find(Catalog.read(repository, cluster + "/"), clusterId))
         .flatMap(found -> found);
   }
 
@@ -52,7 +51,8 @@ record OtherPlaces(Settings settings, String cluster, Repository own, Optional<S
     T ask(Repository repository) throws IOException;
   }
 
-  private <T> Optional<T> inOther(Question<T> question) {
+  /// The other place must not hold this one up. A store that fails, or takes longer, tells nothing.
+  private <T> Optional<T> inOther(Duration limit, Question<T> question) {
     if (other.isEmpty()) {
       return Optional.empty();
     }
@@ -60,7 +60,7 @@ record OtherPlaces(Settings settings, String cluster, Repository own, Optional<S
       return Optional.of(
           new Errand<>(
                   "other-repository",
-                  LIMIT,
+                  limit,
                   () -> {
                     try (ObjectStore store = Stores.open(other.get(), settings.environment())) {
                       return question.ask(new Repository(store, settings.keys()));
