@@ -311,6 +311,13 @@ public record Catalog(
         .anyMatch(record -> record.contradicts().containsKey(folder.id()));
   }
 
+  /// {@return whether there is more of a cluster than the record of a history}
+  public boolean hasBackupsOf(long clusterId) {
+    return folders.stream()
+        .filter(folder -> folder.findNewest().isPresent())
+        .anyMatch(folder -> folder.findClusterId().equals(Optional.of(clusterId)));
+  }
+
   public List<String> clusters() {
     return folders.stream().map(Folder::cluster).distinct().sorted().toList();
   }

@@ -32,6 +32,12 @@ public record Line(List<Folder> folders, long knownRevision) {
     return folders.stream().mapToLong(Folder::lastRevision).reduce(knownRevision, Math::max);
   }
 
+  /// {@return whether all that it has was saved before a time}
+  public boolean endsBefore(Instant time) {
+    return time.isAfter(reached())
+        && Stream.concat(data(), ticks()).noneMatch(name -> name.time().isAfter(time));
+  }
+
   public Stream<ObjectName> ticks() {
     return folders.stream().flatMap(folder -> folder.all(ObjectKind.TICK).stream());
   }

@@ -83,11 +83,7 @@ final class Choice {
   }
 
   private void begin(Line chosen) throws IOException {
-    boolean isAfterAll =
-        asked instanceof Moment.AtTime(Instant time)
-            && time.isAfter(chosen.reached())
-            && Stream.concat(chosen.data(), chosen.ticks())
-                .noneMatch(name -> name.time().isAfter(time));
+    boolean isAfterAll = asked instanceof Moment.AtTime(Instant time) && chosen.endsBefore(time);
     line = chosen;
     moment = isAfterAll ? new Moment.Latest() : asked;
     disputes = new TickDisputes(catalog, chosen);

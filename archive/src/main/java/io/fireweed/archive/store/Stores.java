@@ -2,6 +2,9 @@ package io.fireweed.archive.store;
 
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 
@@ -56,6 +59,25 @@ public final class Stores {
     // After the colon of a remote, a slash would mean the server's root instead of the home.
     boolean ended = place.endsWith("/") || place.matches("(?i)rclone:[^:]*:");
     return place + (ended ? "" : "/") + name + location.substring(place.length());
+  }
+
+  /// {@return whether two locations are spellings of one}
+  public static boolean isSame(String location, String other) {
+    return usual(location).equals(usual(other));
+  }
+
+  private static String usual(String location) {
+    String scheme = scheme(location);
+    String rest = scheme.isEmpty() ? location : location.substring(scheme.length() + 1);
+    if (!scheme.matches("|file")) {
+      return scheme + ":" + rest.replaceFirst("/+(?=$|\\?)", "");
+    }
+    try {
+      Path path = Path.of(scheme.isEmpty() ? rest : pathOfUrl(rest)).toAbsolutePath();
+      return "file:" + (Files.exists(path) ? path.toRealPath() : path.normalize());
+    } catch (IOException | InvalidPathException | RefusedException unusable) {
+      return location;
+    }
   }
 
   private static String scheme(String location) {

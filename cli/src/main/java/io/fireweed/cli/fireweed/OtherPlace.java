@@ -62,7 +62,7 @@ final class OtherPlace {
   /// {@return the settings with the repository of a call as their first, if it is one of them}
   private static Optional<Settings> findUsing(Settings settings, Optional<String> location) {
     return Stream.concat(Stream.of(settings), settings.findSwapped().stream())
-        .filter(one -> RepositoryFlags.isSame(location.orElse(one.repository()), one.repository()))
+        .filter(one -> Stores.isSame(location.orElse(one.repository()), one.repository()))
         .findFirst();
   }
 

@@ -78,6 +78,11 @@ final class RemarkPrinter implements PointListener {
       case PointRemark.LogNotRestored(String text) -> "warning: only the db is restored; " + text;
       case PointRemark.EmptyEvidence(Path directory) ->
           "note: " + directory + ": an empty directory, passed over";
+      case PointRemark.UncomparedEvidence(Path directory, String cause) ->
+          "warning: "
+              + directory
+              + " could not be compared with the point, and may have later writes: "
+              + cause;
       case PointRemark.BumpBeyondEvidence(RevisionCeiling ceiling) -> "bump: " + ceiling.told();
       case PointRemark.LaterEvidence(Path evidence) ->
           "warning: "

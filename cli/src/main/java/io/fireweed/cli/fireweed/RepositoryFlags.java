@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Persistence;
+import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Failures;
@@ -118,14 +119,11 @@ final class RepositoryFlags {
       return Optional.of(Configuration.read(call))
           .filter(
               settings ->
-                  settings.repositories().stream().anyMatch(place -> isSame(place, location)));
+                  settings.repositories().stream()
+                      .anyMatch(place -> Stores.isSame(place, location)));
     } catch (IOException | Fault | CommandFailure unusable) {
       return Optional.empty();
     }
-  }
-
-  static boolean isSame(String location, String other) {
-    return location.replaceFirst("/+$", "").equals(other.replaceFirst("/+$", ""));
   }
 
   /// Tries a store, and warns if it forbids deleting.

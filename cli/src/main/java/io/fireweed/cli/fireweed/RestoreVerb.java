@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.capture.Spool;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.StandbyFolder;
@@ -10,10 +11,12 @@ import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.print.RevisionWarning;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.HumanText;
@@ -34,8 +37,10 @@ import io.fireweed.recovery.restore.RestorePlan;
 import io.fireweed.recovery.restore.RestorePreview;
 import io.fireweed.recovery.restore.RestoreReport;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -141,7 +146,7 @@ final class RestoreVerb implements Action {
       LaterWrites.Sources sources =
           catalog ->
               settings.isEmpty()
-                  ? LaterWrites.NONE
+                  ? withoutSettings(call)
                   : withinReach(call, name.get(), settings.get(), catalog);
       return PointRestore.of(
           opener,
@@ -150,7 +155,7 @@ final class RestoreVerb implements Action {
           members,
           givenBump(call, "auto"),
           settings.flatMap(found -> found.agent().standby()),
-          Optional.of(sources).filter(_ -> isNewest(call, name.get())));
+          findSearch(call, name.get().moment(), sources));
     }
     RestoreSource source =
         new RestoreSource(disk, call.pathArgument(0), evidence(call), opener.listener());
@@ -161,10 +166,33 @@ final class RestoreVerb implements Action {
         givenBump(call, call.isGiven("evidence") ? "auto" : "none"));
   }
 
-  /// Whoever names a revision, a time or a pin has chosen.
-  private static boolean isNewest(Invocation call, PointName.InRepository name) {
-    return name.moment() instanceof Moment.Latest
-        || call.arguments().getFirst().matches("(?is).*@\\s*now\\s*");
+  /// Whoever names a revision or a pin has chosen.
+  private static Optional<LaterWrites.Search> findSearch(
+      Invocation call, Moment moment, LaterWrites.Sources sources) {
+    if (moment instanceof Moment.Latest
+        || call.arguments().getFirst().matches("(?is).*@\\s*now\\s*")) {
+      return Optional.of(new LaterWrites.Search(sources, Optional.empty()));
+    }
+    return moment instanceof Moment.AtTime(Instant time)
+        ? Optional.of(new LaterWrites.Search(sources, Optional.of(time)))
+        : Optional.empty();
+  }
+
+  /// The default configuration may be of another repository, or empty as the package has it.
+  private static LaterWrites withoutSettings(Invocation call) {
+    Path file = call.pathFlag(Configuration.FLAG);
+    try {
+      if (!Files.notExists(file) && (!Files.isReadable(file) || Configuration.isFilledIn(call))) {
+        Settings _ = Configuration.read(call);
+      }
+    } catch (IOException | UncheckedIOException | Fault | CommandFailure unusable) {
+      call.terminal()
+          .err()
+          .println(
+              "warning: %s cannot be read, so later writes on this machine or in another repository would not show: %s"
+                  .formatted(file, Failures.message(unusable)));
+    }
+    return LaterWrites.NONE;
   }
 
   private static LaterWrites withinReach(
@@ -178,20 +206,28 @@ final class RestoreVerb implements Action {
             : listed;
     Optional<Path> standby = settings.agent().standby();
     return new LaterWrites(
-        keptHeads(settings, cluster),
+        keptHeads(call, settings, cluster),
         standby.isPresent()
             ? new StandbyFolder(standby.get(), cluster).findPoint(catalog.repository().keys())
             : Optional.empty(),
         OtherPlace.read(call, settings, name.location(), catalog.repository().keys(), cluster));
   }
 
-  private static List<KeptHead> keptHeads(Settings settings, String cluster) throws IOException {
-    List<KeptHead> all = KeptHead.all(ThisMachine.workDir(settings));
-    if (all.isEmpty()) {
-      return all;
+  private static List<KeptHead> keptHeads(Invocation call, Settings settings, String cluster)
+      throws IOException {
+    Path workDir = ThisMachine.workDir(settings);
+    if (Files.notExists(workDir)) {
+      return List.of();
     }
     String machine = ThisMachine.id(settings.machineId(), _ -> {});
-    return all.stream().filter(head -> head.isOf(cluster, machine)).toList();
+    try {
+      Spool.requireReadable(workDir, cluster, machine);
+    } catch (RefusedException unread) {
+      call.terminal()
+          .err()
+          .println("warning: " + unread.getMessage() + "; later writes in it would not show");
+    }
+    return KeptHead.all(workDir).stream().filter(head -> head.isOf(cluster, machine)).toList();
   }
 
   private static RestoreSource.Evidence evidence(Invocation call) {

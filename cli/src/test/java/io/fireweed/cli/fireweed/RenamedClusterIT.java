@@ -2,8 +2,21 @@ package io.fireweed.cli.fireweed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.cli.command.Command;
+import io.fireweed.cli.command.CommandLine;
+import io.fireweed.cli.command.Dialect;
+import io.fireweed.cli.command.Flag;
+import io.fireweed.cli.command.Terminal;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The newest point of a name is not the newest of its cluster, if that goes on under another.
@@ -58,5 +71,51 @@ class RenamedClusterIT extends BackupScene {
     save("staging", only("clone").write(1), "b");
 
     restore("latest", "prod").requireExit(0);
+  }
+
+  @Test
+  void norIsANeighbourWithTheSameIdThatGetsANewMachine() throws IOException {
+    save("staging", only("neighbour").write(5), "b");
+    save("prod", only("etcd").write(2), "a");
+    save("staging", only("neighbour").write(1), "c");
+
+    restore("latest", "prod").requireExit(0);
+  }
+
+  @Test
+  void theDefaultConfigurationIsToldIfItCannotBeRead() throws IOException {
+    save("prod", only("etcd").write(2), "a");
+    Path file = folder.resolve("fireweed.yaml");
+    assertThat(restoreWithDefault(file)).doesNotContain("later writes");
+    assertThat(restoreWithDefault(Files.writeString(file, "# empty\n")))
+        .doesNotContain("later writes");
+    assertThat(restoreWithDefault(Files.writeString(file, "repository: [\n")))
+        .contains("warning: " + file, "later writes");
+  }
+
+  private String restoreWithDefault(Path configuration) {
+    Command usual = RestoreVerb.command();
+    List<Flag> flags =
+        Stream.concat(Fireweed.program().flags().stream(), usual.flags().stream())
+            .map(
+                flag ->
+                    flag.name().equals(Configuration.FLAG)
+                        ? Flag.string(Configuration.FLAG, configuration.toString(), "the file")
+                        : flag)
+            .toList();
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    PrintStream both = new PrintStream(said, true, StandardCharsets.UTF_8);
+    int exitCode =
+        new CommandLine(
+                new Command("restore", "", "", "", flags, usual.body()),
+                Dialect.FIREWEED,
+                new Terminal(both, both, false, Map.of()))
+            .run(
+                repo.root + "@latest",
+                "--members=" + plan.initialCluster(),
+                "--plan",
+                "--output-dir=" + folder.resolve("unused"));
+    assertThat(exitCode).as("%s", said).isZero();
+    return said.toString(StandardCharsets.UTF_8);
   }
 }

@@ -1,17 +1,32 @@
 package io.fireweed.it.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.agent.status.Coverage;
 import io.fireweed.api.rpc.AuthUserAddRequest;
+import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.backup.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A restore of the newest point tells of later writes that are within its reach.
 @Slow
@@ -139,7 +154,7 @@ class LaterWritesIT extends Scenarios {
 
   @Test
   void aRepositoryThatIsBehindALivingClusterIsWaitedFor() throws IOException {
-    site.every = "1m";
+    site.every = "40s";
     beginWithTwo();
     site.write("paid");
     site.backup();
@@ -179,5 +194,172 @@ class LaterWritesIT extends Scenarios {
     restore(m2, "@latest").ends(3, "the standby of this machine has up to 13", "--skip-hash-check");
     restore(m2, m2.home.resolve("standby/prod/db") + " --skip-hash-check --bump 1000000000")
         .ends(0, "13");
+  }
+
+  @Test
+  void soIsWhatItHadAtTheTimeOfTheCall() throws IOException {
+    site.every = "40s";
+    beginWithTwo();
+    site.write("paid");
+    site.backup();
+    rollBack();
+
+    Call waiting = restore(m2, "@now");
+    Eventually.within(Site.PATIENCE, waiting::toString, () -> waiting.text().contains("waiting"));
+    m1.fireweed("backup").exitCode();
+    waiting.ends(0, "point: revision 13");
+  }
+
+  @Test
+  void aRunThatIsMinutesAwayIsNotWaitedFor() throws IOException {
+    site.every = "10m";
+    beginWithTwo();
+    site.write("paid");
+    site.backup();
+    rollBack();
+
+    assertThat(restore(m2, "@latest").ends(3).text()).doesNotContain("waiting");
+  }
+
+  @Test
+  void ticksInASpoolAreMissed() throws IOException {
+    site.every = "10m";
+    site.settings = "drill: off";
+    beginWithTwo();
+    List<Path> stores = List.of(site.store(), site.folder.resolve("far"));
+    try (LoggedProcess agent = RunningAgent.process(m1.configure(), Map.of())) {
+      agent.await(
+          Site.PATIENCE,
+          "watches",
+          () ->
+              RunningAgent.coverages(m1.configure(), Map.of()).stream()
+                      .filter(one -> one.capture().filter(Coverage.Capture::isWatching).isPresent())
+                      .count()
+                  == 2);
+      for (Path store : stores) {
+        Files.move(store, Path.of(store + "-away"));
+        Files.createFile(store);
+      }
+      site.write("paid");
+      agent.await(
+          Site.PATIENCE,
+          "spooled ticks",
+          () ->
+              KeptHead.all(m1.home.resolve("work")).stream().anyMatch(one -> one.revision() == 13));
+      agent.signal("KILL");
+      agent.awaitEnd();
+    }
+    m1.wipe();
+    for (Path store : stores) {
+      Files.delete(store);
+      Files.move(Path.of(store + "-away"), store);
+    }
+
+    restore(m1, "@latest").ends(3, "this machine has saved up to 13");
+  }
+
+  @Test
+  void aSpoolThatCannotBeReadIsAWarning() throws IOException {
+    begin();
+    Path work = m1.home.resolve("work");
+    Path link = work.resolve(KeptHead.all(work).getFirst().job()).resolve("spool-aside-1");
+    Files.createSymbolicLink(link, link);
+
+    restore(m1, "@latest").ends(0, "warning: ", "expected a spool that can be read");
+  }
+
+  @Test
+  void theOtherRepositoryIsReadHoweverThisIsSpelledAndForATimeAfterItsEnd() throws IOException {
+    beginWithTwo();
+    Instant before = Instant.now();
+    site.backup();
+    Site.run("cp", "-aT", site.store(), site.folder.resolve("copy"));
+    site.write("paid");
+    site.backup();
+    m1.wipe();
+    Instant after = Instant.now();
+    restore(m2, "@" + after + " --plan").ends(0);
+    rollBack();
+
+    restore(m2, "@" + before + " --plan").ends(0);
+    restore(m2, "@" + after + " --plan").ends(3, "the other repository has up to 13");
+    restore(m2, site.store() + "/.@latest --plan").ends(3, "the other repository has up to 13");
+  }
+
+  @Test
+  void aTimeBeforeARestoreFromTheOtherRepositoryLacksNothing() throws IOException {
+    beginWithTwo();
+    m1.wipe();
+    Instant after = Instant.now();
+    restore(m2, "@latest --second-repository").ends(0);
+
+    restore(m2, "@" + after + " --plan").ends(0);
+    restore(m2, "@" + Instant.now() + " --plan").ends(3, "was restored from the other");
+  }
+
+  @Test
+  void anEmptyClusterThatOnlyTheOtherRepositoryContradictsIsTold() throws IOException {
+    beginWithTwo();
+    m1.wipe();
+    Site.run("rm", "-r", site.store(), m1.home.resolve("work"));
+    m1.start();
+    site.write("one");
+    site.write("two");
+    site.write("three");
+    m1.fireweed("backup").ends(3);
+
+    restore(m2, "@latest --plan").ends(3, "the other repository has 2 histories");
+  }
+
+  @Test
+  void aWipedClusterWhoseHistoryWasRemovedIsNotMissed() throws IOException {
+    beginWithTwo();
+    m1.wipe();
+    site.etcdFlags += " --initial-cluster-token wiped";
+    m1.start();
+    m1.header();
+    m1.fireweed("backup").ends(3);
+    m1.kill();
+
+    removeWiped(site.repository);
+    restore(m1, "@latest --plan").ends(3, "the other repository has 2 histories");
+    removeWiped(site.second.orElseThrow());
+    restore(m1, "@latest --plan").ends(0);
+  }
+
+  private void removeWiped(String location) throws IOException {
+    try (ObjectStore store = Stores.open(location, Map.of())) {
+      for (Folder folder : Catalog.read(new Repository(store, Keys.NONE), "").folders()) {
+        if (folder.head().isPresent()) {
+          m1.fireweed("expire " + location + " --history " + folder.id() + " --confirm").ends(0);
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1ms", "1h"})
+  void laterUsersOfTheEvidenceAreMissed(String batch) throws IOException {
+    site.etcdFlags += " --backend-batch-interval " + batch;
+    begin();
+    addUser("saved");
+    site.backup();
+    m1.kill();
+    restore(m2, "@latest --plan --evidence " + m1.data).ends(0);
+    m1.start();
+    addUser("hired");
+    m1.kill();
+
+    restore(m2, "@latest --evidence " + m1.data).ends(3, "has later changes of users");
+  }
+
+  @Test
+  void evidenceThatLeadsNowhereIsAWarning() throws IOException {
+    begin();
+    restore(m2, "@latest").ends(0);
+    Path data = site.folder.resolve("out1/m1");
+    Files.delete(data.resolve("member/snap/db"));
+
+    restore(m2, "@latest --evidence " + data).ends(0, "could not be compared");
   }
 }

@@ -1,7 +1,11 @@
 package io.fireweed.it.node;
 
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -39,6 +43,45 @@ class ReplacedClusterIT extends Scenarios {
 
     m2.fireweed("ls @" + Instant.now()).ends(3, "has no backup yet");
     m2.fireweed("ls @latest").ends(0);
+    String restore =
+        "restore @latest --plan --members m2=" + m2.peerUrl + " --output-dir " + m2.data;
+    m2.fireweed(restore).ends(3, "has no backup yet");
+
+    site.backup();
+    m2.fireweed(restore).ends(0);
+    // As after a crash before the first base.
+    for (Folder folder : site.catalog().folders()) {
+      if (folder.head().isPresent()) {
+        Files.delete(site.store().resolve(folder.headPath()));
+        for (ObjectName name : folder.data()) {
+          Files.delete(site.store().resolve(folder.path() + name));
+        }
+      }
+    }
+    m2.fireweed("ls @now").ends(3, "has no backup yet");
+  }
+
+  @Test
+  void verifyTellsThatItIsStillBackedUp() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    site.awaitStaleBackup();
+    m2.fireweed("recover --members m2=" + m2.peerUrl + " --lost m1 --without m1").ends(0);
+    m2.listed = Optional.of(List.of(m2));
+    m2.node("recover").ends(0);
+    m2.fireweed("verify " + site.repository).ends(0);
+    m1.start();
+    m1.header();
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () -> {
+          m1.fireweed("backup").ends(3);
+          return m2.fireweed("points --max-age 1h").exitCode() == 3;
+        });
+
+    m2.fireweed("verify " + site.repository).ends(3, "to stay stopped", "verdict    in doubt");
   }
 
   @Test

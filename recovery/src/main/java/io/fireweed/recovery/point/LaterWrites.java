@@ -50,10 +50,14 @@ public record LaterWrites(
 
   /// What another repository has of the cluster.
   ///
+  /// @param moment what to restore there, as it follows the `@`
+  /// @param lineCount more than one if its histories contradict each other
   /// @param replacing its plans whose cluster may have taken writes
   /// @param restores those that no plan has made
   public record Other(
       String location,
+      String moment,
+      int lineCount,
       List<Folder> folders,
       List<Replacing> replacing,
       List<RestoreRecord> restores) {
@@ -75,11 +79,32 @@ public record LaterWrites(
       List<Instant> planned = plans.stream().map(plan -> plan.opening().time()).toList();
       return new Other(
           location,
+          "latest",
+          new Lines(catalog).current().size(),
           catalog.folders(),
           replacing,
           catalog.restores().values().stream()
               .filter(restore -> restore.clusterId() != 0 && !planned.contains(restore.time()))
               .toList());
+    }
+
+    /// {@return this without the clusters that were made after a time}
+    Other asOf(Instant time) {
+      return new Other(
+          location,
+          time.toString(),
+          lineCount,
+          folders.stream()
+              .filter(
+                  folder ->
+                      folder
+                          .record()
+                          .flatMap(HistoryRecord::restore)
+                          .filter(restore -> restore.time().isAfter(time))
+                          .isEmpty())
+              .toList(),
+          replacing.stream().filter(plan -> !plan.opening().time().isAfter(time)).toList(),
+          restores.stream().filter(restore -> !restore.time().isAfter(time)).toList());
     }
   }
 
@@ -93,8 +118,22 @@ public record LaterWrites(
     LaterWrites read(Catalog catalog) throws IOException;
   }
 
+  /// Where to look, and for what.
+  ///
+  /// @param time one that was named; nothing for the newest state
+  public record Search(Sources sources, Optional<Instant> time) {
+    /// {@return whether the point of a line may lack anything}
+    boolean concerns(Line line) {
+      return time.map(line::endsBefore).orElse(true);
+    }
+  }
+
   public LaterWrites {
     kept = List.copyOf(kept);
+  }
+
+  LaterWrites asOf(Instant time) {
+    return new LaterWrites(kept, standby, other.map(there -> there.asOf(time)));
   }
 
   /// {@return a list of the whole repository that is not older than this}
@@ -128,15 +167,17 @@ public record LaterWrites(
     return beyond(all, line, line.lastRevision()).isEmpty() ? Optional.empty() : Optional.of(line);
   }
 
+  /// {@return zero unless a run is due soon}
   private static Duration untilNextRun(Line line) {
     Duration left =
         heads(line.folders())
             .map(
                 head ->
                     Duration.between(
-                        Instant.now(),
-                        head.reached().plus(head.run()).plus(head.every()).plus(CLOCK_SLACK)))
+                        Instant.now(), head.reached().plus(head.run()).plus(head.every())))
+            .filter(until -> until.compareTo(LONGEST_WAIT) <= 0)
             .max(Comparator.naturalOrder())
+            .map(CLOCK_SLACK::plus)
             .orElse(Duration.ZERO);
     return Collections.min(List.of(left, LONGEST_WAIT));
   }
@@ -148,16 +189,9 @@ public record LaterWrites(
     Catalog own = all.ofCluster(Optional.of(line.folders().getFirst().cluster()));
     Comparison point = new Comparison(own, line, revision);
     List<String> losses = new ArrayList<>();
-    other
-        .flatMap(
-            there ->
-                findIn(there, point)
-                    .map(
-                        text ->
-                            text
-                                + "; for that, restore "
-                                + ShellWord.of(there.location() + "@latest")))
-        .ifPresent(losses::add);
+    if (other.isPresent()) {
+      findInOther(other.get(), point).ifPresent(losses::add);
+    }
     findKept(point).ifPresent(losses::add);
     findUnderOtherName(all, line).ifPresent(losses::add);
     if (standby.isPresent()) {
@@ -166,22 +200,53 @@ public record LaterWrites(
     return losses;
   }
 
+  private static Optional<String> findInOther(Other there, Comparison point) throws IOException {
+    // Where this one has several too, the operator has chosen.
+    if (there.lineCount() > 1 && new Lines(point.catalog()).current().size() == 1) {
+      return Optional.of(
+          "the other repository has %d histories that contradict each other, and this one has only one of them; see them with: fireweed points %s"
+              .formatted(there.lineCount(), ShellWord.of(there.location())));
+    }
+    return findIn(there, point)
+        .map(
+            text ->
+                text
+                    + "; for that, restore "
+                    + ShellWord.of(there.location() + "@" + there.moment()));
+  }
+
+  private static boolean hasAllOf(Folder folder, KeptHead kept) {
+    return folder.history().equals(kept.head().history())
+        && folder.lastRevision() >= kept.revision()
+        && folder
+            .head()
+            .filter(head -> head.appliedIndex() >= kept.head().appliedIndex())
+            .isPresent();
+  }
+
   private Optional<String> findKept(Comparison point) {
-    List<Head> elsewhere = other.stream().flatMap(one -> heads(one.folders())).toList();
+    List<Folder> elsewhere = other.map(Other::folders).orElse(List.of());
+    Set<String> standing =
+        Stream.concat(point.line().folders().stream(), elsewhere.stream())
+            .filter(
+                folder ->
+                    folder.findClusterId().filter(clusterIds(point.line())::contains).isPresent())
+            .map(Folder::history)
+            .collect(Collectors.toSet());
     return kept.stream()
         // What the other repository has is told of that.
+        .filter(one -> elsewhere.stream().noneMatch(folder -> hasAllOf(folder, one)))
+        // A cluster that contradicted this one is missing only because its history was removed.
         .filter(
             one ->
-                elsewhere.stream()
-                    .noneMatch(
-                        head ->
-                            head.history().equals(one.head().history())
-                                && head.appliedIndex() >= one.head().appliedIndex()))
-        .sorted(Comparator.comparingLong((KeptHead one) -> one.head().revision()).reversed())
+                point.line().folders().stream()
+                        .anyMatch(own -> own.history().equals(one.head().history()))
+                    || Collections.disjoint(one.head().rivals(), standing))
+        .sorted(Comparator.comparingLong(KeptHead::revision).reversed())
         .flatMap(
             one ->
                 point
-                    .findLater(one.head(), one.head().revision())
+                    .findLater(one.head(), one.revision())
                     .map(
                         later ->
                             "this machine has saved %s, by the folder %s of its work directory; if a spool is there, copy its content over a copy of the repository, and restore that; else this repository is an old copy, or has lost files"
@@ -251,12 +316,12 @@ public record LaterWrites(
             .restores().values().stream().map(RestoreRecord::clusterId).collect(Collectors.toSet());
     for (Folder folder : further) {
       HistoryRecord record = folder.record().orElseThrow();
-      boolean beganAfter = !record.time().plus(CLOCK_SLACK).isBefore(line.reached());
+      boolean beganAfter = beganAfter(record, line);
       boolean goesOn =
           own.contains(record.clusterId())
               ? hasMoreThan(line, folder)
                   && (beganAfter
-                      ? record.revision() >= line.knownRevision()
+                      ? record.revision() >= line.knownRevision() && !ranBeside(all, folder, line)
                       : hasOutlived(all, folder, line))
               : beganAfter && restored.contains(record.clusterId());
       if (goesOn) {
@@ -271,6 +336,19 @@ public record LaterWrites(
       }
     }
     return Optional.empty();
+  }
+
+  /// {@return whether a folder's cluster had its own name before a line ended} Then only its rows
+  /// could tell that they are one: clusters with default flags all have the same id.
+  private static boolean ranBeside(Catalog all, Folder folder, Line line) {
+    return all.kin(folder).stream()
+        .filter(one -> one.cluster().equals(folder.cluster()))
+        .flatMap(one -> one.record().stream())
+        .anyMatch(record -> !beganAfter(record, line));
+  }
+
+  private static boolean beganAfter(HistoryRecord record, Line line) {
+    return !record.time().plus(CLOCK_SLACK).isBefore(line.reached());
   }
 
   private static boolean hasMoreThan(Line line, Folder folder) {
@@ -332,8 +410,7 @@ public record LaterWrites(
   /// or by the operator's choice.
   private record Comparison(Catalog catalog, Line line, long revision) {
     boolean knows(long clusterId) {
-      return catalog.folders().stream()
-          .anyMatch(folder -> folder.findClusterId().equals(Optional.of(clusterId)));
+      return catalog.hasBackupsOf(clusterId);
     }
 
     Optional<String> findLater(Head head, long saved) {

@@ -41,8 +41,7 @@ final class PlannedHeir {
       if (plan.isEmpty()) {
         return Optional.empty();
       }
-      Optional<Long> made = plan.get().findClusterId();
-      return catalog.folders().stream().anyMatch(one -> one.findClusterId().equals(made))
+      return plan.get().findClusterId().filter(catalog::hasBackupsOf).isPresent()
           ? Optional.empty()
           : findMisfit(plan.get().opening(), point.revision(), moment);
     } catch (CorruptException
@@ -67,7 +66,7 @@ final class PlannedHeir {
         .or(
             () ->
                 Optional.of(
-                        "plan %s had replaced this cluster by that time, and its cluster has no backup yet; back that up, or name @rev:%d"
+                        "plan %s has replaced this cluster, and its cluster has no backup yet; back that up, or name @rev:%d"
                             .formatted(plan.id(), revision))
                     .filter(_ -> moment instanceof Moment.AtTime));
   }

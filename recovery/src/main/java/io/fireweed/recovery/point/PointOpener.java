@@ -1,6 +1,7 @@
 package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.point.BuiltPoint;
@@ -21,6 +22,7 @@ import io.fireweed.recovery.history.History;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 
@@ -88,47 +90,56 @@ public record PointOpener(
   }
 
   /// @param standby the folder of one, which is used if it fits
-  /// @param sources of later writes, if the newest state is wanted
+  /// @param search for later writes, if the point is to be restored
   RepositoryPoint build(
       PointName.InRepository name,
       PointRequest.Shape shape,
       PointRequest.Dissent dissent,
       Optional<Path> standby,
-      Optional<LaterWrites.Sources> sources)
+      Optional<LaterWrites.Search> search)
       throws IOException {
     OpenRepository repository = repositories.open(name.location());
     try {
       Catalog all = Catalog.read(repository.repository(), "");
       Catalog catalog = all.ofCluster(repository.cluster());
       LaterWrites later = LaterWrites.NONE;
-      if (sources.isPresent()) {
+      Moment moment = name.moment();
+      if (search.isPresent()) {
         String cluster = catalog.clusters().getFirst();
-        later = sources.get().read(catalog);
-        all =
-            later.catchUp(
-                all, cluster, history, () -> listener.hear(new PointRemark.AwaitingRun()));
+        Optional<Instant> time = search.get().time();
+        if (time.isEmpty()) {
+          later = search.get().sources().read(catalog);
+          all =
+              later.catchUp(
+                  all, cluster, history, () -> listener.hear(new PointRemark.AwaitingRun()));
+          // What was waited for is dated after the call.
+          moment = moment instanceof Moment.AtTime ? new Moment.AtTime(Instant.now()) : moment;
+        } else if (search.get().concerns(new Lines(catalog).choose(moment, history))) {
+          later = search.get().sources().read(catalog).asOf(time.get());
+          all = later.equals(LaterWrites.NONE) ? all : Catalog.read(all.repository(), "");
+        }
         catalog = all.ofCluster(Optional.of(cluster));
       }
       Scratch scratch = folders.newScratch();
       try {
         BuiltPoint built =
-            build(
-                catalog,
-                new PointRequest(name.moment(), history, shape, dissent),
-                scratch,
-                standby);
-        if (sources.isPresent()) {
-          // What was saved after the time of the call is not missing.
+            build(catalog, new PointRequest(moment, history, shape, dissent), scratch, standby);
+        boolean isSearched = search.isPresent() && search.get().concerns(built.line());
+        if (isSearched) {
+          // What a clock that is ahead has dated after the time is not missing.
           long revision =
-              name.moment() instanceof Moment.Latest
-                  ? built.revision()
-                  : built.line().lastRevision();
+              moment instanceof Moment.Latest ? built.revision() : built.line().lastRevision();
           built = built.lacking(later.beyond(all, built.line(), revision));
         }
         if (history.isEmpty()) {
-          built = built.lacking(PlannedHeir.find(catalog, built, name.moment()).stream().toList());
+          // A restore of the newest point makes a second cluster beside that of the plan.
+          Moment meant =
+              isSearched && moment instanceof Moment.Latest
+                  ? new Moment.AtTime(Instant.MAX)
+                  : moment;
+          built = built.lacking(PlannedHeir.find(catalog, built, meant).stream().toList());
         }
-        listener.hear(new PointRemark.Built(name.moment(), built));
+        listener.hear(new PointRemark.Built(moment, built));
         Keys keys = repository.repository().keys();
         if (keys.hasIdentity() && !keys.hasLinkKey()) {
           listener.hear(new PointRemark.NoLinkKey());

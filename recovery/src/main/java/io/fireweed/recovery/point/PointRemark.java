@@ -49,6 +49,9 @@ public sealed interface PointRemark {
   /// A directory among the evidence is empty, and is passed over.
   record EmptyEvidence(Path directory) implements PointRemark {}
 
+  /// A directory among the evidence leads to no state, so later writes in it would not show.
+  record UncomparedEvidence(Path directory, String cause) implements PointRemark {}
+
   /// The bump goes beyond what the remains of the lost cluster prove.
   record BumpBeyondEvidence(RevisionCeiling ceiling) implements PointRemark {}
 

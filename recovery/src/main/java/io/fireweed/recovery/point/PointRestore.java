@@ -49,8 +49,8 @@ public final class PointRestore implements AutoCloseable {
   /// {@return the restore of a moment of a repository, which is built by then}
   ///
   /// @param standby the folder of one, which is used if it fits
-  /// @param sources of later writes, if the newest state is wanted; what they or the evidence have
-  ///     beyond the point is then among its losses
+  /// @param search for later writes; what it finds, or the evidence has beyond the point, is then
+  ///     among its losses
   /// @throws RefusedException if a place is taken, or the members do not fit on their disks
   public static PointRestore of(
       PointOpener opener,
@@ -59,7 +59,7 @@ public final class PointRestore implements AutoCloseable {
       RestorePlan members,
       Optional<Bump> given,
       Optional<Path> standby,
-      Optional<LaterWrites.Sources> sources)
+      Optional<LaterWrites.Search> search)
       throws IOException {
     // Mistakes are told before gigabytes are fetched.
     new Restore(opener.disk(), Progress.NONE).requireFree(members);
@@ -73,7 +73,7 @@ public final class PointRestore implements AutoCloseable {
                 ? PointRequest.Dissent.ACCEPTED
                 : PointRequest.Dissent.REFUSED,
             standby,
-            sources);
+            search);
     try {
       RestoreSource source =
           new RestoreSource(opener.disk(), point.built().file(), evidence, opener.listener());
@@ -84,8 +84,8 @@ public final class PointRestore implements AutoCloseable {
               ? given.get()
               : beyondBackups(restore, source, members, opener.listener());
       List<String> later =
-          sources.isPresent()
-              ? source.beyond(point.built().revision(), point.scratch())
+          search.filter(one -> one.concerns(point.built().line())).isPresent()
+              ? source.beyond(point.scratch(), opener.listener())
               : List.of();
       later.forEach(text -> opener.listener().hear(new PointRemark.Missing(text)));
       return new PointRestore(

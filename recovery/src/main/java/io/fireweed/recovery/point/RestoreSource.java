@@ -1,6 +1,7 @@
 package io.fireweed.recovery.point;
 
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.FileRole;
@@ -9,6 +10,7 @@ import io.fireweed.format.datadir.MemberFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.KeyHistory;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.text.ShellWord;
@@ -17,9 +19,11 @@ import io.fireweed.host.Progress;
 import io.fireweed.recovery.directory.Beyond;
 import io.fireweed.recovery.directory.DirectoryState;
 import io.fireweed.recovery.directory.RevisionCeiling;
-import io.fireweed.recovery.salvage.Extent;
 import io.fireweed.recovery.salvage.Inquest;
+import io.fireweed.recovery.salvage.Loss;
 import io.fireweed.recovery.salvage.Salvage;
+import io.fireweed.recovery.salvage.SalvagePlan;
+import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,26 +110,21 @@ public final class RestoreSource {
     return RevisionCeiling.of(disk, file, members, files);
   }
 
-  /// {@return what the evidence has beyond a revision, and how to get it}
-  List<String> beyond(long revision, Scratch scratch) throws IOException {
+  /// {@return what the evidence has beyond the point, and how to get it}
+  List<String> beyond(Scratch scratch, PointListener listener) throws IOException {
     List<String> later = new ArrayList<>();
     for (Path one : files) {
-      long found = revisionOf(one);
-      if (found > revision) {
-        later.add(
-            "%s has revision %d, and this point is %d; for the later writes, restore that file"
-                .formatted(one, found, revision));
-      }
+      findLater(one)
+          .ifPresent(text -> later.add(one + text + "; for the later writes, restore that file"));
     }
     for (MemberDir place : members) {
-      long found = revisionOf(place, revision, scratch);
-      if (found > revision) {
+      Optional<String> found = findLater(place, scratch, listener);
+      if (found.isPresent()) {
         later.add(
-            "%s has revision %d, and this point is %d; for the later writes, restore what this makes: fireweed salvage %s --output FILE"
+            "%s%s; for the later writes, restore what this makes: fireweed salvage %s --output FILE"
                 .formatted(
                     place.dataDir(),
-                    found,
-                    revision,
+                    found.get(),
                     Stream.concat(
                             members.stream().map(member -> ShellWord.of(member.dataDir())),
                             evidence.walDirs().stream()
@@ -138,12 +137,13 @@ public final class RestoreSource {
   }
 
   /// Not every entry of a log makes a revision, so only a replay tells how far it leads.
-  private long revisionOf(MemberDir place, long enough, Scratch scratch) throws IOException {
+  private Optional<String> findLater(MemberDir place, Scratch scratch, PointListener listener)
+      throws IOException {
     try {
       DirectoryState state = DirectoryState.look(disk, place);
-      long revision = revisionOf(state.db());
-      if (revision > enough || state.beyond() instanceof Beyond.Nothing) {
-        return revision;
+      Optional<String> later = findLater(state.db());
+      if (later.isPresent() || state.beyond() instanceof Beyond.Nothing) {
+        return later;
       }
     } catch (Fault unread) {
       // Its log may lead somewhere without that db.
@@ -151,16 +151,35 @@ public final class RestoreSource {
     // No password is kept.
     Salvage salvage = new Salvage(disk, _ -> Bytes.ofUtf8("unused"), Progress.NONE);
     Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
-    return salvage
-        .extent(inquest, inquest.survivors(), scratch.fresh("evidence.db"))
-        .map(Extent::revision)
-        .orElse(0L);
+    Path db = scratch.fresh("evidence.db");
+    try {
+      List<Loss> _ =
+          salvage.writeDb(
+              inquest, SalvagePlan.decide(inquest.evidence(), UncommittedTail.KEEP), db);
+      return findLater(db);
+    } catch (Fault nothing) {
+      listener.hear(
+          new PointRemark.UncomparedEvidence(
+              place.dataDir(), String.valueOf(nothing.getMessage())));
+      return Optional.empty();
+    } finally {
+      disk.delete(db);
+    }
   }
 
-  private long revisionOf(Path db) throws IOException {
+  private Optional<String> findLater(Path db) throws IOException {
     try (DbFile image = DbFile.open(disk, db);
-        ReadTx tx = image.read()) {
-      return KeyHistory.last(tx).main();
+        ReadTx tx = image.read();
+        DbFile pointImage = DbFile.open(disk, file);
+        ReadTx point = pointImage.read()) {
+      long found = KeyHistory.last(tx).main();
+      long revision = HashKv.currentRevision(point);
+      if (found > revision) {
+        return Optional.of(" has revision %d, and this point is %d".formatted(found, revision));
+      }
+      return HashKv.currentRevision(tx) == revision && Ancestry.hasLaterUsers(tx, point)
+          ? Optional.of(" has later changes of users or roles than this point")
+          : Optional.empty();
     }
   }
 
