@@ -398,7 +398,7 @@ public record Catalog(
   }
 
   /// {@return where the chain stands at a revision that an object holds, or that a tick follows}
-  Position position(Folder folder, ObjectName name, long revision) throws IOException {
+  public Position position(Folder folder, ObjectName name, long revision) throws IOException {
     if (name.to() == revision) {
       return Position.of(repository.label(folder.path(), name));
     }

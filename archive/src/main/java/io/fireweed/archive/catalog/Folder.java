@@ -126,7 +126,7 @@ public record Folder(
 
   /// {@return the objects that tell what a revision wrote, the best first} That is one that
   /// can be read, and of those a segment with its rows.
-  List<ObjectName> holders(long revision) {
+  public List<ObjectName> holders(long revision) {
     return data().reversed().stream()
         .filter(
             name ->

@@ -17,6 +17,7 @@ import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,6 +90,13 @@ public final class Standby implements AutoCloseable {
   public State build(Catalog catalog) throws IOException {
     drop();
     Optional<Checkpoint> last = folder.findMarked(catalog.repository().keys());
+    if (last.isEmpty() && folder.wasAhead() && Files.exists(folder.db())) {
+      throw new RefusedException(
+          folder.path()
+              + ": expected a readable mark beside a db that was ahead of the repository, found none; the db is kept, and follows no more",
+          "it may be the only copy of some writes. Look at it: fireweed ls %s --skip-hash-check. Once it is not needed, stop the agent, and delete %s"
+              .formatted(ShellWord.of(folder.db()), folder.path()));
+    }
     if (last.isPresent() && folder.pointOf(last.get()).isAheadOf(catalog)) {
       throw keep(last.get());
     }

@@ -137,8 +137,8 @@ public final class StandbyFolder {
 
   /// Says that the db is about to change.
   void unmark() throws IOException {
-    disk.delete(mark());
     disk.delete(ahead());
+    disk.delete(mark());
   }
 
   /// Says what the db now is.

@@ -96,7 +96,12 @@ public enum Ancestry {
 
   /// {@return whether one db has more changes of users and roles than another}
   public static boolean hasLaterUsers(ReadTx one, ReadTx other) {
-    return authRevisionOf(one) > Math.max(1, authRevisionOf(other));
+    long revision = authRevisionOf(one);
+    // `auth enable` is the only change that does not raise the revision.
+    return revision > Math.max(1, authRevisionOf(other))
+        || (revision == authRevisionOf(other)
+            && AuthKey.isEnabled(one)
+            && !AuthKey.isEnabled(other));
   }
 
   /// {@return the count of a db's changes of users and roles; 0 or 1 if there were none}

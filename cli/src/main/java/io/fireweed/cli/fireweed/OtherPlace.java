@@ -1,14 +1,10 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
-import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Invocation;
-import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.node.OtherRepository;
@@ -16,10 +12,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.point.LaterWrites;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -75,27 +68,10 @@ final class OtherPlace {
     if (using.isEmpty()) {
       return Optional.empty();
     }
-    List<String> warnings = new ArrayList<>();
-    try (OtherRepository other = of(using.get(), keys, cluster, switching(call), warnings::add)) {
-      // Its plans come first, since only those are read within a time limit.
-      List<Plan> plans = other.plans();
-      if (warnings.isEmpty()) {
-        String place = using.get().second().orElseThrow();
-        try (ObjectStore store = Stores.open(place, settings.environment())) {
-          return Optional.of(
-              LaterWrites.Other.of(
-                  place, Catalog.read(new Repository(store, keys), cluster + "/"), plans));
-        }
-      }
-    } catch (InterruptedIOException interrupted) {
-      throw interrupted;
-    } catch (Fault | IOException unread) {
-      warnings.add(
-          "warning: the other repository cannot be read, and may have later writes: "
-              + Failures.message(unread));
+    try (OtherRepository other =
+        of(using.get(), keys, cluster, switching(call), call.terminal().err()::println)) {
+      return other.findWrites(using.get().second().orElseThrow());
     }
-    warnings.forEach(call.terminal().err()::println);
-    return Optional.empty();
   }
 
   private static String switching(Invocation call) {

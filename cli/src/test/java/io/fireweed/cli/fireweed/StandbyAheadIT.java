@@ -136,4 +136,22 @@ class StandbyAheadIT extends TickScene {
     repo.save(restored("rev:4", "back", "--bump=none", "--format=3.4"), "a");
     assertThat(build(repo)).isEqualTo(4);
   }
+
+  @Test
+  void staysKeptWhenItsMarkIsDamaged() throws IOException {
+    RecordedCluster etcd = only("etcd").write(2);
+    repo.save(etcd, "a");
+    BackedUp old = repo.copy(folder.resolve("old-repo"));
+    repo.save(etcd.write(3), "a");
+    assertThat(build(repo)).isEqualTo(6);
+    Path mark = folder.resolve("standby").resolve(repo.cluster).resolve("mark");
+    // One that was never ahead is only a copy.
+    Files.writeString(mark, "x");
+    assertThat(build(repo)).isEqualTo(6);
+    requireKept(old);
+
+    Files.writeString(mark, "x");
+
+    requireKept(old);
+  }
 }

@@ -1,6 +1,8 @@
 package io.fireweed.format.schema;
 
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.wire.Bytes;
+import java.util.Optional;
 
 /// Keys of the `auth` bucket.
 ///
@@ -30,5 +32,13 @@ public enum AuthKey {
 
   public Bytes bytes() {
     return bytes;
+  }
+
+  /// {@return whether a db has authentication enabled}
+  public static boolean isEnabled(ReadTx db) {
+    return db.findBucket(EtcdBucket.AUTH.bytes())
+        .flatMap(rows -> rows.find(ENABLED.bytes()))
+        .map(Bytes::of)
+        .equals(Optional.of(Bytes.of((byte) 1)));
   }
 }

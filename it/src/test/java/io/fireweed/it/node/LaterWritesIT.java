@@ -3,7 +3,6 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.agent.status.Coverage;
-import io.fireweed.api.rpc.AuthUserAddRequest;
 import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
@@ -11,7 +10,6 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
-import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.Slow;
@@ -53,14 +51,6 @@ class LaterWritesIT extends Scenarios {
     return box.fireweed(
         "restore %s --members m1=%s --output-dir %s"
             .formatted(point, m1.peerUrl, site.folder.resolve("out" + ++restoreCount)));
-  }
-
-  private void addUser(String name) {
-    m1.ask(
-        client ->
-            client.ask(
-                Rpc.USER_ADD,
-                AuthUserAddRequest.newBuilder().setName(name).setPassword("x").build()));
   }
 
   @Test
@@ -126,7 +116,7 @@ class LaterWritesIT extends Scenarios {
   @Test
   void laterUsersOfTheOtherRepositoryAreMissed() throws IOException {
     beginWithTwo();
-    addUser("hired");
+    m1.addUser("hired");
     site.backup();
     m1.wipe();
     rollBack();
@@ -342,12 +332,12 @@ class LaterWritesIT extends Scenarios {
   void laterUsersOfTheEvidenceAreMissed(String batch) throws IOException {
     site.etcdFlags += " --backend-batch-interval " + batch;
     begin();
-    addUser("saved");
+    m1.addUser("saved");
     site.backup();
     m1.kill();
     restore(m2, "@latest --plan --evidence " + m1.data).ends(0);
     m1.start();
-    addUser("hired");
+    m1.addUser("hired");
     m1.kill();
 
     restore(m2, "@latest --evidence " + m1.data).ends(3, "has later changes of users");
@@ -361,5 +351,19 @@ class LaterWritesIT extends Scenarios {
     Files.delete(data.resolve("member/snap/db"));
 
     restore(m2, "@latest --evidence " + data).ends(0, "could not be compared");
+  }
+
+  @Test
+  void aDamagedPlanDoesNotHideTheBackupsOfTheOtherRepository() throws IOException {
+    beginWithTwo();
+    site.write("paid");
+    site.backup();
+    m1.wipe();
+    rollBack();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --second-repository").ends(0);
+    Site.run("sh", "-c", "for f in " + site.folder + "/far/plans/*-open.txt; do echo x >$f; done");
+
+    restore(m2, "@latest --plan").ends(3, "the other repository has up to 13");
   }
 }

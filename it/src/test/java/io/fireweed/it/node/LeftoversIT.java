@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -381,5 +382,64 @@ class LeftoversIT extends Scenarios {
     m1.header();
     moveAside(m3, "data.old");
     join(m3).ends(0);
+  }
+
+  /// The old log has the higher term, and would win the next election.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 40})
+  void anOldDirectoryIsNotStartedInAClusterThatEtcdHasRestoredWithItsIds(int writeCount) {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.all().forEach(Box::start);
+    site.write("more");
+    m3.noteCommitted();
+    Path snapshot = site.folder.resolve("snapshot.db");
+    etcdctl("snapshot save " + snapshot + " --endpoints " + m1.clientUrl);
+    site.all().forEach(Box::kill);
+    for (Box box : List.of(m1, m2)) {
+      box.wipe();
+      etcdctl(
+          "snapshot restore %s --name %s --data-dir %s --initial-cluster %s --initial-advertise-peer-urls %s"
+              .formatted(snapshot, box.name, box.data, site.initialCluster(box), box.peerUrl));
+      box.start();
+    }
+    IntStream.range(0, writeCount).forEach(i -> site.write("since-" + i));
+
+    m3.node("join --accept-other-history --peer-urls " + m3.peerUrl).ends(0, "another raft log");
+
+    site.requireOneCluster(site.all());
+  }
+
+  private void etcdctl(String words) {
+    site.kind.programs().etcdctl(List.of(words.split(" "))).requireSuccess();
+  }
+
+  @Test
+  void aMemberThatWasOnlyDownKeepsItsId() {
+    site.begin();
+    long id = m3.header().getMemberId();
+    m3.kill();
+    site.write("meanwhile");
+
+    m3.node("join").ends(0);
+
+    assertThat(m3.header().getMemberId()).isEqualTo(id);
+  }
+
+  @Test
+  void aForcedClusterThatLacksOnlyAuthEnableIsNotJoined() {
+    site.begin();
+    m1.addUser("root");
+    etcdctl("user grant-role root root --endpoints " + m1.clientUrl);
+    m1.noteCommitted();
+    m1.header();
+    m1.kill();
+    m2.header();
+    etcdctl("auth enable --endpoints " + m2.clientUrl);
+    etcdctl("lease grant 600 --user root:x --endpoints " + m2.clientUrl);
+    site.all().forEach(Box::kill);
+    m1.force();
+
+    join(m2).ends(4, "changes of users or roles");
   }
 }

@@ -105,4 +105,21 @@ class ReplacedClusterIT extends Scenarios {
     m1.fireweed(putBack + " --other-cluster").ends(0);
     m2.fireweed(putBack).ends(0);
   }
+
+  @Test
+  void aDamagedPlanMayHaveUndoneTheNewestPoint() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --at rev:5").ends(0);
+    m1.node("recover").ends(0);
+    Site.run("sh", "-c", "for f in " + site.store() + "/plans/*-open.txt; do echo x >$f; done");
+
+    m2.fireweed("ls @latest").ends(3, "the plans cannot be read", "@rev:9");
+    m2.fireweed("ls @rev:9").ends(0);
+
+    m1.fireweed("backup").exitCode();
+    m2.fireweed("ls @latest").ends(0);
+  }
 }

@@ -162,8 +162,7 @@ class TwoRepositoriesIT extends Scenarios {
     m1.node("recover").ends(3, "contradicts the backups in the other repository");
   }
 
-  @Test
-  void usersThatOnlyTheOtherRepositoryHasAreMissed() throws IOException {
+  private void loseUsersThatOnlyTheSecondHas() throws IOException {
     site.size = 1;
     site.second = Optional.of("file:" + site.folder.resolve("far"));
     // 3.4 does not tell how often its users have changed.
@@ -176,6 +175,11 @@ class TwoRepositoriesIT extends Scenarios {
     m1.wipe();
     rollBack();
     site.awaitStaleBackup();
+  }
+
+  @Test
+  void usersThatOnlyTheOtherRepositoryHasAreMissed() throws IOException {
+    loseUsersThatOnlyTheSecondHas();
 
     m1.node("recover").ends(4, "later changes of users", "with --second-repository");
 
@@ -306,5 +310,19 @@ class TwoRepositoriesIT extends Scenarios {
     Site.run("rm", "-r", site.store());
     Call waiting = m1.node("wait --all").says("found in the other repository");
     assertThat(waiting.hasEnded()).isFalse();
+  }
+
+  @Test
+  void usersThatAnEarlierRecoveryHasLeftBehindAreNotMissedAgain() throws IOException {
+    loseUsersThatOnlyTheSecondHas();
+    m2.kind = m1.kind;
+    m2.listed = Optional.of(List.of(m2));
+    m2.fireweed("recover --members m2=" + m2.peerUrl + " --lost m1 --without m1").ends(0);
+    m2.node("recover").ends(3, "later changes of users");
+    site.backup(m2);
+    m2.wipe();
+    site.awaitStaleBackup();
+
+    m2.node("recover --lost " + m1.clientUrl.substring("http://".length())).ends(0);
   }
 }

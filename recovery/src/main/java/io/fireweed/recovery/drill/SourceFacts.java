@@ -7,7 +7,6 @@ import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.schema.hash.StatusHash;
-import java.lang.foreign.ValueLayout;
 import java.util.Optional;
 
 /// What a source holds, in numbers.
@@ -46,12 +45,7 @@ public record SourceFacts(
   }
 
   private static Auth auth(ReadTx tx) {
-    return tx.findBucket(EtcdBucket.AUTH.bytes())
-            .flatMap(rows -> rows.find(AuthKey.ENABLED.bytes()))
-            .filter(value -> value.byteSize() == 1 && value.get(ValueLayout.JAVA_BYTE, 0) == 1)
-            .isPresent()
-        ? Auth.ENABLED
-        : Auth.DISABLED;
+    return AuthKey.isEnabled(tx) ? Auth.ENABLED : Auth.DISABLED;
   }
 
   private static long count(ReadTx tx, EtcdBucket bucket) {

@@ -64,6 +64,11 @@ interface Directories {
 
   long logEnd(MemberDir at) throws IOException;
 
+  /// {@return how far the member is, if its db and its log can be read}
+  default Optional<RaftPlace> findRaftPlace() throws IOException {
+    return Optional.empty();
+  }
+
   /// {@return the member's files, if any is left}
   Optional<MemberDir> findRemains() throws IOException;
 

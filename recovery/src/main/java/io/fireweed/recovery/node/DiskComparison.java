@@ -3,16 +3,12 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.Head;
-import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Position;
-import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.DbRows;
-import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;
@@ -42,6 +38,11 @@ abstract sealed class DiskComparison implements Workshop.Later {
     this.backups = workshop.backups();
   }
 
+  /// How two dbs stand to each other.
+  interface Judgement {
+    Ancestry of(ReadTx earlier, ReadTx later) throws IOException;
+  }
+
   /// With the fixed point of a plan.
   static final class WithPoint extends DiskComparison {
     private final Plan plan;
@@ -61,21 +62,22 @@ abstract sealed class DiskComparison implements Workshop.Later {
       long start =
           node.startOf(
               node.directories().findIdentity(place).map(WalMetadata::clusterId).orElse(0L));
-      return workshop.findIn(
+      return compare(
           place,
           tail,
-          tx -> {
+          point.file(),
+          (tx, later) -> {
             long revision = HashKv.currentRevision(tx);
             // What was restored, and has taken no write, is only ahead by its bump.
             if (revision == start && revision > point.revision()) {
-              return hasLaterUsers(tx, point.file())
+              return Ancestry.hasLaterUsers(tx, later)
                   ? Ancestry.HAS_OTHER_USERS
                   : Ancestry.CONTAINED;
             }
             return DiskSalvage.isOfOneLife(revision, point.revision())
-                ? compare(
+                ? Ancestry.of(
                     tx,
-                    point.file(),
+                    later,
                     revision <= point.revision() ? findSaved(tx, saved) : Optional.empty())
                 : Ancestry.CONTAINED;
           });
@@ -111,12 +113,13 @@ abstract sealed class DiskComparison implements Workshop.Later {
           return isSaved.map(_ -> Ancestry.CONTAINED);
         }
       }
-      Path file = fetch();
-      return workshop.findIn(
+      return compare(
           place,
           tail,
-          tx ->
-              compare(tx, file, saved.isPresent() ? findSaved(tx, saved.get()) : Optional.empty()));
+          fetch(),
+          (tx, later) ->
+              Ancestry.of(
+                  tx, later, saved.isPresent() ? findSaved(tx, saved.get()) : Optional.empty()));
     }
 
     private static long authRevisionOf(Line line) {
@@ -147,18 +150,12 @@ abstract sealed class DiskComparison implements Workshop.Later {
     }
   }
 
-  /// @param isSaved whether the backups that lead to the later state have its last revision
-  final Ancestry compare(ReadTx earlier, Path later, Optional<Boolean> isSaved) throws IOException {
+  /// The later db is opened first, so that its faults are not taken for those of the directory.
+  final Optional<Ancestry> compare(
+      MemberDir place, UncommittedTail tail, Path later, Judgement judgement) throws IOException {
     try (SnapshotImage image = SnapshotImage.open(backups.scratch().disk(), later);
         ReadTx tx = image.db().read()) {
-      return Ancestry.of(earlier, tx, isSaved);
-    }
-  }
-
-  final boolean hasLaterUsers(ReadTx earlier, Path later) throws IOException {
-    try (SnapshotImage image = SnapshotImage.open(backups.scratch().disk(), later);
-        ReadTx tx = image.db().read()) {
-      return Ancestry.hasLaterUsers(earlier, tx);
+      return workshop.findIn(place, tail, earlier -> judgement.of(earlier, tx));
     }
   }
 
@@ -166,36 +163,22 @@ abstract sealed class DiskComparison implements Workshop.Later {
   /// none}
   final Optional<Boolean> findSaved(ReadTx tx, Line line) throws IOException {
     long revision = HashKv.currentRevision(tx);
-    Repository repository = backups.repository();
+
     Position own =
         Chain.tip(
-            repository.keys(),
+            backups.repository().keys(),
             new DbRows(tx),
             revision,
             () -> Math.max(0, MetaRows.of(tx).compactMain()));
     Folder folder =
         Collections.max(line.folders(), Comparator.comparingLong(Folder::savedRevision));
-    for (ObjectName name : folder.data().reversed()) {
+    for (ObjectName name : folder.holders(revision)) {
       try {
-        if (name.to() == revision) {
-          return own.hasRowsOf(Position.of(repository.label(folder.path(), name)));
-        }
-        if (name.kind() == ObjectKind.SEGMENT && name.from() < revision && revision < name.to()) {
-          return own.hasRowsOf(read(folder, name, revision));
-        }
+        return own.hasRowsOf(backups.catalog().position(folder, name, revision));
       } catch (Fault unread) {
         // Another object may hold it, and a snapshot needs none.
       }
     }
     return Optional.empty();
-  }
-
-  private Position read(Folder folder, ObjectName segment, long revision) throws IOException {
-    try (OpenObject object = backups.repository().open(folder.path(), segment)) {
-      SegmentReader reader = new SegmentReader(object, backups.repository().keys());
-      Position position = reader.readUpTo(revision, _ -> {});
-      reader.finish(_ -> {});
-      return position;
-    }
   }
 }

@@ -20,6 +20,7 @@ import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.LenientWal;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.format.wal.WalSurvey;
 import io.fireweed.format.wal.WalWriter;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Room;
@@ -177,6 +178,20 @@ final class DiskDirectories implements Directories {
   @Override
   public long logEnd(MemberDir at) throws IOException {
     return segments(disk, at).isEmpty() ? 0 : LenientWal.scan(disk, at.walDir()).log().lastIndex();
+  }
+
+  @Override
+  public Optional<RaftPlace> findRaftPlace() throws IOException {
+    Optional<Roster> db = findRoster();
+    if (db.isEmpty()) {
+      return Optional.empty();
+    }
+    WalSurvey log = LenientWal.scan(disk, place.walDir());
+    return Optional.of(
+        new RaftPlace(
+            log.log().lastTerm().orElse(0),
+            log.committedIndex(),
+            db.get().index() - db.get().revision()));
   }
 
   @Override

@@ -254,13 +254,17 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     }
   }
 
-  private static RefusedException lacking(Leftover old, String found) {
+  private RefusedException lacking(Leftover old, String found) {
     return new Flaw(
             old.place().dataDir()
                 + ": expected a cluster that has all writes of this directory, found "
                 + found,
             old.howToSalvage()
-                + ". Or stop etcd on every machine, then on each: fireweed node recover. To join, and lose what only this directory has, add --directory ignore")
+                + ". Or stop etcd on every machine, then on each: fireweed node recover. To join, and lose what only this "
+                + (old.place().equals(node.machine().place())
+                    ? "directory has"
+                    : "machine's directories have")
+                + ", add --directory ignore")
         .refusal();
   }
 }

@@ -54,11 +54,36 @@ final class Joining {
   ///
   /// @param own the id in the directory, if that may be started
   long carryOut(Optional<Long> own, Installer installer) throws IOException {
-    long member = enlist(own);
-    if (!own.equals(Optional.of(member))) {
+    Optional<Long> fit = own.isPresent() && isOfAnotherLog(own.get()) ? Optional.empty() : own;
+    long member = enlist(fit);
+    if (!fit.equals(Optional.of(member))) {
       installer.install(member);
     }
     return member;
+  }
+
+  /// {@return whether the cluster lists this member, and has not gone on from its directory}
+  private boolean isOfAnotherLog(long own) throws IOException {
+    Optional<RaftPlace> here = node.directories().findRaftPlace();
+    if (here.isEmpty()) {
+      return false;
+    }
+    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
+      boolean isOther =
+          call.find(cluster, own).isEmpty()
+              && call.findServing(id -> id == cluster)
+                  .filter(serving -> serving.members().stream().anyMatch(one -> one.getID() == own))
+                  .flatMap(RaftPlace::find)
+                  .filter(there -> !here.get().mayLeadTo(there))
+                  .isPresent();
+      if (isOther) {
+        patience.say(
+            "the cluster has another raft log than "
+                + machine.name()
+                + ", as after etcdutl snapshot restore; the member is replaced");
+      }
+      return isOther;
+    }
   }
 
   private long enlist(Optional<Long> own) throws IOException {

@@ -41,7 +41,7 @@ interface Network {
     /// {@return whether its cluster has other rows than the ticks}
     boolean contradicts(LastTick tick, Keys keys) throws IOException;
 
-    /// Saves a snapshot of its db in a file that is not there yet.
+    /// Saves a snapshot of its db in a file that is not there yet, and refuses one that is damaged.
     void save(Disk disk, Path file, Progress progress) throws IOException;
   }
 

@@ -2,8 +2,6 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Line;
-import io.fireweed.archive.catalog.Lines;
-import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.client.Endpoint;
@@ -120,8 +118,7 @@ record Node(
 
   /// {@return the backups that a plan restores}
   Line lineOf(Plan plan) throws IOException {
-    return new Lines(backups.catalog())
-        .choose(new Moment.Latest(), Optional.of(plan.opening().history()));
+    return plan.lineIn(backups.catalog());
   }
 
   /// {@return the revision at which a cluster began}

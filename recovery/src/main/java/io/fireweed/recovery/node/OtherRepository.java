@@ -14,6 +14,7 @@ import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.host.Errand;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.point.LaterWrites;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -139,6 +140,17 @@ public final class OtherRepository implements Closeable {
     return holdings().revisionOf(_ -> true);
   }
 
+  /// {@return what a restore needs of it; nothing if it is silent}
+  ///
+  /// @param location its name for the operator
+  public Optional<LaterWrites.Other> findWrites(String location) throws IOException {
+    Optional<Catalog> listed = findCatalog();
+    List<Plan> read = plans();
+    return listed.isEmpty()
+        ? Optional.empty()
+        : ask(LIST_LIMIT, _ -> LaterWrites.Other.of(location, listed.get(), read));
+  }
+
   Holdings holdings() throws IOException {
     Optional<Catalog> listed = findCatalog();
     return listed.isEmpty()
@@ -164,12 +176,12 @@ public final class OtherRepository implements Closeable {
           .filter(id -> !seen.add(id))
           .forEach(contested::add);
     }
-    return new Holdings(saved, restored, contested, authRevisionsOf(listed));
+    return new Holdings(saved, restored, contested, authRevisionsOf(listed.folders()));
   }
 
-  static Map<Long, Long> authRevisionsOf(Catalog listed) {
+  static Map<Long, Long> authRevisionsOf(List<Folder> folders) {
     Map<Long, Long> revisions = new HashMap<>();
-    listed.folders().stream()
+    folders.stream()
         .flatMap(folder -> folder.head().stream())
         .forEach(
             head ->

@@ -11,8 +11,10 @@ import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Waiting;
+import io.fireweed.host.verify.Examination;
 import io.fireweed.recovery.plan.Address;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -67,7 +69,16 @@ final class SocketNetwork implements Network {
 
     @Override
     public void save(Disk disk, Path file, Progress progress) throws IOException {
-      LiveSnapshot _ = LiveSnapshot.save(client, endpoint, SNAPSHOT_LIMIT, disk, file, progress);
+      Examination found =
+          LiveSnapshot.save(client, endpoint, SNAPSHOT_LIMIT, disk, file, progress).examination();
+      if (found.contents().isEmpty()) {
+        throw new CorruptException(
+            "the db of the member at "
+                + endpoint
+                + " cannot be compared with this machine's directory: "
+                + found.told(),
+            "look at that member: fireweed doctor; a join would copy its damage, and this directory may be the better one");
+      }
     }
   }
 

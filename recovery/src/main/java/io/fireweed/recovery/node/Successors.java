@@ -103,7 +103,9 @@ public record Successors(BackupView backups, Plans plans) {
                 "If it was a trial, or is gone"));
       }
     }
-    if (own.isEmpty() && there.hasUsersBeyond(OtherRepository.authRevisionsOf(catalog))) {
+    List<Folder> current =
+        new Lines(catalog).current().stream().flatMap(line -> line.folders().stream()).toList();
+    if (own.isEmpty() && there.hasUsersBeyond(OtherRepository.authRevisionsOf(current))) {
       return Optional.of(
           new Sign(
               "expected the repository with the newest writes, found that the other has later changes of users or roles",
@@ -142,9 +144,9 @@ public record Successors(BackupView backups, Plans plans) {
                 .toList(),
             List.of());
     for (Line line : new Lines(backups.catalog()).current()) {
-      Optional<String> found = LaterWrites.findUnderOtherName(further, line);
+      Optional<LaterWrites.Renamed> found = LaterWrites.findUnderOtherName(further, line);
       if (found.isPresent()) {
-        return found.map(text -> text.replaceFirst("; for that.*", ""));
+        return found.map(LaterWrites.Renamed::sign);
       }
     }
     return Optional.empty();
@@ -254,7 +256,8 @@ public record Successors(BackupView backups, Plans plans) {
     }
     OtherRepository other = backups.other();
     OtherRepository.Holdings there = other.holdings();
-    Map<Long, Long> users = OtherRepository.authRevisionsOf(backups.catalog());
+    Map<Long, Long> users =
+        OtherRepository.authRevisionsOf(plan.lineIn(backups.catalog()).folders());
     users.keySet().removeAll(passed);
     Optional.ofNullable(plan.reports().get(verdict.source()))
         .map(Report::trace)

@@ -1,5 +1,9 @@
 package io.fireweed.recovery.plan;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
@@ -419,5 +423,10 @@ public final class Plan {
       name.append(isPlain ? Character.toString(one) : "." + HexFormat.of().toHexDigits(one));
     }
     return name + ".txt";
+  }
+
+  /// {@return the backups that it restores}
+  public Line lineIn(Catalog catalog) throws IOException {
+    return new Lines(catalog).choose(new Moment.Latest(), Optional.of(opening().history()));
   }
 }

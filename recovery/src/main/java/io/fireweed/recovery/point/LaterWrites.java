@@ -193,7 +193,10 @@ public record LaterWrites(
       findInOther(other.get(), point).ifPresent(losses::add);
     }
     findKept(point).ifPresent(losses::add);
-    findUnderOtherName(all, line).ifPresent(losses::add);
+    findUnderOtherName(all, line)
+        .map(
+            renamed -> renamed.sign() + "; for that, add --cluster " + ShellWord.of(renamed.name()))
+        .ifPresent(losses::add);
     if (standby.isPresent()) {
       findInStandby(standby.get(), own, line, revision).ifPresent(losses::add);
     }
@@ -293,13 +296,16 @@ public record LaterWrites(
                         restore.time().truncatedTo(ChronoUnit.SECONDS)));
   }
 
+  /// The `cluster.name` under which a line goes on, and what tells that.
+  public record Renamed(String name, String sign) {}
+
   /// {@return what tells that a line goes on under another `cluster.name`}
   ///
   /// A clone has the same id, and is rightly given another name. But beside a clone, the line's own
   /// backups go on.
   ///
   /// @param all the whole repository, with the clusters of other names
-  public static Optional<String> findUnderOtherName(Catalog all, Line line) throws IOException {
+  public static Optional<Renamed> findUnderOtherName(Catalog all, Line line) throws IOException {
     String name = line.folders().getFirst().cluster();
     Set<Long> own = clusterIds(line);
     List<Folder> further =
@@ -326,13 +332,14 @@ public record LaterWrites(
               : beganAfter && restored.contains(record.clusterId());
       if (goesOn) {
         return Optional.of(
-            "the backups of %s end at %s, and its cluster seems to go on as %s, up to revision %d; for that, add --cluster %s"
-                .formatted(
-                    name,
-                    line.reached().truncatedTo(ChronoUnit.SECONDS),
-                    Bytes.ofUtf8(folder.cluster()),
-                    folder.lastRevision(),
-                    ShellWord.of(folder.cluster())));
+            new Renamed(
+                folder.cluster(),
+                "the backups of %s end at %s, and its cluster seems to go on as %s, up to revision %d"
+                    .formatted(
+                        name,
+                        line.reached().truncatedTo(ChronoUnit.SECONDS),
+                        Bytes.ofUtf8(folder.cluster()),
+                        folder.lastRevision())));
       }
     }
     return Optional.empty();

@@ -34,6 +34,14 @@ final class PlannedHeir {
             .allMatch(folder -> folder.all(ObjectKind.RESTORE).isEmpty())) {
       return Optional.empty();
     }
+    boolean isUnsaved =
+        catalog.restores().values().stream()
+            .anyMatch(
+                restore ->
+                    catalog.origins(restore).contains(point.route().folder())
+                        && !catalog.hasBackupsOf(restore.clusterId())
+                        && !(moment instanceof Moment.AtTime(Instant time)
+                            && time.isBefore(restore.time())));
     try {
       Folder folder = point.route().folder();
       Map<Long, Plan> replaced = new Plans(catalog.repository(), folder.cluster()).replaced();
@@ -48,8 +56,10 @@ final class PlannedHeir {
         | NotFoundException
         | RefusedException
         | UnsupportedException unread) {
-      // Plans that cannot be read are left to `doctor`.
-      return Optional.empty();
+      return Optional.of(
+              "a cluster without backups was restored from this one, and the plans cannot be read that tell whether it counts: %s; back that cluster up, or name @rev:%d"
+                  .formatted(unread.getMessage(), point.revision()))
+          .filter(_ -> isUnsaved);
     }
   }
 

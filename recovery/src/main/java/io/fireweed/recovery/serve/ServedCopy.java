@@ -53,7 +53,6 @@ public record ServedCopy(
     List<String> changes) {
   static final String MEMBER = "served";
 
-  private static final Bytes ON = Bytes.of((byte) 1);
   private static final Bytes OFF = Bytes.of((byte) 0);
 
   public ServedCopy {
@@ -108,11 +107,7 @@ public record ServedCopy(
   private static boolean disableAuth(Disk disk, Path file) throws IOException {
     try (DbFile db = DbFile.open(disk, file);
         ReadTx tx = db.read()) {
-      Optional<Bytes> enabled =
-          tx.findBucket(EtcdBucket.AUTH.bytes())
-              .flatMap(rows -> rows.find(AuthKey.ENABLED.bytes()))
-              .map(Bytes::of);
-      if (!enabled.equals(Optional.of(ON))) {
+      if (!AuthKey.isEnabled(tx)) {
         return false;
       }
     }
