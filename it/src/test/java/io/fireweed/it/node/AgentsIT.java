@@ -286,6 +286,16 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  void aSpoolThatWasPutAsideIsUploadedToo() throws IOException {
+    spoolWhileAway(m2);
+    Path spool = Path.of(Site.run("find", m2.home.resolve("work"), "-name", "spool").strip());
+    Files.move(spool, spool.resolveSibling("spool-aside-1"));
+
+    assertThat(site.recover()).contains("that waited in this machine's spool");
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
   void aSpoolFindsItsStoreUnderAnotherAddress() throws IOException {
     spoolWhileAway(m2);
     site.all()

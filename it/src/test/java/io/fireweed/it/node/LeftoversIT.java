@@ -1,5 +1,6 @@
 package io.fireweed.it.node;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.DefragmentRequest;
@@ -7,7 +8,11 @@ import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.backup.RunningAgent;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -415,15 +420,42 @@ class LeftoversIT extends Scenarios {
   }
 
   @Test
-  void aMemberThatWasOnlyDownKeepsItsId() {
+  void aMemberThatWasOnlyDownKeepsItsIdAndCostsNoSnapshot() {
     site.begin();
+    m3.noteCommitted();
     long id = m3.header().getMemberId();
     m3.kill();
     site.write("meanwhile");
+    long sent = snapshotsSent();
+    assertThat(sent).as("for the base").isPositive();
 
     m3.node("join").ends(0);
 
     assertThat(m3.header().getMemberId()).isEqualTo(id);
+    assertThat(snapshotsSent()).isEqualTo(sent);
+  }
+
+  private long snapshotsSent() {
+    return site.all().stream()
+        .flatMap(box -> box.log().lines())
+        .filter(line -> line.contains("sending database snapshot to client"))
+        .count();
+  }
+
+  @Test
+  void aClusterWhoseDbIsDamagedShowsNothing() throws IOException {
+    forceALaggingMember(box -> box.put("paid"));
+    m1.ask(client -> client.ask(Rpc.DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
+    // The tag, length and key of the oldest row.
+    int at = Files.readString(m1.db(), ISO_8859_1).indexOf("\n\4base");
+    try (FileChannel db = FileChannel.open(m1.db(), StandardOpenOption.WRITE)) {
+      db.write(ByteBuffer.wrap(new byte[] {-1, -1}), at);
+    }
+
+    m2.node("join --accept-other-history --peer-urls " + m2.peerUrl)
+        .ends(3, "cannot be compared with this machine's directory");
+
+    assertThat(m2.kept()).isEmpty();
   }
 
   @Test
