@@ -349,6 +349,11 @@ class KubeadmIT {
         break;
       }
       kill(call);
+      // It may have done all its work before the signal came.
+      if (call.log().contains("starting kube-scheduler")
+          && m1.attempt("test -e /var/lib/etcd/.fireweed-node").exitCode() != 0) {
+        break;
+      }
       news.apply(call).ifPresent(seen::add);
       for (Component pod : Component.values()) {
         m1.run(
