@@ -26,12 +26,30 @@ record Holding(
   /// In the names of lives that began with an empty start by mistake.
   static final String STRAY = "stray";
 
+  /// In the names of lives that began with `--force-new-cluster`.
+  private static final String FORCED = "forced";
+
+  /// {@return whether it is the first, or one that a plan has made}
+  static boolean isRightful(String life) {
+    return !life.startsWith(STRAY) && !life.startsWith(FORCED);
+  }
+
   static Holding founded(String life, List<Peer> members) {
     return new Holding(life, List.of(), 1, members.size(), members, Set.of());
   }
 
   boolean isStray() {
     return life.startsWith(STRAY);
+  }
+
+  boolean isForced() {
+    return life.startsWith(FORCED);
+  }
+
+  /// {@return this with all other members removed, as a life of its own}
+  Holding forced(Peer own, int number) {
+    return new Holding(
+        FORCED + number, writes, revision, index + members.size(), List.of(own), Set.of());
   }
 
   List<Peer> voters() {

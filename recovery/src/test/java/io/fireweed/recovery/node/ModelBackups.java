@@ -140,7 +140,7 @@ final class ModelBackups implements BackupView {
         base,
         base,
         Optional.of(tail),
-        new LogPosition(1, disk.index()),
+        new LogPosition(disk.isForced() ? 2 : 1, disk.index()),
         List.of());
   }
 

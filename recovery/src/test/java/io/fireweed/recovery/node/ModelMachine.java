@@ -1,5 +1,7 @@
 package io.fireweed.recovery.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.datadir.MemberDir;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -118,6 +121,32 @@ final class ModelMachine {
     }
   }
 
+  /// Starts etcd with `--force-new-cluster`, unless it runs or has nothing to save.
+  void force() {
+    Folder folder = folders.get(DATA);
+    if (running.isPresent()
+        || folder == null
+        || folder.holding.isStray()
+        || !folder.holding.voters().contains(peer(folder.identity.nodeId()))) {
+      return;
+    }
+    folder.holding = folder.holding.forced(peer(folder.identity.nodeId()), world.nextNumber());
+    world.story.add(this + " is forced");
+    start();
+  }
+
+  /// {@return whether the guard's unit lets etcd start, when the program does not answer in time}
+  boolean hasWhatItNeeds() throws IOException {
+    return files()
+        .find(".needs")
+        .map(
+            path ->
+                folders.keySet().stream()
+                    .anyMatch(
+                        data -> path.equals(Bytes.ofUtf8(MemberDir.of(data).snapDir().toString()))))
+        .orElse(true);
+  }
+
   /// {@return whether the guard lets etcd start}
   boolean mayStart(List<Plan> plans) throws IOException {
     Guard guard = new Guard(machine(), directories(), files());
@@ -143,7 +172,17 @@ final class ModelMachine {
       @Override
       public void start() throws IOException {
         if (mayStart(world.plans())) {
+          boolean wasDown = running.isEmpty();
+          Set<String> before = world.livesHeardBy(ModelMachine.this);
           ModelMachine.this.start();
+          running
+              .map(folder -> folder.holding)
+              .filter(holding -> wasDown && holding.isForced() && world.serves(ModelMachine.this))
+              .ifPresent(
+                  holding ->
+                      assertThat(before)
+                          .as("clusters beside which %s starts a forced member", ModelMachine.this)
+                          .matches(lives -> lives.isEmpty() || lives.contains(holding.life())));
         }
       }
 

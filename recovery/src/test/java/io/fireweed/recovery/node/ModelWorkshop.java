@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Salvage and restore, on holdings.
 record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
@@ -62,7 +63,19 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
         isUnused ? List.of("not used") : List.of(),
         EtcdRelease.V3_5,
         AutoBump.of(backups().catalog(), disk.revision(), node.now()).revision(),
-        new Trace(cluster, isNewer ? disk.voters() : List.of(), Map.of(), Traits.NONE));
+        new Trace(
+            cluster,
+            isNewer ? disk.voters() : List.of(),
+            continues ? digests(disk) : Map.of(),
+            new Traits(disk.isForced() && disk.voters().size() == 1, 0, 0, 0)));
+  }
+
+  private Map<Long, String> digests(Holding disk) {
+    return disk.writes().stream()
+        .skip(backups().saved.writes().size())
+        .collect(
+            Collectors.toMap(
+                machine.world.revisions::get, Integer::toHexString, (_, later) -> later));
   }
 
   @Override

@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -36,6 +38,9 @@ final class ModelWorld {
 
   /// The members that etcd's flags name.
   List<Peer> founders = List.of();
+
+  /// By write, the revision that it was given.
+  final Map<Integer, Long> revisions = new HashMap<>();
 
   long nanos;
   private int numbers = 100;
@@ -92,6 +97,10 @@ final class ModelWorld {
             new WalMetadata(own.get().id(), FIRST_CLUSTER_ID),
             Holding.founded(Holding.STRAY, founders)));
     return true;
+  }
+
+  List<ModelMachine> living() {
+    return machines.stream().filter(one -> !one.isDestroyed).toList();
   }
 
   Stream<ModelMachine> running() {
@@ -165,6 +174,25 @@ final class ModelWorld {
         .collect(Collectors.toSet());
   }
 
+  /// {@return the machines that serve, and answer that one}
+  Stream<ModelMachine> heardBy(ModelMachine machine) {
+    return running().filter(one -> one.side == machine.side && !one.isLoaded && serves(one));
+  }
+
+  Set<String> livesHeardBy(ModelMachine machine) {
+    return heardBy(machine).map(one -> holding(one).life()).collect(Collectors.toSet());
+  }
+
+  void writeAt(ModelMachine at) {
+    commit(
+        at,
+        before -> {
+          Holding after = before.with(nextNumber());
+          revisions.put(after.writes().getLast(), after.revision());
+          return after;
+        });
+  }
+
   void commit(ModelMachine at, UnaryOperator<Holding> change) {
     List<ModelMachine> quorum = quorumWith(at);
     if (!quorum.isEmpty()) {
@@ -201,7 +229,7 @@ final class ModelWorld {
     if (lives.size() > 1) {
       assertThat(lives)
           .as("clusters that take writes")
-          .filteredOn(life -> !life.startsWith(Holding.STRAY))
+          .filteredOn(Holding::isRightful)
           .hasSizeLessThan(2);
     }
   }

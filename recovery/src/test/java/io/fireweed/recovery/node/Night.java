@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
-import io.fireweed.format.schema.MemberRow;
-import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.node.Evening.Trouble;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Report;
@@ -14,7 +12,6 @@ import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,21 +21,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/// One seed of the model: a cluster's peace, its disaster, and an operator who makes mistakes.
+/// One seed of the model: an [Evening], and an operator who makes mistakes.
 ///
 /// The commands are the real ones. While one waits, others run and machines fail; between two calls
 /// of the store others run too, or it is killed. The operator never lies in `--lost`,
 /// and a member that has reported is never started past the guard.
 final class Night {
   private static final int MAX_DEPTH = 3;
+  private static final int LONG_BUDGET = 14;
 
   private final Random random;
+  private final Trouble trouble;
   private final ModelWorld world = new ModelWorld();
   private final ModelClients clients;
-  private final List<ModelMachine> backingUp = new ArrayList<>();
+  private final Evening evening;
+
+  /// Those that were given `--peer-urls` under a name that another machine has too.
+  private final List<ModelMachine> moved = new ArrayList<>();
 
   /// When each machine's last command ended.
   private final Map<ModelMachine, Long> ended = new HashMap<>();
@@ -49,16 +51,18 @@ final class Night {
   /// How often a command is run, as against something happening to a machine.
   private final int diligence;
 
-  /// Whether the quorum tends to survive, and the operator to join.
-  private final boolean isMild;
-
   private int depth;
 
   /// Whether machines stay as they are. Between a look and the act that follows it they must.
   private boolean isStill;
 
   private boolean isMorning;
-  private int budget = 14;
+
+  /// How much may still happen unasked.
+  private int budget = 1;
+
+  /// The machine that the morning begins without.
+  private Optional<ModelMachine> late = Optional.empty();
 
   /// Ends a command wherever it is.
   private static final class Kill extends Error {
@@ -69,39 +73,62 @@ final class Night {
     }
   }
 
-  Night(Random random) {
-    this.random = random;
+  Night(Random seeded) {
     // The first draws of seeds that follow each other are alike.
+    this.random = new Random(new SplittableRandom(seeded.nextLong()).nextLong());
+    this.trouble = any(List.of(Trouble.values()));
     this.clients = new ModelClients(world, random.nextLong());
-    this.isMild = oneIn(4);
+    this.evening = new Evening(random, trouble, world);
     this.diligence = any(List.of(1, 2, 5));
   }
 
   /// {@return whether a plan's cluster serves in the end}
   boolean play() throws IOException {
     try {
-      livePeacefully();
-      strike();
-      if (oneIn(8)) {
-        command(any(living()), Orders.Role.RECOVER);
-        secondThoughts(any(living()));
+      evening.livePeacefully();
+      evening.strike();
+      if (trouble == Trouble.SECOND_THOUGHTS || (trouble == Trouble.MIXED && oneIn(8))) {
+        command(any(world.living()), Orders.Role.RECOVER);
+        secondThoughts(evening.suspect);
       }
-      world.store.before = this::beforeStore;
-      while (budget > 0) {
-        act();
+      if (trouble != Trouble.MIXED) {
+        tryWhatIsNearest();
       }
-      goRound();
-      world.store.before = () -> {};
-      mendEverything();
+      // Most nights with one trouble are decided by their first commands, so they end early.
+      if (trouble == Trouble.MIXED || oneIn(6)) {
+        budget = LONG_BUDGET;
+        world.store.before = this::beforeStore;
+        while (budget > 0) {
+          act();
+        }
+        goRound();
+        world.store.before = () -> {};
+        mendEverything();
+      } else if (trouble == Trouble.FORCE || trouble == Trouble.EMPTY_STARTS) {
+        mendEverything();
+      }
       return world.servingLives().stream().anyMatch(life -> life.startsWith("plan"));
-    } catch (AssertionError | RuntimeException failure) {
+    } catch (Error | RuntimeException failure) {
       throw new AssertionError(failure + "\n" + String.join("\n", world.story), failure);
     }
   }
 
+  /// The operator goes to the machines that do not serve, and to the suspect first or last.
+  private void tryWhatIsNearest() throws IOException {
+    List<ModelMachine> idle = new ArrayList<>(world.living());
+    idle.removeIf(one -> one == evening.suspect || world.serves(one));
+    Collections.shuffle(idle, random);
+    idle.add(trouble == Trouble.PATHS ? idle.size() : 0, evening.suspect);
+    for (ModelMachine machine : idle) {
+      boolean hearsOne = !world.livesHeardBy(machine).isEmpty();
+      command(machine, hearsOne && !oneIn(4) ? Orders.Role.JOIN : Orders.Role.RECOVER);
+    }
+    await(any(world.living()));
+  }
+
   /// The same command on every machine, as the manual says, with the mistakes that are left.
   private void goRound() throws IOException {
-    List<ModelMachine> waiting = new ArrayList<>(living());
+    List<ModelMachine> waiting = new ArrayList<>(world.living());
     for (int round = 0; round < 3; round++) {
       Collections.shuffle(waiting, random);
       for (ModelMachine machine : List.copyOf(waiting)) {
@@ -110,9 +137,14 @@ final class Night {
         }
       }
     }
-    for (ModelMachine machine : living()) {
+    loseDisksAgain();
+  }
+
+  private void loseDisksAgain() throws IOException {
+    for (ModelMachine machine : world.living()) {
       if (oneIn(3)) {
         machine.wipe();
+        machine.isLoaded = oneIn(3);
         boot(machine);
       }
     }
@@ -126,128 +158,8 @@ final class Night {
     return some.get(random.nextInt(some.size()));
   }
 
-  private List<ModelMachine> living() {
-    return world.machines.stream().filter(one -> !one.isDestroyed).toList();
-  }
-
   private void tell(Object what) {
     world.story.add("  ".repeat(depth) + what);
-  }
-
-  private void livePeacefully() throws IOException {
-    int size = isMild ? 5 : any(List.of(1, 3, 3, 3, 5));
-    for (int i = 1; i <= size; i++) {
-      world.add("m" + i);
-    }
-    world.founders = world.machines.stream().map(one -> one.peer(world.nextNumber())).toList();
-    for (int i = 0; i < size; i++) {
-      ModelMachine machine = world.machines.get(i);
-      world.endpoints.addAll(machine.peer(0).clientUrls());
-      machine.foundsAlone = oneIn(3);
-      machine.folders.put(
-          ModelMachine.DATA,
-          new ModelMachine.Folder(
-              new WalMetadata(world.founders.get(i).id(), ModelWorld.FIRST_CLUSTER_ID),
-              Holding.founded(ModelWorld.FIRST_LIFE, world.founders)));
-      machine.start();
-      if (i == 0 || oneIn(2)) {
-        backingUp.add(machine);
-      }
-    }
-    ModelMachine first = world.machines.getFirst();
-    write(first);
-    write(first);
-    world.backups.save(ModelWorld.holding(first), backingUp);
-    tell(size + " members; " + backingUp + " back up");
-    world.nanos += Duration.ofMinutes(oneIn(8) ? 0 : 5).toNanos();
-    switch (random.nextInt(size == 1 ? 2 : 8)) {
-      case 0 -> {
-        enlist(world.add("n1"));
-        enlist(world.add("n2"));
-      }
-      case 2, 3 -> {
-        ModelMachine former = world.machines.getLast();
-        world.commit(first, holding -> holding.without(world.founders.getLast().id()));
-        former.isDestroyed = !oneIn(3);
-        tell("removed " + former + (former.isDestroyed ? " for good" : ""));
-        if (oneIn(2)) {
-          world.endpoints.removeAll(former.peer(0).clientUrls());
-        }
-        enlist(world.add(oneIn(2) ? former.name : "n1"));
-      }
-      default -> {}
-    }
-    write(first);
-    if (oneIn(3)) {
-      any(world.machines).running = Optional.empty();
-      world.running().toList().forEach(this::write);
-    }
-  }
-
-  private void enlist(ModelMachine machine) {
-    Peer peer = machine.peer(world.nextNumber());
-    ModelMachine first = world.machines.getFirst();
-    world.commit(first, holding -> holding.with(peer, MemberRow.Role.VOTER));
-    machine.folders.put(
-        ModelMachine.DATA,
-        new ModelMachine.Folder(
-            new WalMetadata(peer.id(), ModelWorld.FIRST_CLUSTER_ID), ModelWorld.holding(first)));
-    machine.start();
-    world.endpoints.addAll(peer.clientUrls());
-    tell("added " + machine);
-  }
-
-  private void write(ModelMachine at) {
-    world.commit(at, holding -> holding.with(world.nextNumber()));
-  }
-
-  private void strike() {
-    int carelessness = any(List.of(5, 12, 100));
-    for (ModelMachine machine : living()) {
-      switch (random.nextInt(isMild ? 16 : 8)) {
-        case 0, 1 -> machine.wipe();
-        case 2 -> {
-          machine.wipe();
-          machine.start();
-        }
-        case 3, 4 -> machine.running = Optional.empty();
-        case 5 -> {
-          if (living().size() > 1) {
-            machine.wipe();
-            machine.isDestroyed = true;
-          }
-        }
-        default -> {}
-      }
-      machine.side = !isMild && oneIn(5) ? 1 : 0;
-      machine.isLoaded = !isMild && oneIn(8);
-      switch (random.nextInt(carelessness)) {
-        case 0 -> machine.configuredData = ModelMachine.DATA.resolveSibling("dtaa");
-        case 1 -> machine.configuredData = Path.of("/srv/etcd/data");
-        case 2, 3 ->
-            machine.configuredName =
-                any(Stream.concat(
-                            world.machines.stream(),
-                            living().stream().filter(one -> one.running.isEmpty()))
-                        .toList())
-                    .name;
-        default -> {}
-      }
-      tell(
-          machine
-              + (machine.isDestroyed
-                  ? " is destroyed"
-                  : " on side "
-                      + machine.side
-                      + (machine.running.isPresent() ? " runs" : " is down")
-                      + (machine.isLoaded ? ", loaded" : "")
-                      + ", has "
-                      + machine.folders.keySet()
-                      + ", and calls itself "
-                      + machine.configuredName
-                      + " in "
-                      + machine.configuredData));
-    }
   }
 
   /// Nothing on a machine or in the backups would show these mistakes.
@@ -257,27 +169,27 @@ final class Night {
             && role == Orders.Role.RECOVER
             && machine.folders.values().stream()
                 .anyMatch(folder -> folder.holding.life().equals(ModelWorld.FIRST_LIFE));
-    if (!backingUp.contains(machine) && machine.running.isEmpty() && !isBeside) {
+    if (!evening.backingUp.contains(machine) && machine.running.isEmpty() && !isBeside) {
       machine.configuredData = ModelMachine.DATA;
     }
   }
 
   private void act() throws IOException {
     budget--;
-    ModelMachine machine = any(living());
+    ModelMachine machine = any(world.living());
     int choice = random.nextInt(10) + (!isStill && oneIn(1 + diligence) ? 10 : 0);
     if (choice < 10) {
       if (!machine.isAtWork && depth < MAX_DEPTH) {
         command(
             machine,
-            choice < (isMild ? 2 : 7)
+            choice < (evening.isMild ? 2 : 7)
                 ? Orders.Role.RECOVER
                 : choice < 9 || !oneIn(3) ? Orders.Role.JOIN : Orders.Role.RESTORE);
       }
       return;
     }
     switch (choice) {
-      case 10, 11 -> write(machine);
+      case 10, 11 -> world.writeAt(machine);
       case 12, 13, 14 -> boot(machine);
       case 15 -> {
         machine.side = oneIn(3) ? 1 : 0;
@@ -311,7 +223,7 @@ final class Night {
     if (depth == 0) {
       world.nanos += Duration.ofMinutes(5).toNanos();
       tell("minutes later, " + apart + " is cut off");
-      for (ModelMachine machine : living()) {
+      for (ModelMachine machine : world.living()) {
         machine.side = machine == apart ? 1 : 0;
         if (machine != apart && !machine.folders.isEmpty()) {
           boot(machine);
@@ -320,7 +232,7 @@ final class Night {
     }
   }
 
-  /// etcd starts: after the guard, which may not reach the store, or past it.
+  /// etcd starts: after the guard, which may not reach the store or be too slow, or past it.
   private void boot(ModelMachine machine) throws IOException {
     if (machine.isAtWork
         || !machine.configuredData.equals(ModelMachine.DATA)
@@ -332,8 +244,11 @@ final class Night {
         plans.stream().allMatch(plan -> plan.having(Step.REPORT).isEmpty())
             && depth == 0
             && world.nanos - ended.getOrDefault(machine, 0L) > Duration.ofMinutes(1).toNanos();
-    boolean hasStore = oneIn(2);
-    if (isOnlyDown || machine.mayStart(hasStore ? plans : List.of())) {
+    boolean hasStore = oneIn(2) && !machine.isLoaded;
+    if (isOnlyDown
+        || (machine.isLoaded
+            ? machine.hasWhatItNeeds()
+            : machine.mayStart(hasStore ? plans : List.of()))) {
       boolean knows = hasStore || machine.isDone;
       for (Plan plan : plans) {
         assertThat(
@@ -348,12 +263,16 @@ final class Night {
           machine
               + " boots"
               + (isOnlyDown ? " past the guard" : hasStore ? "" : " without the store"));
+      if (trouble == Trouble.FORCE && oneIn(4)) {
+        machine.force();
+      }
       machine.start();
     }
   }
 
   private Patience patience(ModelMachine machine, Duration limit) {
     Set<String> before = world.servingLives();
+    Set<String> heard = world.livesHeardBy(machine);
     return new Patience(
         limit,
         line -> {
@@ -370,7 +289,10 @@ final class Night {
                 .noneMatch(
                     life ->
                         life.equals(ModelWorld.FIRST_LIFE)
-                            || (before.contains(life) && !life.startsWith(Holding.STRAY)));
+                            || (before.contains(life) && Holding.isRightful(life)));
+            assertThat(world.livesHeardBy(machine))
+                .as("lives that %s has called dead, and hears", machine)
+                .noneMatch(heard::contains);
           }
         },
         new Patience.Time() {
@@ -436,12 +358,13 @@ final class Night {
         new ArrayList<>(
             gone.stream()
                 .map(one -> one.name)
-                .filter(name -> living().stream().noneMatch(other -> other.name.equals(name)))
+                .filter(name -> world.living().stream().noneMatch(other -> other.name.equals(name)))
                 .filter(_ -> !isMorning)
                 .toList());
     if (!isMorning && oneIn(4)) {
       without.add(any(world.machines).name);
     }
+    late.ifPresent(machine -> without.add(machine.name));
     return new Decisions(
         gone.stream().map(one -> one.host + ":2379").toList(), without, UncommittedTail.KEEP);
   }
@@ -451,6 +374,7 @@ final class Night {
     correctWhatCannotBeSeen(machine, role);
     Decisions decisions = decisions();
     tell(machine + " runs " + role + " " + decisions.lost() + " " + decisions.without());
+    Set<String> heard = world.livesHeardBy(machine);
     machine.isAtWork = true;
     depth++;
     try {
@@ -458,8 +382,17 @@ final class Night {
           role == Orders.Role.JOIN
               && !isMorning
               && machine.configuredName.equals(machine.name)
-              && oneIn(2);
-      machine.isToldAddress = takesAny;
+              && oneIn(trouble == Trouble.EMPTY_STARTS ? 2 : 4);
+      machine.isToldAddress =
+          takesAny
+              || (role == Orders.Role.JOIN
+                  && machine.configuredName.equals(machine.name)
+                  && !oneIn(3));
+      if (machine.isToldAddress
+          && world.machines.stream()
+              .anyMatch(other -> other != machine && other.name.equals(machine.name))) {
+        moved.add(machine);
+      }
       Orders orders =
           new Orders(
               role,
@@ -467,7 +400,7 @@ final class Night {
               Optional.empty(),
               decisions,
               Orders.Directory.ASK,
-              takesAny ? machine.peer(0).peerUrls() : List.of(),
+              machine.isToldAddress ? machine.peer(0).peerUrls() : List.of(),
               Orders.Access.SHARED,
               takesAny ? Orders.Kin.ANY : Orders.Kin.OF_THE_BACKUPS);
       Outcome outcome =
@@ -487,10 +420,19 @@ final class Night {
                       world::now))
               .carryOut();
       judge(machine, orders, outcome);
+      if (outcome.agreement().isPresent()) {
+        requireNoSplit(machine, outcome.agreement().get(), heard);
+      }
       return true;
     } catch (Fault refusal) {
       tell(machine + " ends: " + refusal.getMessage());
       assertThat(refusal).isNotInstanceOf(CorruptException.class);
+      if (refusal.getMessage().contains(" answers at ")
+          && refusal.hint().orElse("").contains("node join")) {
+        assertThat(world.running().map(ModelWorld::holding))
+            .as("what %s is told to join", machine)
+            .anyMatch(holding -> holding.continues(world.backups.saved));
+      }
       return false;
     } catch (Kill killed) {
       tell(machine + " is killed");
@@ -500,6 +442,9 @@ final class Night {
       machine.isAtWork = false;
       ended.put(machine, world.nanos);
       requireWholeReport(machine);
+      if (!moved.contains(machine)) {
+        requireOwnWord(machine);
+      }
       clients.requireStoppedBeforeEveryPoint();
       world.settle();
     }
@@ -519,6 +464,40 @@ final class Night {
         }
       }
     }
+  }
+
+  /// The others stop their members on a machine's word, so it gives that only of its own.
+  /// `--peer-urls` makes any name its own.
+  private void requireOwnWord(ModelMachine machine) throws IOException {
+    for (Plan plan : world.plans()) {
+      for (Step step : List.of(Step.DOWN, Step.REPORT)) {
+        for (String name : plan.having(step)) {
+          plan.find(step, name)
+              .filter(label -> label.text("machine").equals(machine.id))
+              .ifPresent(
+                  label ->
+                      assertThat(label.all("stopped-at"))
+                          .as("%s says that another machine's member is stopped", machine)
+                          .isSubsetOf(machine.peer(0).peerUrls()));
+        }
+      }
+    }
+  }
+
+  /// Clients that know all endpoints would write to both sides.
+  private void requireNoSplit(ModelMachine machine, Agreement agreement, Set<String> heardBefore) {
+    assertThat(
+            world
+                .heardBy(machine)
+                .filter(
+                    one ->
+                        one.running.orElseThrow().identity.clusterId()
+                            == agreement.cluster().value())
+                .map(one -> ModelWorld.holding(one).life())
+                .filter(heardBefore::contains)
+                .distinct())
+        .as("clusters with one id that answer %s, which is content", machine)
+        .hasSizeLessThan(2);
   }
 
   /// No disk is passed over in silence, and no other cluster is taken for the right one.
@@ -571,8 +550,10 @@ final class Night {
                   .map(ModelWorld::holding))
           .as("what %s lets clients into", machine)
           .anyMatch(holding -> holding.continues(world.backups.saved));
+      requireNoSplit(machine, agreement, world.livesHeardBy(machine));
     } catch (Fault refusal) {
       tell(machine + " lets no clients in");
+      assertThat(refusal).isNotInstanceOf(CorruptException.class);
     } finally {
       world.store.before = before;
     }
@@ -588,7 +569,7 @@ final class Night {
       }
       plan.note(Step.CANCELLED, "");
     }
-    for (ModelMachine machine : living()) {
+    for (ModelMachine machine : world.living()) {
       machine.running = Optional.empty();
       machine.side = 0;
       machine.isLoaded = false;
@@ -598,20 +579,33 @@ final class Night {
     world.nanos += Duration.ofMinutes(5).toNanos();
     // Changed or missing machines need more of an operator than the same command again.
     if (world.machines.size() > world.founders.size()
-        || living().size() < world.machines.size()
-        || living().stream()
-            .flatMap(one -> one.folders.values().stream())
-            .anyMatch(folder -> folder.holding.isStray() && !folder.holding.writes().isEmpty())) {
+        || world.living().size() < world.machines.size()) {
       return;
     }
-    List<ModelMachine> waiting = new ArrayList<>(living());
-    for (int round = 0; round < 8 && !waiting.isEmpty(); round++) {
+    // So do the writes of a second cluster, but they must not be passed over.
+    boolean isPlain =
+        world.living().stream()
+            .flatMap(one -> one.folders.values().stream())
+            .noneMatch(
+                folder ->
+                    folder.holding.isForced()
+                        || (folder.holding.isStray() && !folder.holding.writes().isEmpty()));
+    List<ModelMachine> waiting = new ArrayList<>(world.living());
+    late = Optional.of(evening.suspect).filter(_ -> !isPlain && !oneIn(3));
+    late.ifPresent(waiting::remove);
+    for (int round = 0; round < (isPlain ? 8 : 3) && !waiting.isEmpty(); round++) {
       for (ModelMachine machine : List.copyOf(waiting)) {
         if (command(machine, Orders.Role.RECOVER)) {
           waiting.remove(machine);
         }
       }
     }
-    assertThat(waiting).as("machines that are not in").isEmpty();
+    if (isPlain) {
+      assertThat(waiting).as("machines that are not in").isEmpty();
+      loseDisksAgain();
+    } else if (late.isPresent()) {
+      late = Optional.empty();
+      command(evening.suspect, oneIn(2) ? Orders.Role.RECOVER : Orders.Role.JOIN);
+    }
   }
 }

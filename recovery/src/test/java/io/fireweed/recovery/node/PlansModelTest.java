@@ -1,18 +1,16 @@
 package io.fireweed.recovery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.TestTier;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /// The decisions of a recovery, under a seeded model of machines, partitions and wrong settings.
 class PlansModelTest {
-  private static final int ROUNDS = Integer.getInteger("rounds", TestTier.rounds(100, 3_000));
+  private static final int ROUNDS = Integer.getInteger("rounds", TestTier.rounds(200, 6_000));
 
   @Test
   void neverTwoWritableClustersAndNoDiskPassedOver() {
@@ -28,11 +26,5 @@ class PlansModelTest {
     assertThat(recovered)
         .as("nights that end with a recovered cluster")
         .isGreaterThanOrEqualTo(ends.size() / 6);
-  }
-
-  /// The only disk with the last write is on a machine that has the name of a removed member.
-  @Test
-  void aReportUnderANameThatThePlanHasDroppedIsNotTakenForCounted() {
-    assertThatCode(() -> new Night(new Random(266669935807117L)).play()).doesNotThrowAnyException();
   }
 }
