@@ -19,7 +19,8 @@ import java.util.TreeMap;
 /// A cluster as a backup sees it. Each revision has one row, which no other write has.
 final class ModelCluster implements RowSource {
   /// @param number stands for all keys: clusters that share a write share all before it
-  record Write(long number, Instant time) {}
+  /// @param accounts the users and roles that it was written under
+  record Write(long number, Instant time, String accounts) {}
 
   final long id;
   private final NavigableMap<Long, Write> writes = new TreeMap<>();
@@ -36,7 +37,7 @@ final class ModelCluster implements RowSource {
 
   ModelCluster(long id) {
     this.id = id;
-    writes.put(1L, new Write(0, Instant.EPOCH));
+    writes.put(1L, new Write(0, Instant.EPOCH, accounts));
   }
 
   /// {@return a machine's copy of its disk}

@@ -44,6 +44,8 @@ final class ModelMachine {
   enum Run {
     USUAL,
     WITH_BASE,
+    /// Its work disk has room for a segment, and not for a base.
+    WITHOUT_ROOM,
     /// It sees the cluster, and can store nothing but its head.
     FAILING
   }
@@ -55,6 +57,9 @@ final class ModelMachine {
 
   /// Whether it keeps a watch from one run to the next.
   boolean isAgent;
+
+  /// Whether a recipient was replaced since its last base.
+  boolean hasNewRecipient;
 
   private Optional<ModelWatch> watch = Optional.empty();
   private final ModelSite site;
@@ -82,6 +87,9 @@ final class ModelMachine {
   ModelMachine save(Run run) throws IOException {
     site.pass(Duration.ofSeconds(1));
     boolean goesOn = head.isPresent() && !isOwnContradicted() && !site.store.list(path()).isEmpty();
+    if (run == Run.WITHOUT_ROOM && (!goesOn || hasHole())) {
+      return save(Run.FAILING);
+    }
     if (run == Run.FAILING && !goesOn) {
       return this;
     }
@@ -94,7 +102,9 @@ final class ModelMachine {
     Head next =
         head.orElseThrow()
             .seeing(cluster.revision, cluster.index, cluster.accounts)
-            .withAlarms(Alarm.Kind.SPLIT, cluster.splits);
+            .withAlarms(Alarm.Kind.SPLIT, cluster.splits)
+            .withAlarms(
+                Alarm.Kind.STALE, hasNewRecipient ? List.of("the recipients changed") : List.of());
     publish(run == Run.FAILING ? next : next.reaching(now(), now(), EVERY));
     if (isAgent && run != Run.FAILING) {
       watch = watch.or(() -> Optional.of(new ModelWatch(site, name, cluster, cluster.revision)));
@@ -240,10 +250,14 @@ final class ModelMachine {
         restore.map(Map.Entry::getKey));
   }
 
+  private boolean hasHole() {
+    return cluster.compactRevision > head.orElseThrow().revision() && !isWatching();
+  }
+
   private void goOn(Run run) throws IOException {
     Head last = head.orElseThrow();
     long serial = last.newest().serial();
-    if (cluster.compactRevision > last.revision() && !isWatching()) {
+    if (hasHole()) {
       ObjectName _ =
           repository.put(
               path(),
@@ -255,7 +269,11 @@ final class ModelMachine {
     if (cluster.revision > last.revision()) {
       segment(last.position(), ++serial);
     }
+    if (run == Run.WITHOUT_ROOM) {
+      return;
+    }
     if (run == Run.WITH_BASE
+        || hasNewRecipient
         || !last.accounts().equals(cluster.accounts)
         || !last.named().stream().allMatch(named -> site.store.exists(path() + named))) {
       base(head.orElseThrow().position(), serial + 1);
@@ -269,6 +287,7 @@ final class ModelMachine {
   }
 
   private void base(Position position, long serial) throws IOException {
+    hasNewRecipient = false;
     Label label =
         Label.of(
             ObjectKind.BASE, Math.max(1, cluster.compactRevision), cluster.revision, serial, now());

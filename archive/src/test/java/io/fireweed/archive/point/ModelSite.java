@@ -135,7 +135,7 @@ final class ModelSite implements AutoCloseable {
 
   ModelCluster write(ModelCluster cluster, int count) {
     for (int i = 0; i < count; i++) {
-      cluster.write(new ModelCluster.Write(fresh(), now));
+      cluster.write(new ModelCluster.Write(fresh(), now, cluster.accounts));
     }
     return cluster;
   }

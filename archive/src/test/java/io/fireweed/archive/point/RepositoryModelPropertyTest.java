@@ -3,12 +3,15 @@ package io.fireweed.archive.point;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.ModelMachine.Run;
 import io.fireweed.archive.point.ModelSite.Answer;
 import io.fireweed.archive.point.ModelSite.Secrecy;
@@ -37,10 +40,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Timers and agents, clones, wipes, restores, returns, wrong clocks, expiry, lost files and late
-/// ticks, against three promises:
+/// Timers and agents, clones, wipes, restores, returns, wrong clocks, changed users, expiry, rules
+/// of the bucket, lost files and late ticks, against three promises:
 ///
-/// 1. No point is the state of another line, or of a later time than the names allow.
+/// 1. No point is the state of another line, or of a later time than the names allow; and none that
+///    is called whole has users who were gone by then.
 /// 2. Neither expiry nor a loss turns a refusal into another line's answer, or clears its alarm,
 ///    while the head or the last object of the refused line remains.
 /// 3. If `points --max-age` is content, `restore @latest` lacks nothing; and it is content with
@@ -71,7 +75,7 @@ class RepositoryModelPropertyTest {
           Story story = new Story(random, scratch);
           try (ModelSite _ = story.site) {
             story.tell();
-          } catch (AssertionError | RuntimeException failure) {
+          } catch (Error | Exception failure) {
             throw new AssertionError(failure + "\n" + story, failure);
           }
           new LocalDisk().deleteTree(scratch);
@@ -100,12 +104,17 @@ class RepositoryModelPropertyTest {
       if (!oneIn(5)) {
         Stream.of(Trouble.values()).filter(_ -> oneIn(2)).forEach(troubles::add);
       }
-      this.renews = oneIn(4);
+      this.renews = oneIn(troubles.isEmpty() ? 2 : 4);
       this.hasAgents = !oneIn(3);
     }
 
     void tell() throws IOException {
       join(site.write(new ModelCluster(1), random.nextInt(3)));
+      // Most faults of a clone show only while little else has happened.
+      if (troubles.contains(Trouble.CLONES)) {
+        trouble(Trouble.CLONES, machines.getFirst());
+        judgeLatest();
+      }
       for (int left = random.nextInt(MAX_STEPS / 3, MAX_STEPS + 1); left > 0; left--) {
         site.pass(Duration.ofSeconds(pick(List.of(1, 1, 1, 20, 20, 90, 4_000, 90_000))));
         if (hasAgents && oneIn(3)) {
@@ -140,6 +149,10 @@ class RepositoryModelPropertyTest {
         case 11, 12, 13, 14 -> {
           if (!troubles.isEmpty()) {
             trouble(pick(List.copyOf(troubles)), machine);
+          } else if (renews && !oneIn(3)) {
+            outliveRule();
+          } else {
+            archiveForAWhile(machine);
           }
         }
         default -> {
@@ -228,6 +241,7 @@ class RepositoryModelPropertyTest {
           machine.clockError = Duration.ofSeconds(pick(List.of(-10_800, -200, 0, 200, 10_800)));
           site.write(cluster, 1);
           save(machine, Run.USUAL);
+          requireSkewTold(machine);
         }
         case RETURNS -> bringBack(machine);
         case LOSSES -> lose(someNames());
@@ -237,12 +251,64 @@ class RepositoryModelPropertyTest {
             cluster.splits = cluster.splits.isEmpty() ? List.of("two leaders") : List.of();
             save(machine, Run.USUAL);
           } else {
-            cluster.accounts = oneIn(2) ? "users " + site.fresh() : cluster.accounts;
-            site.write(cluster, random.nextInt(2)).index++;
-            save(machine, Run.FAILING);
+            cluster.accounts = !oneIn(3) ? "users " + site.fresh() : cluster.accounts;
+            machine.hasNewRecipient |= oneIn(3);
+            site.write(cluster, random.nextInt(3)).index++;
+            Moment next = new Moment.AtRevision(cluster.revision);
+            save(machine, oneIn(2) ? Run.FAILING : Run.WITHOUT_ROOM);
+            judge(next, machine, Optional.empty());
           }
         }
       }
+    }
+
+    /// A machine has saved a revision, by its clock, well before another found the cluster below
+    /// it.
+    private void requireSkewTold(ModelMachine machine) throws IOException {
+      Head own = machine.head.orElseThrow();
+      Overview overview = site.monitor();
+      for (Line line : overview.lines()) {
+        List<Head> heads = line.folders().stream().flatMap(one -> one.head().stream()).toList();
+        if (heads.stream().anyMatch(head -> head.history().equals(own.history()))
+            && heads.stream()
+                .anyMatch(
+                    head ->
+                        head.revision() < own.revision()
+                            && head.reached().isAfter(own.reached().plusSeconds(60)))) {
+          assertThat(overview.skews()).as("what points tells of clocks").isNotEmpty();
+        }
+      }
+    }
+
+    /// The store archives what a run has just relied on, and somebody fetches it back.
+    private void archiveForAWhile(ModelMachine machine) throws IOException {
+      site.write(machine.cluster, 1);
+      save(machine, Run.USUAL);
+      String path = pick(site.store.names(machine.path() + "(base|segment)-"));
+      log.add("for a while, archived " + path);
+      site.store.archive(path);
+      judgeLatest();
+      requireListedOnline();
+      site.store.put(path, site.store.content(path));
+      requireSound(machine);
+    }
+
+    /// Days later all machines have a new chain, and a rule of the bucket takes what is old.
+    private void outliveRule() throws IOException {
+      site.pass(Duration.ofDays(3));
+      for (ModelMachine machine : machines) {
+        site.write(machine.cluster, 1);
+      }
+      for (ModelMachine machine : machines) {
+        machine.save(Run.WITH_BASE).renew();
+      }
+      List<String> old = site.store.olderThan(Duration.ofDays(2));
+      boolean archives = oneIn(2);
+      log.add((archives ? "a rule archives " : "a rule deletes ") + old);
+      old.forEach(archives ? site.store::archive : site.store::delete);
+      requireSound(pick(machines));
+      requireListedOnline();
+      assertThat(site.store.isOnline(Repository.MARK)).as("the mark, after a rule").isTrue();
     }
 
     /// The clone mostly outlives the machine, and goes on to further chains.
@@ -302,8 +368,12 @@ class RepositoryModelPropertyTest {
 
     private void changeUsers(ModelMachine machine) throws IOException {
       machine.cluster.accounts = "users " + site.fresh();
-      machine.cluster.index++;
+      site.write(machine.cluster, random.nextInt(4)).index++;
       save(machine, Run.USUAL);
+      judge(
+          new Moment.AtRevision(Math.max(1, machine.cluster.revision - 1)),
+          machine,
+          Optional.empty());
     }
 
     private void save(ModelMachine machine, Run run) throws IOException {
@@ -311,7 +381,9 @@ class RepositoryModelPropertyTest {
         log.add("the record of " + machine.path() + " is lost");
         site.store.names(machine.path() + "history-").forEach(site.store::delete);
       }
+      Optional<Head> before = machine.head;
       machine.save(run);
+      boolean isSaved = run == Run.USUAL || run == Run.WITH_BASE;
       log.add(
           "%s: %s of cluster %d at %d, %s"
               .formatted(
@@ -322,7 +394,10 @@ class RepositoryModelPropertyTest {
       if (troubles.isEmpty()) {
         requireSound(machine);
       }
-      if (run != Run.FAILING
+      if (!machine.head.equals(before) && !troubles.contains(Trouble.CLOCKS)) {
+        requireStalenessTold(machine);
+      }
+      if (isSaved
           && !troubles.contains(Trouble.CLOCKS)
           && !troubles.contains(Trouble.LOSSES)
           && site.latest() instanceof Answer.Point point) {
@@ -334,14 +409,32 @@ class RepositoryModelPropertyTest {
                         && name.time().plusSeconds(60).isBefore(site.now)
                         && site.store.isOnline(point.route().folder().path() + name));
       }
-      if (run != Run.FAILING
-          && !machine.cluster.splits.isEmpty()
-          && !troubles.contains(Trouble.CLOCKS)) {
+      if (isSaved && !machine.cluster.splits.isEmpty() && !troubles.contains(Trouble.CLOCKS)) {
         assertThat(site.monitor().problems()).as("the monitor, over a split").isNotEmpty();
         assertThat(isWhole(site.restore(new Moment.Latest(), Optional.of(machine.history()))))
             .as("a split is a loss")
             .isFalse();
       }
+    }
+
+    /// What a run has seen, and only a base could hold.
+    private void requireStalenessTold(ModelMachine machine) throws IOException {
+      if (machine.hasNewRecipient) {
+        assertThat(site.monitor().problems())
+            .as("the monitor, over a new recipient")
+            .anyMatch(text -> text.contains("recipients"));
+      }
+      if (site.latest() instanceof Answer.Point point
+          && isWhole(point)
+          && site.sourceOf(point.way()) == machine.cluster) {
+        assertThat(accounts(point))
+            .as("the users of %s", told(point))
+            .isEqualTo(machine.cluster.accounts);
+      }
+    }
+
+    private String accounts(Answer.Point point) {
+      return site.savedAccounts.get(point.route().base());
     }
 
     private void restore() throws IOException {
@@ -397,9 +490,22 @@ class RepositoryModelPropertyTest {
         }
       }
       log.add(List.of("archived ", "cut ", "deleted ", "deleted ").get(how) + names);
+      requireListedOnline();
       if (oneIn(2)) {
         judgeLatest();
         expire();
+      }
+    }
+
+    private void requireListedOnline() throws IOException {
+      for (Overview.Entry entry : site.monitor().entries()) {
+        Folder listed = entry.folder();
+        for (Span span : entry.windows().complete()) {
+          assertThat(listed.all(ObjectKind.BASE))
+              .as("the bases of %s, which is listed as complete", span)
+              .anyMatch(
+                  base -> span.contains(base.to()) && site.store.isOnline(listed.path() + base));
+        }
       }
     }
 
@@ -506,7 +612,12 @@ class RepositoryModelPropertyTest {
       ModelMachine machine = pick(machines);
       Moment moment =
           pick(List.of(new Moment.Latest(), someRevision(), pick(times), times.getLast()));
-      Optional<String> history = Optional.of(machine.history()).filter(_ -> oneIn(2));
+      judge(moment, machine, Optional.of(machine.history()).filter(_ -> oneIn(2)));
+    }
+
+    /// @param history that of the machine, if it is named
+    private void judge(Moment moment, ModelMachine machine, Optional<String> history)
+        throws IOException {
       Answer answer = site.restore(moment, history);
       String asked = moment + " of " + history + " gives " + told(answer);
       if (troubles.isEmpty() && answer instanceof Answer.Refused(String told)) {
@@ -518,6 +629,12 @@ class RepositoryModelPropertyTest {
       String own = point.route().folder().path();
       requireNoRivalTicks(point);
       long revision = point.route().revision();
+      // No tick tells of users, and a base has no older ones than those of its own revision.
+      if (isWhole(point) && point.way().ticks().isEmpty()) {
+        assertThat(number(accounts(point)))
+            .as("%s, with users that were gone", asked)
+            .isGreaterThanOrEqualTo(number(state(point).accounts()));
+      }
       long named = site.saved.get(machine.path()).getLast().to();
       boolean isAncestor =
           point.line().folders().stream().noneMatch(one -> one.path().equals(machine.path()));
@@ -563,6 +680,11 @@ class RepositoryModelPropertyTest {
 
     private ModelCluster.Write state(Answer.Point point) {
       return site.sourceOf(point.way()).at(point.revision());
+    }
+
+    /// {@return a number that rises with each change of users}
+    private static long number(String accounts) {
+      return Long.parseLong("0" + accounts.replaceAll("\\D", ""));
     }
 
     private static boolean isWhole(Answer answer) {
