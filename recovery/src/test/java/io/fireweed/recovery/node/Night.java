@@ -113,12 +113,14 @@ final class Night {
     }
   }
 
-  /// The operator goes to the machines that do not serve, and to the suspect first or last.
+  /// The operator goes to the machines that do not serve, and to the suspect first or last. Then to
+  /// those that only seem not to.
   private void tryWhatIsNearest() throws IOException {
     List<ModelMachine> idle = new ArrayList<>(world.living());
     idle.removeIf(one -> one == evening.suspect || world.serves(one));
     Collections.shuffle(idle, random);
     idle.add(trouble == Trouble.PATHS ? idle.size() : 0, evening.suspect);
+    world.running().filter(one -> one.isLoaded && world.serves(one)).forEach(idle::add);
     for (ModelMachine machine : idle) {
       boolean hearsOne = !world.livesHeardBy(machine).isEmpty();
       command(machine, hearsOne && !oneIn(4) ? Orders.Role.JOIN : Orders.Role.RECOVER);
