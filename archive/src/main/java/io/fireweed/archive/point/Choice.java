@@ -38,6 +38,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -360,10 +361,7 @@ final class Choice {
             .filter(name -> name.timeMillis() != 0 && !strayed.contains(name))
             .toList();
     long revision =
-        marks.stream()
-            .filter(name -> !name.time().isAfter(time))
-            .mapToLong(ObjectName::to)
-            .max()
+        findLast(marks.stream(), time)
             .orElseThrow(
                 () ->
                     new NotFoundException(
@@ -377,6 +375,14 @@ final class Choice {
                             + time,
                         "older revisions may be in the first base, without a time: fireweed points REPO"));
     requireReached(revision, time);
+    long nearest = nearestFrom(revision, time);
+    requireSeenBy(nearest, time);
+    requireReadableDate(marks, nearest, time);
+    return nearest;
+  }
+
+  /// {@return the last revision that the labels of segments date by a time, from a known one on}
+  private long nearestFrom(long revision, Instant time) throws IOException {
     Clocks clocks = new Clocks(line);
     long nearest = revision;
     for (Folder folder : folders) {
@@ -384,8 +390,32 @@ final class Choice {
         nearest = Math.max(nearest, clocks.sureRevision(folder, times, time));
       }
     }
-    requireSeenBy(nearest, time);
     return nearest;
+  }
+
+  /// A tick that was archived cannot be compared, and may be a clone's.
+  private void requireReadableDate(List<ObjectName> marks, long revision, Instant time)
+      throws IOException {
+    Predicate<ObjectName> isUnread =
+        name ->
+            name.kind() == ObjectKind.TICK
+                && line.folders().stream().anyMatch(folder -> folder.archived().contains(name));
+    if (marks.stream().noneMatch(isUnread)) {
+      return;
+    }
+    long sure =
+        nearestFrom(findLast(marks.stream().filter(isUnread.negate()), time).orElse(0), time);
+    if (sure > 0 && sure < revision) {
+      throw new RefusedException(
+          "%s: expected one revision for %s, found %d by the segments, and %d by a tick that is archived, and may be a clone's"
+              .formatted(place(), time, sure, revision),
+          "compare them, and name a revision: fireweed diff REPO@rev:%d REPO@rev:%d"
+              .formatted(sure, revision));
+    }
+  }
+
+  private static OptionalLong findLast(Stream<ObjectName> marks, Instant time) {
+    return marks.filter(name -> !name.time().isAfter(time)).mapToLong(ObjectName::to).max();
   }
 
   /// Agents see a write at once. So if one saw a revision well after a time by which another claims

@@ -277,7 +277,10 @@ public final class RowLedger implements AutoCloseable {
     Map<Long, Long> wanted = new HashMap<>();
     some.forEach((key, modRevision) -> wanted.put(Fnv1a64.of(key.segment()), modRevision));
     living.stream().forEach(i -> wanted.remove(longAt(i, KEY_HASH), longAt(i, MAIN)));
-    return living.cardinality() == keyCount && wanted.isEmpty();
+    // The row that a bump leaves has no key, and no range gives it.
+    return living.stream().filter(i -> intAt(i, LENGTH) > RevisionKey.PUT_LENGTH).count()
+            == keyCount
+        && wanted.isEmpty();
   }
 
   /// {@return the leases that keys hang on at a revision}

@@ -9,6 +9,7 @@ import io.fireweed.archive.point.ModelSite.Secrecy;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -95,5 +96,17 @@ class DisputedTicksTest extends ModelScene {
     }
     assertThat(point(site.latest()).revision()).isEqualTo(5);
     assertThat(point(site.latest()).losses()).singleElement().asString().contains("users or roles");
+  }
+
+  @Test
+  void aTickThatCannotBeReadDatesNothing() throws IOException {
+    ModelMachine b = site.machine("b", prod).save();
+    site.store.archive(a.asAgent().tickAsTwin(site.write(prod.cloned(), 3)).getFirst());
+    Moment before = site.mark();
+    a.kill();
+    site.pass(Duration.ofHours(1));
+    advance(b, 5);
+
+    assertThat(refusal(at(before))).contains("3 by the segments, and 6 by a tick");
   }
 }

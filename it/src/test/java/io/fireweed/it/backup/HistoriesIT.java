@@ -2,11 +2,13 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
@@ -98,6 +100,43 @@ class HistoriesIT {
       write(site, after);
       assertThat(saver.backup().problems()).singleElement().asString().contains(real);
       assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
+    }
+  }
+
+  /// A bump leaves a row without a key, which no compaction removes and no range gives.
+  @ParameterizedTest
+  @EnumSource(names = {"GO_3_4", "GO_3_5", "OURS"})
+  @GateCases(1)
+  void aRestoredClusterStaysOneHistoryUnderCompactions(Kind kind) throws IOException {
+    try (Site site = new Site(folder, kind, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      Saver other = new Saver(folder, site.urls());
+      other.id = "two";
+      write(site, "az");
+      saver.backup();
+      site.restore(saver, "@latest", "auto");
+      Map<Saver, String> histories =
+          Map.of(saver, saver.backup().history(), other, other.backup().history());
+
+      SeededRandom.check(
+          TestTier.rounds(8, 40),
+          random -> {
+            write(site, List.of("b", "z", "z-", "cd.").get(random.nextInt(4)));
+            for (Saver machine : List.of(saver, other)) {
+              BackupReport report =
+                  (random.nextInt(4) == 0 ? machine.whenWitnessIsDue() : machine).backup();
+              assertThat(report.problems()).isEmpty();
+              assertThat(report.history()).isEqualTo(histories.get(machine));
+            }
+            long revision = site.client().revision();
+            if (random.nextInt(4) == 0) {
+              site.client().delete(Ask.delete("\0").setRangeEnd(ByteString.copyFromUtf8("\0")));
+            }
+            site.client().compact(revision);
+          });
+
+      saver.restore("@latest").requireSuccess();
+      saver.read("verify", "").requireSuccess();
     }
   }
 

@@ -9,6 +9,8 @@ import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -340,5 +342,47 @@ class WrongClusterIT extends Scenarios {
           return points.exitCode() == 3 && points.text().contains("still backs it up");
         });
     m1.fireweed("status").ends(3, "contradiction", "still backs it up", "--lost m1,m2,m3");
+  }
+
+  @Test
+  @Slow
+  void aNewMemberThatWasForcedDoesNotSpeakForTheOthers() throws IOException {
+    site.begin();
+    Box m4 = site.add("m4");
+    // 3.4 cannot force a member that began as a learner.
+    m4.kind = Kind.OURS;
+    m4.listed = Optional.of(List.of(m1, m2, m3, m4));
+    m4.node("join --peer-urls " + m4.peerUrl).ends(0);
+    m4.kill();
+    site.all().forEach(Box::kill);
+    m4.force();
+    m4.ask(client -> client.ask(Rpc.DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
+    m4.kill();
+    site.all().forEach(Box::start);
+    site.write("paid");
+    site.all().forEach(box -> box.signal("STOP"));
+    site.awaitStaleBackup();
+
+    assertThat(m4.node("recover --timeout 20s").exitCode()).isIn(4, 6);
+
+    assertThat(site.plans().all()).allMatch(plan -> !plan.has(Step.POINT, ""));
+  }
+
+  @Test
+  @Slow
+  void aMachineWithAnotherAddressDoesNotSpeakForAMember() throws IOException {
+    site.begin();
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    m1.fireweed("recover").ends(0);
+    Box fresh = site.add("m3");
+    fresh.listed = Optional.of(site.all());
+
+    fresh
+        .node("recover --timeout 5s --peer-urls " + fresh.peerUrl)
+        .ends(4, "--members", m3.peerUrl);
+
+    assertThat(site.plan().having(Step.DOWN)).isEmpty();
+    assertThat(site.plan().having(Step.REPORT)).isEmpty();
   }
 }

@@ -40,8 +40,14 @@ record Leftover(Node node, MemberDir place) {
                 .findIdentity(place)
                 .filter(own -> voters.contains(own.nodeId()))
                 .isEmpty()
-        : Set.copyOf(Peer.names(known)).size() > 1
-            && known.stream().filter(one -> voters.contains(one.id())).count() < 2;
+        : mayBeForced(known, others);
+  }
+
+  /// {@return the same by the voters before and after}
+  static boolean mayBeForced(List<Peer> before, List<Peer> after) {
+    List<Long> ids = after.stream().map(Peer::id).toList();
+    return Set.copyOf(Peer.names(before)).size() > 1
+        && before.stream().filter(one -> ids.contains(one.id())).count() < 2;
   }
 
   /// @param tail what counts of its log beside a cluster that may have been forced

@@ -230,7 +230,7 @@ final class MemberCheck {
               "cluster.endpoints expected members of this cluster only, found "
                   + idle
                   + ", which a recovery would wait for",
-              "remove what is no member any more"));
+              "remove what is no member any more. If it is to come back, run on its machine: fireweed node join"));
     }
   }
 }

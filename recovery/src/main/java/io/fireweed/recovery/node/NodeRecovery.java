@@ -168,6 +168,7 @@ public final class NodeRecovery {
                   .findWholeIdentity()
                   .map(WalMetadata::clusterId)
                   .filter(_ -> !isUnused),
+              orders.history(),
               node.patience(),
               node.now());
     } catch (RefusedException refusal) {

@@ -31,7 +31,15 @@ record Selfcheck(Node node) {
   /// alone shows nothing: configurations are copied.
   void requireOwn(Peer own, List<Peer> members) throws IOException {
     requireNoOther(own, members);
-    if (!node.orders().peerUrls().isEmpty()) {
+    List<String> told = node.orders().peerUrls();
+    if (!told.isEmpty()) {
+      if (!isHere(own) && !isKnownAs(own)) {
+        throw new Flaw(
+                "--peer-urls expected those of %s, %s, found %s; a machine at another address cannot tell that this member is stopped"
+                    .formatted(own.name(), own.peerUrls(), told),
+                "correct member.name or --peer-urls. If the member is to move here, end an open plan: fireweed recover cancel REPO; then join a cluster that runs, or write a plan with the new address: fireweed recover REPO --members members.yaml")
+            .refusal();
+      }
       return;
     }
     Optional<Whereabouts> mine = findMine();

@@ -8,6 +8,7 @@ import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Report;
@@ -40,7 +41,8 @@ public record Successors(BackupView backups, Plans plans) {
   }
 
   /// @param own the cluster of this machine's disk
-  void requireNone(Optional<Long> own, Patience patience, Instant now) throws IOException {
+  void requireNone(Optional<Long> own, Optional<String> history, Patience patience, Instant now)
+      throws IOException {
     Duration age = Duration.between(lastBackup(backups.catalog()), now);
     if (age.toDays() > 0) {
       patience.say(
@@ -51,8 +53,11 @@ public record Successors(BackupView backups, Plans plans) {
     if (sign.isPresent()) {
       throw new Flaw(
               sign.get().message(),
-              "%s. %s, write the plan yourself, and run this command again: fireweed recover REPO"
-                  .formatted(sign.get().advice(), sign.get().unless()))
+              "%s. %s, write the plan yourself, and run this command again: fireweed recover REPO%s"
+                  .formatted(
+                      sign.get().advice(),
+                      sign.get().unless(),
+                      history.map(id -> " --history " + ShellWord.of(id)).orElse("")))
           .refusal();
     }
   }

@@ -100,6 +100,10 @@ final class Vigil {
         Stream.concat(Stream.of(plan.opening().oldVoters()), more.stream()).toList()) {
       electorates.add(count.of(voters));
     }
+    // A member that was forced lists itself alone, and the others may serve on without it.
+    if (Leftover.mayBeForced(plan.first().oldVoters(), plan.opening().oldVoters())) {
+      electorates.add(count.of(plan.first().oldVoters()));
+    }
     OldQuorum.Finding finding =
         new OldQuorum(node, call)
             .look(

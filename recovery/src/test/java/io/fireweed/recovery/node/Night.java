@@ -39,9 +39,6 @@ final class Night {
   private final ModelClients clients;
   private final Evening evening;
 
-  /// Those that were given `--peer-urls` under a name that another machine has too.
-  private final List<ModelMachine> moved = new ArrayList<>();
-
   /// When each machine's last command ended.
   private final Map<ModelMachine, Long> ended = new HashMap<>();
 
@@ -390,11 +387,6 @@ final class Night {
               || (role == Orders.Role.JOIN
                   && machine.configuredName.equals(machine.name)
                   && !oneIn(3));
-      if (machine.isToldAddress
-          && world.machines.stream()
-              .anyMatch(other -> other != machine && other.name.equals(machine.name))) {
-        moved.add(machine);
-      }
       Orders orders =
           new Orders(
               role,
@@ -444,9 +436,7 @@ final class Night {
       machine.isAtWork = false;
       ended.put(machine, world.nanos);
       requireWholeReport(machine);
-      if (!moved.contains(machine)) {
-        requireOwnWord(machine);
-      }
+      requireOwnWord(machine);
       clients.requireStoppedBeforeEveryPoint();
       world.settle();
     }
