@@ -38,6 +38,12 @@ record Continuity(Keys keys, Reading now) {
     if (index < head.appliedIndex()) {
       return Optional.of("the raft index went back from " + head.appliedIndex() + " to " + index);
     }
+    // No entry makes more than one revision.
+    if (head.appliedIndex() > 0 && now.revision() - head.seenRevision() > index) {
+      return Optional.of(
+          "the revision rose from %d to %d in a raft log of only %d entries, as after a restore with a bump"
+              .formatted(head.seenRevision(), now.revision(), index));
+    }
     return Optional.empty();
   }
 

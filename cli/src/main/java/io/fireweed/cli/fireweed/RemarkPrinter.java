@@ -83,6 +83,7 @@ final class RemarkPrinter implements PointListener {
               + directory
               + " could not be compared with the point, and may have later writes: "
               + cause;
+      case PointRemark.LaterOnDisk(String text) -> "warning: " + text;
       case PointRemark.BumpBeyondEvidence(RevisionCeiling ceiling) -> "bump: " + ceiling.told();
       case PointRemark.LaterEvidence(Path evidence) ->
           "warning: "

@@ -148,14 +148,22 @@ final class RestoreVerb implements Action {
               settings.isEmpty()
                   ? withoutSettings(call)
                   : withinReach(call, name.get(), settings.get(), catalog);
-      return PointRestore.of(
-          opener,
-          name.get(),
-          evidence(call),
-          members,
-          givenBump(call, "auto"),
-          settings.flatMap(found -> found.agent().standby()),
-          findSearch(call, name.get().moment(), sources));
+      Optional<LaterWrites.Search> search = findSearch(call, name.get().moment(), sources);
+      PointRestore restore =
+          PointRestore.of(
+              opener,
+              name.get(),
+              evidence(call),
+              members,
+              givenBump(call, "auto"),
+              settings.flatMap(found -> found.agent().standby()),
+              search);
+      Optional<Settings.Member> own =
+          settings.filter(found -> found.clusters().size() == 1).flatMap(Settings::member);
+      if (own.isPresent() && search.isPresent() && !call.isGiven("evidence")) {
+        restore.compareWith(own.get(), search.get());
+      }
+      return restore;
     }
     RestoreSource source =
         new RestoreSource(disk, call.pathArgument(0), evidence(call), opener.listener());

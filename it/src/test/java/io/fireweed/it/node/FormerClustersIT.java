@@ -159,4 +159,59 @@ class FormerClustersIT extends Scenarios {
     m1.fireweed("recover").ends(0);
     m1.node("recover").ends(3, "seems to go on as live");
   }
+
+  @Test
+  void aSplitIsFoundWhereTheBackupsSawMembersThoughNoConfigurationListsThem() {
+    site.begin();
+    long first = m1.header().getMemberId();
+    m1.kill();
+    m2.removeMember(first);
+    List.of(m2, m3).forEach(Box::header);
+    // They would tell it that it was removed.
+    List.of(m2, m3).forEach(box -> box.signal("STOP"));
+    m1.force();
+    List.of(m2, m3).forEach(box -> box.signal("CONT"));
+    List.of(m2, m3).forEach(Box::header);
+    m1.listed = Optional.of(List.of(m1));
+    m2.listed = Optional.of(List.of(m2, m3));
+
+    for (Box box : List.of(m1, m2)) {
+      box.node("wait --all --timeout 1s").ends(6, "two clusters with one id");
+      box.node("join").ends(4, "two clusters with one id");
+    }
+
+    m1.kill();
+    m2.node("wait --all").ends(0);
+  }
+
+  @Test
+  void anOldSnapshotThatEtcdutlHasBumpedPastTheBackupsIsNotTheirCluster() {
+    site.size = 1;
+    m1.kind = Kind.GO_3_5;
+    site.begin();
+    Path snapshot = site.folder.resolve("snapshot.db");
+    Site.run(
+        m1.kind.programs().etcdctl(), "snapshot", "save", snapshot, "--endpoints", m1.clientUrl);
+    m1.put("paid");
+    site.backup();
+    m1.wipe();
+    Site.run(
+        m1.kind.programs().assumeEtcdutl(),
+        "snapshot",
+        "restore",
+        snapshot,
+        "--name=m1",
+        "--data-dir=" + m1.data,
+        "--initial-cluster=m1=" + m1.peerUrl,
+        "--initial-advertise-peer-urls=" + m1.peerUrl,
+        "--bump-revision=1000000",
+        "--mark-compacted");
+    m1.start();
+    // Its raft index passes that of the backups.
+    IntStream.range(0, 40).forEach(_ -> m1.noteCommitted());
+
+    m1.node("wait --all --timeout 1s").ends(6, "as after a restore with a bump");
+    m1.fireweed("backup").ends(3);
+    m1.fireweed("ls @latest").ends(4);
+  }
 }

@@ -69,6 +69,17 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
+  void theStoppedMemberOfThisMachineIsAWarningIfItHasLaterWrites() throws IOException {
+    begin();
+    site.write("paid");
+    assertThat(restore(m1, "@latest --plan").ends(0).text()).doesNotContain(m1.data.toString());
+    m1.kill();
+
+    restore(m1, "@latest --plan").ends(0, "warning: " + m1.data + " has revision 13", "salvage");
+    assertThat(restore(m1, "@rev:9 --plan").ends(0).text()).doesNotContain(m1.data.toString());
+  }
+
+  @Test
   void evidenceCountsOnlyIfItHasLaterWrites() throws IOException {
     begin();
     m1.kill();

@@ -54,8 +54,7 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
     }
     Optional<String> split = call.findSplit(serving.orElseThrow().clusterId());
     if (split.isPresent()) {
-      return new Look.Pending(
-          "for one cluster; found " + split.get() + "; " + RollCall.AFTER_SPLIT);
+      return awaitingOne(split.get());
     }
     SortedMap<String, RollCall.Voice> in = new TreeMap<>();
     for (Member member : listed) {
@@ -117,5 +116,9 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
             ? at.apply(0).filter(_ -> stands.getAsBoolean())
             : Optional.<HashKVResponse>empty())
         .or(() -> at.apply(revision));
+  }
+
+  static Look awaitingOne(String split) {
+    return new Look.Pending("for one cluster; found " + split + "; " + RollCall.AFTER_SPLIT);
   }
 }

@@ -77,6 +77,12 @@ record Entering(Node node) {
   /// stopped answering}
   private boolean isWanted(RollCall.Voice serving, RollCall call) throws IOException {
     Optional<String> split = call.findSplit(serving.clusterId());
+    if (split.isEmpty()) {
+      split =
+          new FormerAddresses(
+                  node.network(), node.machine().cluster().client(), node.backups().catalog())
+              .findSplit(call, serving.clusterId());
+    }
     if (split.isPresent()) {
       throw new Flaw("expected one cluster, found " + split.get(), RollCall.AFTER_SPLIT).refusal();
     }

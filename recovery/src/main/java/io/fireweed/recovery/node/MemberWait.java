@@ -186,9 +186,17 @@ public final class MemberWait {
       }
       // Clients that know the same endpoints would write to both.
       String other = passedOver(call, replaced);
-      return other.isEmpty()
-          ? Agreement.look(call, wanted, demand)
-          : new Agreement.Look.Pending("for the new cluster alone" + other);
+      if (!other.isEmpty()) {
+        return new Agreement.Look.Pending("for the new cluster alone" + other);
+      }
+      Agreement.Look look = Agreement.look(call, wanted, demand);
+      Optional<String> split =
+          hasBackups && look instanceof Agreement.Look.Agreed(Agreement agreed)
+              ? new FormerAddresses(
+                      network, machine.cluster().client(), catalog(plans.orElseThrow()))
+                  .findSplit(call, agreed.cluster().value())
+              : Optional.empty();
+      return split.isPresent() ? Agreement.awaitingOne(split.get()) : look;
     }
   }
 

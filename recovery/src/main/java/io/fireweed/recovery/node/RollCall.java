@@ -187,6 +187,10 @@ final class RollCall implements AutoCloseable {
     }
   }
 
+  boolean hasAsked(List<String> urls) {
+    return endpoints(urls.stream()).allMatch(asked::contains);
+  }
+
   List<Voice> voices() {
     return List.copyOf(voices);
   }

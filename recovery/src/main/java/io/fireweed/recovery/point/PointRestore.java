@@ -3,6 +3,9 @@ package io.fireweed.recovery.point;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.format.datadir.InUse;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.host.Progress;
@@ -15,6 +18,7 @@ import io.fireweed.recovery.restore.RestorePlan;
 import io.fireweed.recovery.restore.RestorePreview;
 import io.fireweed.recovery.restore.RestoreReport;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -93,6 +97,34 @@ public final class PointRestore implements AutoCloseable {
     } catch (IOException | RuntimeException failure) {
       point.close();
       throw failure;
+    }
+  }
+
+  /// Tells if a stopped member has later writes than the point of a repository. Nobody has named it
+  /// as evidence, so that changes nothing.
+  public void compareWith(Settings.Member member, LaterWrites.Search search) {
+    RepositoryPoint point = saved.orElseThrow();
+    MemberDir place =
+        member
+            .walDir()
+            .map(wal -> MemberDir.of(member.dataDir(), wal))
+            .orElse(MemberDir.of(member.dataDir()));
+    PointListener listener = opener.listener();
+    try {
+      if (search.concerns(point.built().line())
+          && Files.isReadable(place.db())
+          && !(place.inUse(opener.disk()) instanceof InUse.Held)) {
+        RestoreSource.Evidence own =
+            new RestoreSource.Evidence(
+                Optional.of(List.of(place.dataDir())),
+                member.walDir().stream().map(Path::toString).toList());
+        new RestoreSource(opener.disk(), point.built().file(), own, listener)
+            .beyond(point.scratch(), listener)
+            .forEach(text -> listener.hear(new PointRemark.LaterOnDisk(text)));
+      }
+    } catch (Fault | IOException unread) {
+      listener.hear(
+          new PointRemark.UncomparedEvidence(place.dataDir(), String.valueOf(unread.getMessage())));
     }
   }
 
