@@ -5,6 +5,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -37,9 +38,11 @@ public record KeptHead(String job, Head head, long revision) {
   private static List<KeptHead> of(Path job) {
     List<Path> spooled = spooled(job);
     return Stream.concat(
-            Stream.of(job.resolve(Head.NAME)),
-            spooled.stream().filter(file -> file.endsWith(Head.NAME)))
-        .flatMap(file -> find(file).stream())
+            find(() -> Workspace.find(job.resolve(Head.NAME))).stream(),
+            spooled.stream()
+                .filter(file -> file.endsWith(Head.NAME))
+                .flatMap(
+                    file -> find(() -> Optional.of(Bytes.of(Files.readAllBytes(file)))).stream()))
         .map(head -> new KeptHead(String.valueOf(job.getFileName()), head, reach(head, spooled)))
         .toList();
   }
@@ -61,9 +64,15 @@ public record KeptHead(String job, Head head, long revision) {
     }
   }
 
-  private static Optional<Head> find(Path file) {
+  /// A spool has a head as a repository does; the work directory puts a checksum before it.
+  private interface Source {
+    Optional<Bytes> read() throws IOException;
+  }
+
+  private static Optional<Head> find(Source source) {
     try {
-      return Workspace.find(file)
+      return source
+          .read()
           .map(bytes -> Head.of(Label.decode(bytes, Head.NAME, Keys.NONE, Head.NAME)));
     } catch (Fault | IOException unread) {
       return Optional.empty();

@@ -12,6 +12,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -264,6 +265,7 @@ public final class Spool {
     Disk disk = run.workspace().disk();
     for (String path : paths) {
       if (!target.store().exists(path)) {
+        keepHead(run);
         Path aside = root.resolveSibling(ASIDE + run.clock().millis());
         disk.rename(root, aside);
         disk.forceDirectory(aside.resolveSibling("."));
@@ -272,6 +274,15 @@ public final class Spool {
       }
     }
     disk.deleteTree(root);
+  }
+
+  /// Ticks alone have no head, and the work directory's is about to be the new cluster's. A
+  /// [KeptHead] tells whose they are.
+  private void keepHead(Run run) throws IOException {
+    Optional<Bytes> last = run.workspace().find(Head.NAME);
+    if (last.isPresent() && !local.store().exists(machinePath + Head.NAME)) {
+      local.store().put(machinePath + Head.NAME, last.get());
+    }
   }
 
   /// {@return a problem for each spool that was put aside, until an operator deletes it}

@@ -64,6 +64,11 @@ class AgentsIT extends Scenarios {
     for (Box box : backing) {
       start(box).awaitWatching(first);
     }
+    // An agent watches before its first run has written the head.
+    Eventually.within(
+        Site.PATIENCE,
+        agents.getFirst()::log,
+        () -> site.catalog().folders().stream().allMatch(folder -> folder.head().isPresent()));
     return ticked("ticked");
   }
 
@@ -460,6 +465,7 @@ class AgentsIT extends Scenarios {
                         coverage.troubles().stream()
                             .anyMatch(trouble -> trouble.kind() == Kind.SPOOL_ASIDE)));
     m1.fireweed("get " + site.repository + "@latest last").ends(0, "afterwards");
+    m3.node("join").ends(3, "this machine has backed up revision");
   }
 
   @Test

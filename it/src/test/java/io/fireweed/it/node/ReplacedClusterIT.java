@@ -122,4 +122,41 @@ class ReplacedClusterIT extends Scenarios {
     m1.fireweed("backup").exitCode();
     m2.fireweed("ls @latest").ends(0);
   }
+
+  /// Leaves `m3` out of a plan that undoes the last writes.
+  private void goBackWithoutTheThird(Runnable before) throws IOException {
+    site.begin();
+    before.run();
+    long wanted = site.write("wanted");
+    site.write("undone");
+    site.backup();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    m1.fireweed("recover --at rev:" + wanted + " --without m3 --lost m3").ends(0);
+    site.onEach(List.of(m1, m2), "recover", 0);
+  }
+
+  @Test
+  void aLateMachineLeavesBehindWhatThePlanHasUndone() throws IOException {
+    goBackWithoutTheThird(() -> {});
+    m3.node("join").ends(0);
+  }
+
+  @Test
+  void aLateMachineTellsOfWritesThatThePlanCouldNotKnow() throws IOException {
+    goBackWithoutTheThird(() -> {});
+    m3.force();
+    m3.put("paid");
+    m3.kill();
+    m3.node("join").ends(3, "when the plan went back", "fireweed salvage");
+  }
+
+  @Test
+  void aLateMachineTellsThatItWasForcedWhileItWasBehind() throws IOException {
+    goBackWithoutTheThird(m3::kill);
+    m3.force();
+    m3.put("paid");
+    m3.kill();
+    m3.node("join").ends(3, "--force-new-cluster", "fireweed salvage");
+  }
 }

@@ -385,4 +385,33 @@ class WrongClusterIT extends Scenarios {
     assertThat(site.plan().having(Step.DOWN)).isEmpty();
     assertThat(site.plan().having(Step.REPORT)).isEmpty();
   }
+
+  @Test
+  void allAreNotInWhileAnotherClusterServesAtAnEndpoint() {
+    site.begin();
+    long third = m3.header().getMemberId();
+    site.lose(m3);
+    m1.removeMember(third);
+    m3.founding = Optional.of(List.of(m3));
+    m3.start();
+    m3.put("apart");
+    for (Box box : List.of(m1, m3)) {
+      box.node("wait --all --timeout 2s").ends(6, "found also cluster", m3.clientUrl);
+    }
+    m3.kill();
+    m1.node("wait --all").ends(0);
+  }
+
+  @Test
+  void allAreNotInWhileAMemberRunsThatWasForcedOut() {
+    site.begin();
+    m1.kill();
+    m2.put("paid");
+    m3.kill();
+    m1.peerListen = Optional.of(m1.peerUrl.replaceFirst(":\\d+$", ":" + FreePorts.one()));
+    m1.force();
+    m1.node("wait --all --timeout 2s").ends(6, "does not list", m2.clientUrl);
+    m2.kill();
+    m1.node("wait --all").ends(0);
+  }
 }

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.api.rpc.HashKVRequest;
 import io.fireweed.api.rpc.HashKVResponse;
 import io.fireweed.api.rpc.Member;
+import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.ClusterId;
@@ -69,6 +70,18 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
       return new Look.Pending("for " + missing + " to vote, catch up and answer");
     }
     return compare(new ClusterId(serving.orElseThrow().clusterId()), in, revision.get());
+  }
+
+  /// As [#look], before clients come in that know these endpoints.
+  static Look lookForClients(
+      RollCall call, LongPredicate cluster, Demand demand, List<Endpoint> endpoints)
+      throws IOException {
+    Look look = look(call, cluster, demand);
+    return look instanceof Look.Agreed(Agreement agreed)
+        ? call.findOutsider(agreed.cluster().value(), endpoints)
+            .<Look>map(found -> new Look.Pending("for one cluster; found " + found))
+            .orElse(look)
+        : look;
   }
 
   static String nameOf(Member member) {

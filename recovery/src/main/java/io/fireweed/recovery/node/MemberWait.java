@@ -189,7 +189,11 @@ public final class MemberWait {
       if (!other.isEmpty()) {
         return new Agreement.Look.Pending("for the new cluster alone" + other);
       }
-      Agreement.Look look = Agreement.look(call, wanted, demand);
+      Agreement.Look look =
+          wish.scope() == Scope.ALL
+              ? Agreement.lookForClients(
+                  call, wanted, demand, machine.cluster().client().endpoints())
+              : Agreement.look(call, wanted, demand);
       Optional<String> split =
           hasBackups && look instanceof Agreement.Look.Agreed(Agreement agreed)
               ? new FormerAddresses(

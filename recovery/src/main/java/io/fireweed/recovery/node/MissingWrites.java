@@ -58,8 +58,46 @@ final class MissingWrites {
     if (arrival == Arrival.LATE && missing.isEmpty()) {
       new Unsaved(node, plan).findBeyond(reached).map(Unsaved.Found::text).ifPresent(missing::add);
     }
+    if (arrival == Arrival.LATE && place.isPresent()) {
+      findUnknownToPlan(place.get()).ifPresent(missing::add);
+    }
     new Successors(node).findMissing(plan, verdict).ifPresent(missing::add);
     return missing;
+  }
+
+  /// A plan that goes back in time leaves behind what its operator could know of. The old members
+  /// of a machine that took no part may have gone on since.
+  private Optional<String> findUnknownToPlan(MemberDir place) throws IOException {
+    Optional<Long> cluster =
+        old.findCluster(Optional.of(place)).filter(plan.opening().oldClusters()::contains);
+    if (plan.opening().at().isEmpty()
+        || cluster.isEmpty()
+        || node.orders().directory() == Orders.Directory.IGNORE) {
+      return Optional.empty();
+    }
+    Optional<Long> made = plan.findClusterId();
+    long known =
+        node.backups().catalog().restores().values().stream()
+            .filter(record -> made.equals(Optional.of(record.clusterId())))
+            .mapToLong(RestoreRecord::reached)
+            .min()
+            .orElse(verdict.offer().revision());
+    long start = node.startOf(cluster.get());
+    List<Peer> voters = node.directories().findVoters(place);
+    return old.findRevision(place)
+        .filter(revision -> revision > known && revision != start)
+        .map(
+            revision ->
+                "is at revision %d, and the backups reached %d when the plan went back; its cluster may have run since"
+                    .formatted(revision, known))
+        .or(
+            () ->
+                Optional.of("was started with --force-new-cluster, and may have taken writes since")
+                    .filter(
+                        _ ->
+                            !voters.isEmpty()
+                                && Leftover.mayBeForced(plan.opening().oldVoters(), voters)))
+        .map(text -> "the old directory " + text + "; " + new Leftover(node, place).howToSalvage());
   }
 
   /// {@return the same for a directory that has come back, and those that the operator has moved}

@@ -183,7 +183,11 @@ final class Rebuilding {
   private Agreement awaitAll(Plan plan, long cluster) throws IOException {
     while (true) {
       try (RollCall call = node.rollCall(List.of(), RollCall.Haste.THOROUGH)) {
-        switch (Agreement.look(call, one -> one == cluster, _ -> plan.expected())) {
+        switch (Agreement.lookForClients(
+            call,
+            one -> one == cluster,
+            _ -> plan.expected(),
+            machine.cluster().client().endpoints())) {
           case Agreement.Look.Agreed(Agreement agreement) -> {
             return agreement;
           }

@@ -13,6 +13,7 @@ import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
 import java.time.Duration;
@@ -224,6 +225,32 @@ final class RollCall implements AutoCloseable {
   /// A member that was forced keeps its ids. Asked twice, since members change in peace too.
   Optional<String> findSplit(long cluster) {
     return findSides(cluster).flatMap(_ -> findSides(cluster));
+  }
+
+  /// {@return who else answers beside a cluster, and would give its clients other data}
+  ///
+  /// @param endpoints that clients know. Anybody may have another address by now.
+  Optional<String> findOutsider(long cluster, List<Endpoint> endpoints) {
+    List<Long> listed =
+        findServing(id -> id == cluster).stream()
+            .flatMap(serving -> serving.members().stream())
+            .map(Member::getID)
+            .toList();
+    for (Voice voice : answers) {
+      if (voice.clusterId() == cluster && !listed.isEmpty() && !listed.contains(voice.id())) {
+        return Optional.of(
+            "a member at %s that the cluster does not list, as after --force-new-cluster, and that may have writes which it lacks. On that machine, stop it, then: fireweed node join"
+                .formatted(voice.endpoint()));
+      }
+      if (voice.clusterId() != cluster
+          && endpoints.contains(voice.endpoint())
+          && voice.findRevision().isPresent()) {
+        return Optional.of(
+            "also cluster %s at %s, which is in cluster.endpoints. Stop the one that you do not want, and keep its data directories; or correct the endpoints"
+                .formatted(new ClusterId(voice.clusterId()), voice.endpoint()));
+      }
+    }
+    return Optional.empty();
   }
 
   private Optional<String> findSides(long cluster) {
