@@ -41,7 +41,7 @@ record PlanRole(String name, Optional<Peer> voter) {
         opening.moved().contains(name)
             ? ofMoved(node, named.orElseThrow(), opening.findMember(name).orElseThrow(), held)
             : new PlanRole(name, named);
-    seat.requireOwn(new Selfcheck(node), opening, held);
+    seat.requireOwn(new Selfcheck(node), plan, held);
     seat.requireOnlyOne(node, plan);
     return seat;
   }
@@ -70,8 +70,8 @@ record PlanRole(String name, Optional<Peer> voter) {
   }
 
   /// A disk that is rescued may be read on any machine, as long as no member is built there.
-  private void requireOwn(Selfcheck check, Opening opening, Optional<Peer> held)
-      throws IOException {
+  private void requireOwn(Selfcheck check, Plan plan, Optional<Peer> held) throws IOException {
+    Opening opening = plan.opening();
     Optional<Peer> member = opening.findMember(name);
     if (member.isPresent()) {
       check.requireNoOther(member.get(), opening.members());
@@ -81,7 +81,10 @@ record PlanRole(String name, Optional<Peer> voter) {
         && !(member.isEmpty() && held.equals(voter))) {
       check.requireOwn(voter.get(), opening.oldVoters());
     }
-    Optional<Peer> own = voter.filter(check::isHere).or(() -> member).or(() -> voter);
+    // The machine of a member that was removed since the last backup stops its etcd too.
+    Optional<Peer> removed = plan.first().findVoter(name).filter(check::isHere);
+    Optional<Peer> own =
+        voter.filter(check::isHere).or(() -> member).or(() -> voter).or(() -> removed);
     if (own.isPresent()) {
       check.requireDirectories(own.get());
     }

@@ -6,6 +6,7 @@ import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.TestTier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /// The decisions of a recovery, under a seeded model of machines, partitions and wrong settings.
@@ -26,5 +27,11 @@ class PlansModelTest {
     assertThat(recovered)
         .as("nights that end with a recovered cluster")
         .isGreaterThanOrEqualTo(ends.size() / 6);
+  }
+
+  /// It has started empty, is too busy to answer, and its data directory is mistyped.
+  @Test
+  void aMemberThatWasRemovedSinceTheBackupIsNotStoppedUnchecked() throws Exception {
+    assertThat(new Night(new Random(160745066770296L)).play()).as("recovered").isFalse();
   }
 }
