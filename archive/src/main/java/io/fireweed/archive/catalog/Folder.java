@@ -156,9 +156,9 @@ public record Folder(
     return record.flatMap(HistoryRecord::parent).equals(Optional.of(other.history()));
   }
 
-  /// {@return whether no head, base or segment of it can be read}
+  /// {@return whether no head or base of it can be read} A segment may outlive them as [Evidence].
   boolean isDormant() {
-    return head.isEmpty() && archived.containsAll(data());
+    return head.isEmpty() && archived.containsAll(archived.isEmpty() ? data() : all(ObjectKind.BASE));
   }
 
   /// {@return this folder without what is archived}

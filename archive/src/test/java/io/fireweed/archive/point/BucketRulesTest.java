@@ -62,6 +62,23 @@ class BucketRulesTest extends ModelScene {
             });
   }
 
+  /// What the later one keeps for a comparison with the earlier one outlives the rest of it.
+  @ParameterizedTest
+  @EnumSource
+  void machinesThatWereRetiredOneAfterTheOtherRaiseNoAlarm(Rule rule) throws IOException {
+    List<ModelMachine> all =
+        List.of(a, site.machine("later", prod).save(), site.machine("earlier", prod).save());
+    for (int run = 0; run < 36; run++) {
+      site.pass(Duration.ofHours(6));
+      site.write(prod, 2);
+      for (ModelMachine machine : all.subList(0, run < 3 ? 3 : run < 5 ? 2 : 1)) {
+        assertThat(machine.save(Run.WITH_BASE).renew()).isEmpty();
+      }
+      apply(rule, site.store.olderThan(Duration.ofDays(3)));
+      requireSound(a);
+    }
+  }
+
   @ParameterizedTest
   @EnumSource
   void theNextRunPutsLostRecordsBack(Rule rule) throws IOException {
