@@ -4,8 +4,11 @@ import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.retention.Keep;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -55,5 +58,16 @@ public record BackupJob(
 
   static String workspacePrefix(String cluster, String machine) {
     return cluster + "-" + machine + "-";
+  }
+
+  /// A write below an empty mount point would succeed, on another disk.
+  void requireMounted() throws IOException {
+    ObjectStore place = repository.store();
+    if (place.location().startsWith("file:") && !place.exists(Repository.MARK)) {
+      throw new NotFoundException(
+          place.location()
+              + ": expected the repository that this machine has saved to, found nothing",
+          "is its disk mounted?");
+    }
   }
 }

@@ -45,6 +45,16 @@ final class Following {
   /// Saves what a watch gives at a fair price. {@return why a snapshot has to give the rest, if so}
   Optional<String> catchUp() throws IOException {
     hasChoice = present.hasRoomForSnapshot() && new FailedBases(run.workspace()).areFew();
+    if (!present.hasRoomForSnapshot() && present.findJournal().isEmpty()) {
+      present
+          .backlog()
+          .findExcess(writer.head(), present.leases())
+          .ifPresent(
+              excess ->
+                  run.note(
+                      excess
+                          + ", and backup.work-dir has no room for a snapshot; the member is asked for all of it, which takes its memory"));
+    }
     return watch();
   }
 

@@ -2,15 +2,12 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
-import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.AgentSettings;
-import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.tick.Anchor;
 import io.fireweed.archive.tick.OwnTicks;
 import io.fireweed.archive.tick.TickClaim;
 import io.fireweed.archive.tick.TickWriter;
 import io.fireweed.format.fault.Fault;
-import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Room;
@@ -217,7 +214,7 @@ public final class LastingCapture implements AutoCloseable {
     try {
       if (seen > writer.reached(anchor).revision()
           && (isLast || present.isOurs(clusterId, seen, cluster))) {
-        requireMounted();
+        job.requireMounted();
         writer.write(anchor);
       }
     } finally {
@@ -230,7 +227,7 @@ public final class LastingCapture implements AutoCloseable {
                   present.isHeld()));
     }
     if (present.isDue(writer.reached(anchor).revision())) {
-      requireMounted();
+      job.requireMounted();
       present.renew(clusterId, writer.reached(anchor), cluster);
     }
   }
@@ -246,17 +243,6 @@ public final class LastingCapture implements AutoCloseable {
             System::nanoTime));
   }
 
-  /// A write below an empty mount point would succeed, on another disk.
-  private void requireMounted() throws IOException {
-    ObjectStore place = job.repository().store();
-    if (place.location().startsWith("file:") && !place.exists(Repository.MARK)) {
-      throw new NotFoundException(
-          place.location()
-              + ": expected the repository that this machine has saved to, found nothing",
-          "is its disk mounted?");
-    }
-  }
-
   private boolean isInStore(Anchor anchor) {
     return anchor.ticks().repository().equals(job.repository());
   }
@@ -270,7 +256,7 @@ public final class LastingCapture implements AutoCloseable {
       HistoryWriter.Place place =
           isInStore(anchor.get()) ? HistoryWriter.Place.STORE : HistoryWriter.Place.SPOOL;
       if (place == HistoryWriter.Place.STORE) {
-        requireMounted();
+        job.requireMounted();
       }
       Run run = session.run(BackupJob.Scope.WHAT_IS_DUE, place, Optional.of(lasting));
       if (session.stepBriefly(run, last.get(), OwnTicks.Haste.AT_ONCE)

@@ -151,7 +151,7 @@ final class Rivals {
     return new Problem(
         "expected the cluster of history %s, saved up to revision %d, found another at revision %d, which no recorded restore has made; both are kept"
             .formatted(String.join(", ", histories), reach, run.writer().head().revision()),
-        "if it was wiped, stop its members and restore; see what there is with: fireweed points REPO\n"
+        "if it was wiped, stop its members and restore, which leaves out what it has written since; see what there is with: fireweed points REPO\n"
             + also
             + "hint: if you want the new cluster, give it another cluster.name; or delete the old backups for good: "
             + removal(histories, own));

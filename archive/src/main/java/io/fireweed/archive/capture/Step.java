@@ -182,6 +182,7 @@ final class Step implements SlowWork {
       boolean hasUntried = false;
       try {
         LiveCluster cluster = reach();
+        run.job().requireMounted();
         AnsweringMember member =
             Collections.min(
                 run.voters(cluster), Comparator.comparing(one -> tries.getOrDefault(one.id(), 0)));
@@ -304,6 +305,7 @@ final class Step implements SlowWork {
             ? "something was damaged; see that machine's log"
             : message;
     try {
+      run.job().requireMounted();
       run.writer().publish(stored.substring(0, Math.min(stored.length(), MAX_FAILURE_LENGTH)));
     } catch (Fault | IOException also) {
       failure.addSuppressed(also);

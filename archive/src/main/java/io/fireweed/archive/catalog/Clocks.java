@@ -121,7 +121,7 @@ public final class Clocks {
   }
 
   /// {@return how far the clock of a folder is behind, by the largest of some skews}
-  static Duration lagOf(Folder folder, List<Skew> skews) {
+  public static Duration lagOf(Folder folder, List<Skew> skews) {
     return skews.stream()
         .filter(skew -> skew.behind().path().equals(folder.path()))
         .map(Skew::atLeast)

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -100,6 +101,31 @@ public final class Lines {
   /// {@return whether a restored cluster has taken the place of that folder's}
   public boolean isReplaced(Folder folder) {
     return successors(folder).anyMatch(next -> hasEndedBy(folder, next));
+  }
+
+  /// {@return the furthest history of those that have taken a line's place, directly or not}
+  public Optional<Folder> findHeir(Line line) {
+    if (!line.folders().stream().allMatch(this::isReplaced)) {
+      return Optional.empty();
+    }
+    Set<Folder> heirs = new HashSet<>();
+    List<Folder> next = line.folders();
+    while (!next.isEmpty()) {
+      next =
+          next.stream()
+              .filter(this::isReplaced)
+              .flatMap(this::successors)
+              .filter(heirs::add)
+              .toList();
+    }
+    return heirs.stream()
+        .max(Comparator.comparingLong(Folder::lastRevision).thenComparing(Folder::id));
+  }
+
+  /// {@return what a point of a line lacks whose cluster has gone on in that history}
+  public static String toldHeir(Line line, Folder heir) {
+    return "history %s was restored, and its cluster has gone on in history %s, up to revision %d"
+        .formatted(Bytes.ofUtf8(line.id()), Bytes.ofUtf8(heir.id()), heir.lastRevision());
   }
 
   /// {@return the folders of restored clusters that found one where it still is}

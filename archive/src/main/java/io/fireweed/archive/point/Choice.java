@@ -211,7 +211,7 @@ final class Choice {
                           ? new CorruptException(
                               place()
                                   + ": expected a proven point, found none: that takes the HashKV of a second member",
-                              "the newest complete point is REPO@latest")
+                              "the newest point is REPO@latest")
                           : damaged("expected a proven point, found none"));
       case Moment.AtRevision(long revision) -> pin.isPresent() ? asPinned(pin.get()) : to(revision);
       case Moment.Pinned _ -> throw new IllegalStateException("a pin is looked up first");

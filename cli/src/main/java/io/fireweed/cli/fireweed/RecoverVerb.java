@@ -17,6 +17,7 @@ import io.fireweed.recovery.node.Backups;
 import io.fireweed.recovery.node.Decisions;
 import io.fireweed.recovery.node.Drafting;
 import io.fireweed.recovery.node.OtherRepository;
+import io.fireweed.recovery.node.RecentHeads;
 import io.fireweed.recovery.node.Successors;
 import io.fireweed.recovery.plan.ConditionalWrite;
 import io.fireweed.recovery.plan.Peer;
@@ -267,7 +268,7 @@ final class RecoverVerb {
               .draft(
                   moment, given(call, "history"), members, given(call, "founder"), Instant.now());
       new Successors(backups, plans)
-          .findSign(Optional.empty())
+          .findSign(Optional.empty(), given(call, "history"))
           .ifPresent(
               sign ->
                   call.terminal()
@@ -279,6 +280,19 @@ final class RecoverVerb {
                                   ? "\nhint: "
                                   : "; this plan goes on all the same\nhint: if that is not meant, end it: fireweed recover cancel REPO; and ")
                               + sign.advice()));
+      if (call.isOn("plan")) {
+        RecentHeads.of(catalog, Instant.now())
+            .wrongSettings()
+            .forEach(
+                wrong ->
+                    call.terminal()
+                        .err()
+                        .println(
+                            "warning: machine %s: %s\nhint: on that machine: fireweed doctor"
+                                .formatted(
+                                    PointsPrinter.shown(wrong.machine()),
+                                    PointsPrinter.shown(wrong.text()))));
+      }
       return draft;
     }
   }

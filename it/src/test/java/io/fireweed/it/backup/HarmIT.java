@@ -2,6 +2,7 @@ package io.fireweed.it.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.api.rpc.TxnRequest;
@@ -299,5 +300,38 @@ class HarmIT {
 
     assertThat(fileCounts).hasSize(1);
     assertThat(relay.count("Snapshot")).isOne();
+  }
+
+  @Test
+  @Slow
+  void aLargeWatchThatOnlyLackOfRoomCausesIsTold() throws IOException {
+    saver.client = ClientOptions.of(site.urls().getFirst());
+    try (SmallDisk _ = SmallDisk.assume(saver.workDir, "150m")) {
+      saver.backup();
+      IntStream.range(0, 54).forEach(_ -> site.client().put("a", "v".repeat(1_400_000)));
+      awaitUsedBytes(bytes -> bytes > 75_000_000);
+
+      assertThat(saver.backup().notes()).anyMatch(note -> note.contains("no room for a snapshot"));
+    }
+  }
+
+  @Test
+  void diskThatIsUnmountedDuringARunGetsNoNewRepositoryInItsPlace() throws IOException {
+    saver.backup();
+    Path mountPoint = folder.resolve("repo");
+    relay.beforeNext(
+        "Status",
+        () ->
+            assertThatCode(
+                    () -> {
+                      Files.move(mountPoint, folder.resolve("disk"));
+                      Files.createDirectory(mountPoint);
+                    })
+                .doesNotThrowAnyException());
+
+    for (int run = 0; run < 2; run++) {
+      assertThatThrownBy(saver::backup).hasMessageContaining("found nothing");
+      assertThat(mountPoint).isEmptyDirectory();
+    }
   }
 }

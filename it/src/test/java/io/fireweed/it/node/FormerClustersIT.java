@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
+import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -213,5 +214,45 @@ class FormerClustersIT extends Scenarios {
     m1.node("wait --all --timeout 1s").ends(6, "as after a restore with a bump");
     m1.fireweed("backup").ends(3);
     m1.fireweed("ls @latest").ends(4);
+  }
+
+  /// The command line of the last outage is at hand in the next one.
+  @Test
+  void aHistoryThatWasRecoveredIsNotRecoveredAgainByItsName() throws IOException {
+    site.size = 1;
+    site.begin();
+    String old = "--history " + site.catalog().folders().getFirst().id();
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.node("recover " + old).ends(0);
+    site.write("afterwards");
+    site.backup();
+    m1.wipe();
+    site.awaitStaleBackup();
+
+    m1.node("recover " + old).ends(4, "has gone on in history", "without --history");
+    m1.node("recover").ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+    m1.fireweed(
+            "restore @latest %s --members m1=%s --output-dir %s"
+                .formatted(old, m1.peerUrl, m2.data))
+        .ends(0, "warning", "has gone on in history");
+  }
+
+  @Test
+  void aPlanForAReplacedHistoryCountsTheVotersOfItsHeir() throws IOException {
+    site.size = 1;
+    site.begin();
+    String old = "--history " + site.catalog().folders().getFirst().id();
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(0);
+    long heir = m1.header().getMemberId();
+    site.backup();
+
+    m1.fireweed("recover " + old).ends(0, "has gone on in history", "goes on all the same");
+    assertThat(site.plans().all().getLast().opening().oldVoters())
+        .extracting(Peer::id)
+        .containsExactly(heir);
   }
 }

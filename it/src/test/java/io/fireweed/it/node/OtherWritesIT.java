@@ -1,6 +1,7 @@
 package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.api.rpc.DefragmentRequest;
@@ -12,6 +13,7 @@ import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
@@ -387,16 +389,14 @@ class OtherWritesIT extends Scenarios {
     assertThat(calls.stream().map(Call::exitCode)).doesNotContain(0);
   }
 
-  @Test
-  void aPlanToGoBackThatWasForgottenMustBeNamed() throws IOException {
-    site.size = 1;
-    site.begin();
+  /// Writes a plan that is two hours old.
+  private void openPlan(Moment moment) throws IOException {
     Plans plans = site.plans();
     try (Scratch scratch = new Scratch(site.folder)) {
       Opening opening =
           new Drafting(new Backups(site.catalog(), "prod", scratch, Progress.NONE), plans)
               .draft(
-                  new Moment.AtRevision(5),
+                  moment,
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
@@ -404,9 +404,47 @@ class OtherWritesIT extends Scenarios {
               .opening();
       plans.open(opening, Optional.empty(), ConditionalWrite.tryOut(plans.repository().store()));
     }
+  }
+
+  @Test
+  void aPlanToGoBackThatWasForgottenMustBeNamed() throws IOException {
+    site.size = 1;
+    site.begin();
+    openPlan(new Moment.AtRevision(5));
     m1.kill();
     site.awaitStaleBackup();
     m1.node("recover").ends(4, "goes back to revision 5", "--plan " + site.plan().id());
     m1.node("recover --plan " + site.plan().id()).ends(0, "leaves all later writes behind");
+  }
+
+  @Test
+  void aPlanThatLeavesMachinesOutIsNotFollowedAfterTheirReturn() throws IOException {
+    site.begin();
+    openPlan(new Moment.Latest());
+    m1.fireweed("recover --lost m2,m3 --without m2,m3").ends(0);
+    m1.kill();
+    site.write("newer", List.of(m2, m3));
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    m1.node("recover").ends(4, "leaves out [m2, m3]", "fireweed recover cancel");
+    m1.fireweed("recover cancel").ends(0);
+    site.recover();
+    site.requireRecovered();
+  }
+
+  /// Go's etcd ends when it next looks for files to purge, which it does every 30 s.
+  @Test
+  void whatAMemberHoldsOnlyOnDeletedFilesIsToldAsMissing() throws IOException {
+    site.begin();
+    site.write("newer");
+    site.lose(m2, m3);
+    site.awaitStaleBackup();
+    List<Call> others = Stream.of(m2, m3).map(box -> box.node("recover")).toList();
+    others.forEach(call -> call.says("reports of [m1]"));
+    new LocalDisk().deleteTree(m1.data);
+    Call own = m1.node("recover").says("the backups reach");
+    assumeFalse(m1.log().contains("failed to purge"), "the member has ended by itself");
+    assertThat(site.finish(List.of(own, others.getFirst(), others.getLast()), 3))
+        .contains("on files that were deleted");
   }
 }

@@ -414,4 +414,14 @@ class WrongClusterIT extends Scenarios {
     m2.kill();
     m1.node("wait --all").ends(0);
   }
+
+  @Test
+  void aMachineThatWasRemovedIsToldItsFormerAddress() throws IOException {
+    site.begin();
+    site.backup(m3);
+    long third = m3.header().getMemberId();
+    site.lose(m3);
+    m1.removeMember(third);
+    m3.node("join").ends(4, "node join --peer-urls " + m3.peerUrl);
+  }
 }

@@ -32,6 +32,9 @@ class WrongSettingsIT extends Scenarios {
     m1.configuredData = Optional.of(m1.home.resolve("elsewhere/data"));
     m1.fireweed("backup").ends(0, "member.data-dir", m1.data.toString(), "saved up to");
     monitor().ends(3, "member.data-dir");
+    m1.node("wait --all").ends(0, "warning: member.data-dir");
+    assertThat(m2.node("wait --all").ends(0).text()).doesNotContain("warning");
+    m2.fireweed("recover --plan").ends(0, "warning: machine box1: member.data-dir");
     m1.fireweed("doctor").ends(3, "FAILED   settings  member.data-dir", "not ready");
     m2.fireweed("doctor -w json").ends(3, "\"part\":\"machines\",\"state\":\"failed\"");
 

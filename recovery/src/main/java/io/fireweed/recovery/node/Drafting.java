@@ -66,19 +66,24 @@ public record Drafting(BackupView backups, Plans plans) {
     SequencedSet<Long> saved = new LinkedHashSet<>();
     backups.catalog().folders().forEach(folder -> folder.findClusterId().ifPresent(saved::add));
     SequencedSet<Long> clusters = new LinkedHashSet<>(saved);
+    // The voters that a replaced history saw are not the last.
+    boolean isReplaced = new Successors(backups, plans).findHeir(history).isPresent();
+    boolean isPassed = false;
     // The cluster of an earlier plan may have lived, or live, without a backup.
     for (Plan earlier : plans.all()) {
       Optional<Long> made = earlier.findClusterId();
       made.ifPresent(clusters::add);
       boolean isOfThisLine = newest.line().contains(earlier.opening().history());
+      isPassed |= isReplaced && isOfThisLine;
       if (!earlier.hasReplaced()) {
         Optional<List<Peer>> later =
             isOfThisLine ? findLaterVoters(earlier, newest.revision()) : Optional.empty();
         old = later.orElse(old);
         usual = later.orElse(usual);
-      } else if (saved.contains(made.orElseThrow())
-          ? hasJoinedSince(earlier, newest.membersRevision(), old)
-          : isOfThisLine) {
+      } else if (isPassed
+          || (saved.contains(made.orElseThrow())
+              ? hasJoinedSince(earlier, newest.membersRevision(), old)
+              : isOfThisLine)) {
         old = votersOf(earlier);
         learners = List.of();
         usual = earlier.opening().members();

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.Head;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import java.io.IOException;
@@ -40,7 +41,8 @@ record Entering(Node node) {
                         "expected the peer URLs of "
                             + node.machine().name()
                             + " in the cluster or in a plan, found none",
-                        "if member.name is right, name them: fireweed node join --peer-urls URL"));
+                        "if member.name is right, name them: fireweed node join --peer-urls "
+                            + formerUrls()));
     Selfcheck check = new Selfcheck(node);
     check.requireOwn(own, members);
     check.requireDirectories(own);
@@ -125,6 +127,14 @@ record Entering(Node node) {
           "expected a cluster to join, found that " + alone.getFirst() + " was its only member",
           "bring it back from the backups: fireweed node recover");
     }
+  }
+
+  /// {@return where the backups last saw this machine's member, else a word to fill in}
+  private String formerUrls() {
+    return Optional.ofNullable(Whereabouts.all(node.backups().catalog()).get(node.machine().id()))
+        .filter(seen -> seen.name().equals(node.machine().name()) && !seen.peerUrls().isEmpty())
+        .map(seen -> ShellWord.of(String.join(",", seen.peerUrls())))
+        .orElse("URL");
   }
 
   private Optional<Peer> findOwn(List<Peer> members) throws IOException {

@@ -13,12 +13,14 @@ import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The first half of a plan on one machine: nothing is stopped while a quorum may live, then the
 /// disk reports, and when all have, the point is fixed.
@@ -227,6 +229,9 @@ final class Gathering {
       return;
     }
     PlanRole seat = seat();
+    unsaved =
+        Stream.concat(unsaved.stream(), findOnlyInProcess(seat, saved).stream())
+            .max(Comparator.comparingLong(Unsaved.Found::revision));
     node.patience().say("no quorum can live; stopping " + seat.name());
     node.stopClients();
     node.directories().keepStopped(plan.id());
@@ -267,6 +272,28 @@ final class Gathering {
                 .with("machine", node.machine().id())
                 .with("access", node.orders().access().name().toLowerCase(Locale.ROOT)));
     node.remember();
+  }
+
+  /// {@return what a member holds whose files were deleted under it} Go's etcd ends within 30 s
+  /// then, so there is no time to save it.
+  private Optional<Unsaved.Found> findOnlyInProcess(PlanRole seat, BackupView.Saved saved)
+      throws IOException {
+    if (seat.voter().isEmpty()
+        || !new OldDirectory(node, plan, seat.name()).isWanted()
+        || node.directories().findRemains().isPresent()) {
+      return Optional.empty();
+    }
+    try (RollCall call = node.rollCall(seat.voter().get().clientUrls(), RollCall.Haste.QUICK)) {
+      return call.find(seat.voter().get().id())
+          .map(voice -> voice.status().getHeader().getRevision())
+          .filter(revision -> revision > saved.revision())
+          .map(
+              revision ->
+                  new Unsaved.Found(
+                      revision,
+                      "its member has answered at revision %d, on files that were deleted"
+                          .formatted(revision)));
+    }
   }
 
   /// {@return what this machine has saved that the repository lacks} Without a disk that may have

@@ -91,7 +91,7 @@ final class MemberCheck {
   }
 
   /// {@return whether this user can tell what is in a directory, or that there is none}
-  private static boolean isOpen(Path directory) {
+  static boolean isOpen(Path directory) {
     return Files.notExists(directory)
         || (Files.isReadable(directory) && Files.isExecutable(directory))
         || Files.isRegularFile(directory);

@@ -5,6 +5,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
@@ -200,7 +201,36 @@ public final class MemberWait {
                       network, machine.cluster().client(), catalog(plans.orElseThrow()))
                   .findSplit(call, agreed.cluster().value())
               : Optional.empty();
-      return split.isPresent() ? Agreement.awaitingOne(split.get()) : look;
+      if (split.isPresent()) {
+        return Agreement.awaitingOne(split.get());
+      }
+      if (wish.scope() == Scope.ALL && look instanceof Agreement.Look.Agreed(Agreement agreed)) {
+        warnOfDirectory(call, agreed);
+      }
+      return look;
+    }
+  }
+
+  /// The cluster is whole, but its next recovery would stumble.
+  private void warnOfDirectory(RollCall call, Agreement agreed) {
+    Optional<Peer> own =
+        call.voices().stream()
+            .filter(voice -> voice.clusterId() == agreed.cluster().value())
+            .limit(1)
+            .flatMap(voice -> voice.voters().stream())
+            .filter(voter -> voter.name().equals(machine.name()) && network.isLocal(voter))
+            .findFirst();
+    try {
+      if (own.isPresent()
+          && agreed.names().contains(machine.name())
+          && MemberCheck.isOpen(machine.place().dataDir())) {
+        new DirectoryCheck(directories, List::of)
+            .findFlaw(own.get())
+            .ifPresent(
+                flaw -> patience.say("warning: " + flaw.message() + "; see: fireweed doctor"));
+      }
+    } catch (IOException hidden) {
+      // The user of a client's unit may not look there.
     }
   }
 

@@ -32,6 +32,9 @@ public final class NodeRecovery {
 
   private static final Duration FORGOTTEN = Duration.ofMinutes(30);
 
+  /// A run that has read before a plan was written may seem later by its machine's clock.
+  private static final Duration LAST_RUN = Duration.ofMinutes(1);
+
   private final Node node;
   private final Machine machine;
   private final Orders orders;
@@ -259,6 +262,27 @@ public final class NodeRecovery {
     }
   }
 
+  /// Machines that were left out may have come back with the cluster, and have its newest writes.
+  private void requireNotOutlived(Plan plan) {
+    Opening opening = plan.opening();
+    List<String> leftOut =
+        plan.having(Step.WITHOUT).stream()
+            .filter(name -> !orders.decisions().without().contains(name))
+            .toList();
+    if (!leftOut.isEmpty()
+        && opening.at().isEmpty()
+        && orders.plan().isEmpty()
+        && plan.having(Step.REPORT).isEmpty()
+        && node.backups().catalog().folders().stream()
+            .anyMatch(folder -> folder.reached().isAfter(opening.time().plus(LAST_RUN)))) {
+      throw new RefusedException(
+          "plan %s leaves out %s; expected it to be of this outage, found that the cluster has been backed up since"
+              .formatted(plan.id(), leftOut),
+          "to ask every machine, first: fireweed recover cancel REPO. To go on, and lose the writes that only their disks hold, add --plan "
+              + plan.id());
+    }
+  }
+
   /// A member that moves to this machine needs certificates for its address.
   private void requireCertificates(Opening opening) throws IOException {
     Optional<String> old = opening.findVoter(machine.name()).flatMap(NodeRecovery::findHost);
@@ -284,6 +308,7 @@ public final class NodeRecovery {
 
     requireHistory(plan.opening());
     requireNotForgotten(plan);
+    requireNotOutlived(plan);
     requireCertificates(plan.opening());
     Keys keys = node.backups().repository().keys();
     if (keys.hasLinkKey() && !keys.hasRecipient()) {

@@ -3,7 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.capture.Sighting;
 import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Clocks;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Overview;
@@ -43,7 +43,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// `fireweed doctor -c FILE`: would a recovery work tonight? Each part of one is tried as far as
@@ -380,28 +379,29 @@ public final class Readiness {
   }
 
   private void examineMachines(Catalog catalog, List<Peer> voters) throws IOException {
-    SortedMap<String, Head> heads = new TreeMap<>();
-    for (Folder folder : catalog.folders()) {
-      folder
-          .head()
-          .filter(head -> head.reached().plus(Alarms.silence(head.every())).isAfter(now))
-          .ifPresent(head -> heads.put(folder.machine(), head));
-    }
+    RecentHeads recent = RecentHeads.of(catalog, now);
+    SortedMap<String, Head> heads = recent.byMachine();
     if (voters.size() > 1 && Sharing.isDoubtful(catalog)) {
       add(Part.MACHINES, State.FAILED, Sharing.flaw(repository));
     }
-    heads.forEach(
-        (id, head) ->
-            head.alarms().stream()
-                .filter(alarm -> alarm.kind() == Alarm.Kind.SETTING && !id.equals(machine.id()))
-                .forEach(
-                    alarm ->
-                        add(
-                            Part.MACHINES,
-                            State.FAILED,
-                            new Flaw(
-                                "on the machine " + id + ": " + alarm.text(),
-                                "on that machine: fireweed doctor -c FILE"))));
+    for (RecentHeads.WrongSetting wrong : recent.wrongSettings()) {
+      if (!wrong.machine().equals(machine.id())) {
+        add(
+            Part.MACHINES,
+            State.FAILED,
+            new Flaw(
+                "on the machine " + wrong.machine() + ": " + wrong.text(),
+                "on that machine: fireweed doctor -c FILE"));
+      }
+    }
+    for (Clocks.Skew skew : recent.skews()) {
+      add(
+          Part.MACHINES,
+          State.WARNING,
+          new Flaw(
+              "expected one time on all machines, found that " + skew.told(),
+              "set the clocks; until then, name a point by its revision"));
+    }
     List<String> unseen =
         Peer.names(
             voters.stream()

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.RefusedException;
@@ -49,7 +50,7 @@ public record Successors(BackupView backups, Plans plans) {
           "warning: the last backup is %d days old; if there are later ones, stop this command, and correct repository and cluster.name"
               .formatted(age.toDays()));
     }
-    Optional<Sign> sign = findSign(own);
+    Optional<Sign> sign = findSign(own, history);
     if (sign.isPresent()) {
       throw new Flaw(
               sign.get().message(),
@@ -63,7 +64,16 @@ public record Successors(BackupView backups, Plans plans) {
   }
 
   /// @param own the cluster of a disk that has survived, which may have all that the other has
-  public Optional<Sign> findSign(Optional<Long> own) throws IOException {
+  /// @param history the one that the operator has named
+  public Optional<Sign> findSign(Optional<Long> own, Optional<String> history) throws IOException {
+    Optional<String> heir = findHeir(history);
+    if (heir.isPresent()) {
+      return Optional.of(
+          new Sign(
+              "--history expected the newest history, found that " + heir.get(),
+              "join that cluster, or recover it: run the command without --history",
+              "To lose those writes"));
+    }
     Catalog catalog = backups.catalog();
     Set<Long> known = new HashSet<>(clustersOf(catalog, plans.all()));
     own.ifPresent(known::add);
@@ -133,6 +143,19 @@ public record Successors(BackupView backups, Plans plans) {
                 "run this command on every machine " + other.switching(),
                 "To go on with this one"))
         .filter(_ -> own.isEmpty() && furthest > revisionOf(catalog));
+  }
+
+  /// {@return what tells that a named history was replaced by a cluster that was not given up}
+  Optional<String> findHeir(Optional<String> history) throws IOException {
+    if (history.isEmpty()) {
+      return Optional.empty();
+    }
+    Lines lines = new Lines(backups.catalog());
+    Line named = lines.choose(new Moment.Latest(), history);
+    Optional<Folder> heir = lines.findHeir(named);
+    Optional<Plan> maker = plans.findMaker(heir.flatMap(Folder::findClusterId).orElse(0L));
+    return heir.filter(_ -> maker.filter(plan -> plan.has(Step.ABANDONED, "")).isEmpty())
+        .map(folder -> Lines.toldHeir(named, folder));
   }
 
   /// {@return what tells that the cluster has gone beyond a revision under another `cluster.name`}

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
@@ -145,6 +146,13 @@ public record PointOpener(
           listener.hear(new PointRemark.NoLinkKey());
         }
         built.warnings().forEach(text -> listener.hear(new PointRemark.BackupInDoubt(text)));
+        if (history.isPresent() && search.isPresent() && moment instanceof Moment.Latest) {
+          Line named = built.line();
+          new Lines(catalog)
+              .findHeir(named)
+              .map(heir -> Lines.toldHeir(named, heir) + "; for those writes, leave --history out")
+              .ifPresent(text -> listener.hear(new PointRemark.BackupInDoubt(text)));
+        }
         built.losses().forEach(text -> listener.hear(new PointRemark.Missing(text)));
         return new RepositoryPoint(repository, catalog, scratch, built);
       } catch (IOException | RuntimeException failure) {
