@@ -240,7 +240,7 @@ class AgentIT {
         first.close();
         site.lose();
         site.start();
-        second.awaitLog("the revision went back");
+        second.awaitLog("found another at revision 1");
         second.await(
             coverage -> coverage.capture().orElseThrow().isWatching() && !stored(2).test(coverage));
         second.await(stored(site.client().put("new", "1")));

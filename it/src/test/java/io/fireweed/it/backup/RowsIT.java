@@ -227,6 +227,8 @@ class RowsIT {
             }
           });
       try (Relay relay = new Relay(site)) {
+        // Each of those revisions would have had its entry.
+        relay.status = told -> told.toBuilder().setRaftIndex(told.getRaftIndex() + 100_007).build();
         Saver other = new Saver(folder, relay.urls());
         other.id = "two";
         other.backup();
