@@ -158,7 +158,7 @@ public record Folder(
 
   /// {@return whether no head or base of it can be read} A segment may outlive them as [Evidence].
   boolean isDormant() {
-    return head.isEmpty() && archived.containsAll(archived.isEmpty() ? data() : all(ObjectKind.BASE));
+    return head.isEmpty() && archived.containsAll(all(ObjectKind.BASE));
   }
 
   /// {@return this folder without what is archived}

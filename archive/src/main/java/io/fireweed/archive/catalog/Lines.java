@@ -251,7 +251,8 @@ public final class Lines {
         doubts.add(
             "history "
                 + Bytes.ofUtf8(folder.id())
-                + " is archived, so its rows were not compared with these");
+                + (folder.archived().isEmpty() ? " has lost its head and bases" : " is archived")
+                + ", so its rows were not compared with these");
       }
     }
     return List.copyOf(doubts);

@@ -79,6 +79,20 @@ class BucketRulesTest extends ModelScene {
     }
   }
 
+  @Test
+  void aSegmentThatIsLeftOfARetiredMachineRaisesNoAlarm() throws IOException {
+    ModelMachine gone = site.machine("gone", prod).save();
+    site.write(prod, 2);
+    gone.save();
+    site.pass(Duration.ofDays(4));
+    site.write(prod, 2);
+    a.save(Run.WITH_BASE);
+    site.write(prod, 2);
+    a.save(Run.WITH_BASE);
+    apply(Rule.DELETE, site.store.names("/gone/(head|.*base-)|/a/.*segment-"));
+    requireSound(a);
+  }
+
   @ParameterizedTest
   @EnumSource
   void theNextRunPutsLostRecordsBack(Rule rule) throws IOException {
