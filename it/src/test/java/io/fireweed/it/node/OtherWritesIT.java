@@ -34,6 +34,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A disk, a repository or a cluster has writes that the state which goes on lacks. That is never
 /// passed over with exit code 0.
@@ -417,11 +419,12 @@ class OtherWritesIT extends Scenarios {
     m1.node("recover --plan " + site.plan().id()).ends(0, "leaves all later writes behind");
   }
 
-  @Test
-  void aPlanThatLeavesMachinesOutIsNotFollowedAfterTheirReturn() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"--lost m2,m3 --without m2,m3", "--lost m2,m3"})
+  void aPlanThatLeavesMachinesOutIsNotFollowedAfterTheirReturn(String words) throws IOException {
     site.begin();
     openPlan(new Moment.Latest());
-    m1.fireweed("recover --lost m2,m3 --without m2,m3").ends(0);
+    m1.fireweed("recover " + words).ends(0);
     m1.kill();
     site.write("newer", List.of(m2, m3));
     site.all().forEach(Box::kill);
@@ -446,5 +449,31 @@ class OtherWritesIT extends Scenarios {
     assumeFalse(m1.log().contains("failed to purge"), "the member has ended by itself");
     assertThat(site.finish(List.of(own, others.getFirst(), others.getLast()), 3))
         .contains("on files that were deleted");
+  }
+
+  /// The operator has given the recovery up, and restored from a salvaged disk.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPlanThatWasLeftOpenDoesNotReplaceALaterCluster(boolean isExpired) throws IOException {
+    site.size = 1;
+    site.begin();
+    String old = site.catalog().folders().getFirst().id();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.fireweed("recover").ends(0);
+    Path saved = site.folder.resolve("saved.db");
+    m1.fireweed("salvage " + m1.data + " --output " + saved).ends(0);
+    restorePoint(saved + " --bump 1000", List.of(m1));
+    site.write("later");
+    m1.fireweed("backup").ends(3);
+    if (isExpired) {
+      m1.fireweed("expire " + site.repository + " --history " + old + " --confirm").ends(0);
+    }
+    m1.wipe();
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(4, "fireweed recover cancel");
+    m1.fireweed("recover cancel").ends(0);
+    m1.node("recover").ends(isExpired ? 0 : 4, isExpired ? "revision 1013" : "--history");
   }
 }

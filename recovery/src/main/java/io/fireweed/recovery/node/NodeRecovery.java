@@ -30,11 +30,6 @@ public final class NodeRecovery {
   /// Where the store has no lock, each machine gives those before it so long to open the plan.
   private static final Duration HEAD_START = Duration.ofSeconds(4);
 
-  private static final Duration FORGOTTEN = Duration.ofMinutes(30);
-
-  /// A run that has read before a plan was written may seem later by its machine's clock.
-  private static final Duration LAST_RUN = Duration.ofMinutes(1);
-
   private final Node node;
   private final Machine machine;
   private final Orders orders;
@@ -245,44 +240,6 @@ public final class NodeRecovery {
     }
   }
 
-  /// A plan to go back is written while the cluster still runs, and may then be forgotten.
-  private void requireNotForgotten(Plan plan) {
-    Opening opening = plan.opening();
-    if (opening.at().isPresent()
-        && orders.plan().isEmpty()
-        && plan.having(Step.REPORT).isEmpty()
-        && node.backups().catalog().folders().stream()
-            .anyMatch(folder -> folder.reached().isAfter(opening.time().plus(FORGOTTEN)))) {
-      throw new RefusedException(
-          "plan %s goes back to revision %d; expected it to be recent, found that the cluster has been backed up for over %d minutes since"
-              .formatted(plan.id(), opening.at().get(), FORGOTTEN.toMinutes()),
-          "to go back all the same, add --plan "
-              + plan.id()
-              + ". For the newest point, first: fireweed recover cancel REPO");
-    }
-  }
-
-  /// Machines that were left out may have come back with the cluster, and have its newest writes.
-  private void requireNotOutlived(Plan plan) {
-    Opening opening = plan.opening();
-    List<String> leftOut =
-        plan.having(Step.WITHOUT).stream()
-            .filter(name -> !orders.decisions().without().contains(name))
-            .toList();
-    if (!leftOut.isEmpty()
-        && opening.at().isEmpty()
-        && orders.plan().isEmpty()
-        && plan.having(Step.REPORT).isEmpty()
-        && node.backups().catalog().folders().stream()
-            .anyMatch(folder -> folder.reached().isAfter(opening.time().plus(LAST_RUN)))) {
-      throw new RefusedException(
-          "plan %s leaves out %s; expected it to be of this outage, found that the cluster has been backed up since"
-              .formatted(plan.id(), leftOut),
-          "to ask every machine, first: fireweed recover cancel REPO. To go on, and lose the writes that only their disks hold, add --plan "
-              + plan.id());
-    }
-  }
-
   /// A member that moves to this machine needs certificates for its address.
   private void requireCertificates(Opening opening) throws IOException {
     Optional<String> old = opening.findVoter(machine.name()).flatMap(NodeRecovery::findHost);
@@ -307,8 +264,7 @@ public final class NodeRecovery {
     requireRole(plan.opening().founder());
 
     requireHistory(plan.opening());
-    requireNotForgotten(plan);
-    requireNotOutlived(plan);
+    new ForgottenPlan(node, plan).requireNone();
     requireCertificates(plan.opening());
     Keys keys = node.backups().repository().keys();
     if (keys.hasLinkKey() && !keys.hasRecipient()) {

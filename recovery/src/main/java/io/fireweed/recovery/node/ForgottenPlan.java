@@ -1,0 +1,116 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.plan.Address;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A plan stays open for a day, also if its outage has ended another way. In the next one, what it
+/// says may no longer hold. An operator who names it with `--plan` means it all the same.
+record ForgottenPlan(Node node, Plan plan) {
+  /// A plan to go back is written while the cluster still runs.
+  private static final Duration LONG = Duration.ofMinutes(30);
+
+  /// A run that has read before a plan was written may seem later by its machine's clock.
+  private static final Duration LAST_RUN = Duration.ofMinutes(1);
+
+  /// Refuses a plan after which the backups have gone on.
+  void requireNone() throws IOException {
+    if (node.orders().plan().isPresent() || !plan.having(Step.IN).isEmpty()) {
+      return;
+    }
+    requireNoLaterHistory();
+    if (plan.having(Step.REPORT).isEmpty()) {
+      if (plan.opening().at().isPresent()) {
+        requireRecent(plan.opening().at().get());
+      } else {
+        requireNoneBack();
+      }
+    }
+  }
+
+  private boolean isBackedUpAfter(Folder folder, Duration time) {
+    return folder.reached().isAfter(plan.opening().time().plus(time));
+  }
+
+  private List<Folder> folders() {
+    return node.backups().catalog().folders();
+  }
+
+  /// A member that starts empty in the middle of a recovery is backed up too, and is no reason.
+  private void requireNoLaterHistory() throws IOException {
+    String history = plan.opening().history();
+    if (folders().stream().noneMatch(folder -> history.startsWith(folder.id()))) {
+      throw new RefusedException(
+          "plan %s expected the history %s, found that it is gone"
+              .formatted(plan.id(), Bytes.ofUtf8(history)),
+          "for the backups that there are now, first: fireweed recover cancel REPO");
+    }
+    Line own = node.lineOf(plan);
+    Optional<Long> made = plan.findClusterId();
+    for (Folder folder : folders()) {
+      boolean isOwn =
+          own.folders().stream().anyMatch(one -> one.history().equals(folder.history()))
+              || (made.isPresent() && made.equals(folder.findClusterId()));
+      boolean isBeyond =
+          folder.lastRevision() > own.lastRevision()
+              && folder.record().filter(this::isNew).isPresent();
+      if (!isOwn && (isBeyond || isBackedUpAfter(folder, LONG))) {
+        throw new RefusedException(
+            "plan %s expected to be of this outage, found that another cluster has been backed up since, in history %s up to revision %d"
+                .formatted(plan.id(), Bytes.ofUtf8(folder.id()), folder.lastRevision()),
+            "to choose anew, first: fireweed recover cancel REPO. To go on, and lose that cluster's writes, add --plan "
+                + plan.id());
+      }
+    }
+  }
+
+  /// [Successors] tell of a restore that is recorded.
+  private boolean isNew(HistoryRecord record) {
+    return record.restore().isEmpty()
+        && (record.time().isAfter(plan.opening().time())
+            || !plan.opening().oldClusters().contains(record.clusterId()));
+  }
+
+  private void requireRecent(long revision) {
+    if (folders().stream().anyMatch(folder -> isBackedUpAfter(folder, LONG))) {
+      throw new RefusedException(
+          "plan %s goes back to revision %d; expected it to be recent, found that the cluster has been backed up for over %d minutes since"
+              .formatted(plan.id(), revision, LONG.toMinutes()),
+          "to go back all the same, add --plan "
+              + plan.id()
+              + ". For the newest point, first: fireweed recover cancel REPO");
+    }
+  }
+
+  /// Machines that were given up may have come back with the cluster, and have its newest writes.
+  private void requireNoneBack() {
+    Decisions now = node.orders().decisions();
+    List<String> leftOut =
+        Stream.concat(
+                plan.having(Step.WITHOUT).stream().filter(name -> !now.without().contains(name)),
+                plan.having(Step.LOST).stream()
+                    .filter(name -> !now.lost().contains(name))
+                    .filter(
+                        name -> Address.find(name).filter(now.lostAddresses()::contains).isEmpty()))
+            .distinct()
+            .toList();
+    if (!leftOut.isEmpty()
+        && folders().stream().anyMatch(folder -> isBackedUpAfter(folder, LAST_RUN))) {
+      throw new RefusedException(
+          "plan %s leaves out %s; expected it to be of this outage, found that the cluster has been backed up since"
+              .formatted(plan.id(), leftOut),
+          "to ask every machine, first: fireweed recover cancel REPO. To go on, and lose the writes that only their disks hold, add --plan "
+              + plan.id());
+    }
+  }
+}
