@@ -393,16 +393,15 @@ class OtherWritesIT extends Scenarios {
 
   /// Writes a plan that is two hours old.
   private void openPlan(Moment moment) throws IOException {
+    openPlan(moment, Instant.now().minus(Duration.ofHours(2)));
+  }
+
+  private void openPlan(Moment moment, Instant time) throws IOException {
     Plans plans = site.plans();
     try (Scratch scratch = new Scratch(site.folder)) {
       Opening opening =
           new Drafting(new Backups(site.catalog(), "prod", scratch, Progress.NONE), plans)
-              .draft(
-                  moment,
-                  Optional.empty(),
-                  Optional.empty(),
-                  Optional.empty(),
-                  Instant.now().minus(Duration.ofHours(2)))
+              .draft(moment, Optional.empty(), Optional.empty(), Optional.empty(), time)
               .opening();
       plans.open(opening, Optional.empty(), ConditionalWrite.tryOut(plans.repository().store()));
     }
@@ -475,5 +474,16 @@ class OtherWritesIT extends Scenarios {
     m1.node("recover").ends(4, "fireweed recover cancel");
     m1.fireweed("recover cancel").ends(0);
     m1.node("recover").ends(isExpired ? 0 : 4, isExpired ? "revision 1013" : "--history");
+  }
+
+  @Test
+  void aClockThatWasAheadDoesNotMakeSuchAPlanSeemRecent() throws IOException {
+    site.begin();
+    openPlan(new Moment.Latest(), Instant.now().plus(Duration.ofMinutes(30)));
+    m1.fireweed("recover --lost m2,m3 --without m2,m3").ends(0);
+    site.backup();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    m1.node("recover").ends(4, "leaves out [m2, m3]", "by a clock that is ahead");
   }
 }

@@ -104,11 +104,17 @@ record ForgottenPlan(Node node, Plan plan) {
                         name -> Address.find(name).filter(now.lostAddresses()::contains).isEmpty()))
             .distinct()
             .toList();
+    boolean isAhead = plan.opening().time().isAfter(node.now().plus(LAST_RUN));
     if (!leftOut.isEmpty()
-        && folders().stream().anyMatch(folder -> isBackedUpAfter(folder, LAST_RUN))) {
+        && (isAhead || folders().stream().anyMatch(folder -> isBackedUpAfter(folder, LAST_RUN)))) {
       throw new RefusedException(
-          "plan %s leaves out %s; expected it to be of this outage, found that the cluster has been backed up since"
-              .formatted(plan.id(), leftOut),
+          "plan %s leaves out %s; expected it to be of this outage, found that %s"
+              .formatted(
+                  plan.id(),
+                  leftOut,
+                  isAhead
+                      ? "it was dated by a clock that is ahead of this machine's"
+                      : "the cluster has been backed up since"),
           "to ask every machine, first: fireweed recover cancel REPO. To go on, and lose the writes that only their disks hold, add --plan "
               + plan.id());
     }

@@ -109,6 +109,7 @@ final class Evening {
         world.story.add("removed " + former + (former.isDestroyed ? " for good" : ""));
         if (oneIn(2)) {
           world.endpoints.removeAll(former.peer(0).clientUrls());
+          world.delisted.add(former);
         }
         enlist(world.add(oneIn(2) ? former.name : "n1"));
       }

@@ -31,6 +31,7 @@ final class ModelWorld {
 
   final List<ModelMachine> machines = new ArrayList<>();
   final List<String> endpoints = new ArrayList<>();
+  final List<ModelMachine> delisted = new ArrayList<>();
   final MemoryStore store = new MemoryStore();
   final Repository repository = new Repository(store, Keys.NONE);
   final ModelBackups backups = new ModelBackups(this);
@@ -179,8 +180,17 @@ final class ModelWorld {
     return running().filter(one -> one.side == machine.side && !one.isLoaded && serves(one));
   }
 
+  /// What starts empty on a machine that was removed, and that no endpoint names, is not its
+  /// concern.
   Set<String> livesHeardBy(ModelMachine machine) {
-    return heardBy(machine).map(one -> holding(one).life()).collect(Collectors.toSet());
+    return heardBy(machine)
+        .filter(
+            one ->
+                !(delisted.contains(one)
+                    && !one.equals(machine)
+                    && holding(one).life().startsWith(Holding.STRAY)))
+        .map(one -> holding(one).life())
+        .collect(Collectors.toSet());
   }
 
   void writeAt(ModelMachine at) {
