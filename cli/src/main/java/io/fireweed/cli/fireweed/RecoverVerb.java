@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.cli.command.ArgumentCount;
@@ -19,6 +20,7 @@ import io.fireweed.recovery.node.Drafting;
 import io.fireweed.recovery.node.OtherRepository;
 import io.fireweed.recovery.node.RecentHeads;
 import io.fireweed.recovery.node.Successors;
+import io.fireweed.recovery.node.TimeGap;
 import io.fireweed.recovery.plan.ConditionalWrite;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
@@ -267,6 +269,13 @@ final class RecoverVerb {
           new Drafting(backups, plans)
               .draft(
                   moment, given(call, "history"), members, given(call, "founder"), Instant.now());
+      if (moment instanceof Moment.AtTime(Instant time)) {
+        TimeGap gap =
+            new TimeGap(
+                new Lines(catalog).choose(moment, given(call, "history")), time, draft.revision());
+        gap.requireCovered();
+        gap.findUndated().ifPresent(text -> call.terminal().err().println("warning: " + text));
+      }
       new Successors(backups, plans)
           .findSign(Optional.empty(), given(call, "history"))
           .ifPresent(

@@ -8,6 +8,7 @@ import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -71,6 +72,9 @@ class FormerClustersIT extends Scenarios {
     m1.node("wait --all --timeout 1s").ends(6, "given up");
     m1.wipe();
     site.awaitStaleBackup();
+    m1.fireweed(
+            "restore @latest --plan --members m1=%s --output-dir %s".formatted(m1.peerUrl, m2.data))
+        .ends(3, "given up", "--history " + history);
     m1.node("recover").ends(4, "given up", "--history " + history);
     m1.node("recover --history " + history).ends(0);
     assertThat(m1.keys()).containsAllEntriesOf(site.acknowledged);
@@ -254,5 +258,19 @@ class FormerClustersIT extends Scenarios {
     assertThat(site.plans().all().getLast().opening().oldVoters())
         .extracting(Peer::id)
         .containsExactly(heir);
+  }
+
+  @Test
+  void aPlanForATimeSaysWhatTheBackupsKnowOfIt() throws IOException {
+    site.size = 1;
+    site.begin();
+    site.write("wanted");
+    site.awaitStaleBackup();
+    String at = "recover --plan --at " + Instant.now();
+    site.write("bad");
+
+    m1.fireweed(at).ends(4, "expected backups up to", "--at rev:9");
+    site.backup();
+    m1.fireweed(at).ends(0, "revisions 10 to 17 were first saved at", "fireweed changes");
   }
 }

@@ -12,6 +12,7 @@ import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
@@ -60,6 +61,29 @@ final class PlannedHeir {
               "a cluster without backups was restored from this one, and the plans cannot be read that tell whether it counts: %s; back that cluster up, or name @rev:%d"
                   .formatted(unread.getMessage(), point.revision()))
           .filter(_ -> isUnsaved);
+    }
+  }
+
+  /// {@return why a point is not the one to restore, if it is of a cluster that was given up}
+  static Optional<String> findAbandoned(Catalog catalog, BuiltPoint point) throws IOException {
+    Folder folder = point.route().folder();
+    if (point.line().findContinuation().isEmpty() || folder.findClusterId().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return new Plans(catalog.repository(), folder.cluster())
+          .findMaker(folder.findClusterId().get())
+          .filter(plan -> plan.has(Step.ABANDONED, ""))
+          .map(
+              plan ->
+                  "this is the cluster that was given up with plan %s; for the one before it, add --history %s; for this one after all, --history %s"
+                      .formatted(plan.id(), plan.opening().history(), folder.id()));
+    } catch (CorruptException
+        | NotFoundException
+        | RefusedException
+        | UnsupportedException unread) {
+      // Its backups are whole, and a plan that cannot be read must not stand in their way.
+      return Optional.empty();
     }
   }
 

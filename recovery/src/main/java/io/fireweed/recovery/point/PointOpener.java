@@ -139,6 +139,9 @@ public record PointOpener(
                   ? new Moment.AtTime(Instant.MAX)
                   : moment;
           built = built.lacking(PlannedHeir.find(catalog, built, meant).stream().toList());
+          if (isSearched) {
+            built = built.lacking(PlannedHeir.findAbandoned(catalog, built).stream().toList());
+          }
         }
         listener.hear(new PointRemark.Built(moment, built));
         Keys keys = repository.repository().keys();

@@ -1,0 +1,48 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.format.fault.RefusedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What the backups do not know of the time to which a plan goes back. Such a plan reads no disk,
+/// and takes the last revision that was saved by then.
+///
+/// @param revision that stands for the time
+public record TimeGap(Line line, Instant time, long revision) {
+  /// Refuses a time after the backups had stopped.
+  public void requireCovered() {
+    Duration twoRuns =
+        line.folders().stream()
+            .flatMap(folder -> folder.head().stream())
+            .map(head -> head.every().multipliedBy(2))
+            .max(Comparator.naturalOrder())
+            .orElse(Duration.ZERO);
+    if (line.endsBefore(time.minus(twoRuns))) {
+      throw new RefusedException(
+          "--at expected backups up to %s, found that they end at %s, with revision %d; disks or spools may have writes from between"
+              .formatted(time, line.reached().truncatedTo(ChronoUnit.SECONDS), revision),
+          "if the cluster runs, first: fireweed backup. For all that the disks have, leave --at out. For the end of the backups, run the command again with --at rev:"
+              + revision);
+    }
+  }
+
+  /// {@return which later revisions may be from before the time}
+  public Optional<String> findUndated() {
+    return Stream.concat(line.data(), line.ticks())
+        .filter(name -> name.to() > revision && name.timeMillis() != 0)
+        .min(Comparator.comparing(ObjectName::time))
+        .filter(next -> next.kind() != ObjectKind.TICK && next.to() > revision + 1)
+        .map(
+            next ->
+                "revisions %d to %d were first saved at %s, and are left out, though some may be older than --at\nhint: see them, and name one with --at rev:N: fireweed changes REPO"
+                    .formatted(
+                        revision + 1, next.to(), next.time().truncatedTo(ChronoUnit.SECONDS)));
+  }
+}
