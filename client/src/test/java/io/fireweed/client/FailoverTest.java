@@ -110,6 +110,9 @@ class FailoverTest {
   /// The member greets later than a call may take, as a first handshake of TLS does.
   @Test
   void connectingTakesNothingFromTheTimeOfACall() throws Exception {
+    // A first call loads classes, which takes seconds on a busy machine.
+    var _ =
+        client(member(FreePorts.one(), Status.OK)).ask(Rpc.PUT, PutRequest.getDefaultInstance());
     Duration callLimit = Duration.ofSeconds(5);
     greeting = callLimit.plusMillis(500);
     int port = member(FreePorts.one(), Status.OK);

@@ -273,4 +273,20 @@ class FormerClustersIT extends Scenarios {
     site.backup();
     m1.fireweed(at).ends(0, "revisions 10 to 17 were first saved at", "fireweed changes");
   }
+
+  @Test
+  void theDirectoryOfAnAbandonedClusterIsNotTakenUnasked() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(0);
+    m1.put("given up");
+    m1.kill();
+    m1.fireweed("recover cancel --lost m1").ends(0);
+
+    m1.node("recover").ends(4, "given up with plan", "--directory ignore");
+    m1.node("recover --directory ignore").ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
 }

@@ -474,4 +474,28 @@ class LeftoversIT extends Scenarios {
 
     join(m2).ends(4, "changes of users or roles");
   }
+
+  @Test
+  void aRestoreTellsOfWritesThatADiskHasReportedToAPlan() throws IOException {
+    loseAllButTheFirst();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover --lost m2,m3 --timeout 10s").ends(6, "for the reports of");
+    m2.fireweed(
+            "restore @latest --plan --members m2=%s --output-dir %s".formatted(m2.peerUrl, m2.data))
+        .ends(3, "the disk of m1", "fireweed node recover");
+  }
+
+  /// Debian's data directory is `etcd/default`, and people move `etcd`.
+  @Test
+  void aDirectoryWhoseParentWasMovedIsNotPassedOver() throws IOException {
+    site.size = 1;
+    site.begin();
+    site.write("newer");
+    m1.kill();
+    site.awaitStaleBackup();
+    Path moved = Files.move(m1.home.resolve("disk"), m1.home.resolve("disk.bak"));
+    Files.createDirectory(m1.home.resolve("disk"));
+    m1.node("recover").ends(4, moved.resolve("data") + " is at revision");
+  }
 }

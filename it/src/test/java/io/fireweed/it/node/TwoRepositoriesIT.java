@@ -325,4 +325,18 @@ class TwoRepositoriesIT extends Scenarios {
 
     m2.node("recover --lost " + m1.clientUrl.substring("http://".length())).ends(0);
   }
+
+  @Test
+  void aClusterThatWasGivenUpInTheOtherRepositoryIsNotRecovered() throws IOException {
+    begin();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --second-repository --at rev:5").ends(0);
+    m1.node("recover --second-repository").ends(0);
+    site.backup();
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.fireweed("recover cancel --second-repository --lost m1").ends(0);
+    m1.node("recover").ends(4, "given up", "--history");
+  }
 }

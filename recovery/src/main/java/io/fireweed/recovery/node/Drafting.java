@@ -111,16 +111,23 @@ public record Drafting(BackupView backups, Plans plans) {
 
   private void requireNotAbandoned(BackupView.Saved newest) throws IOException {
     for (Folder folder : backups.catalog().folders()) {
-      Optional<Plan> maker =
-          folder.id().equals(newest.history())
-              ? plans.findMaker(folder.findClusterId().orElse(0L))
-              : Optional.empty();
-      if (maker.filter(plan -> plan.has(Step.ABANDONED, "")).isPresent()) {
-        throw new RefusedException(
-            "expected the backups of the cluster that counts, found that the newest are of the one that was given up with plan "
-                + maker.get().id(),
-            "for the cluster before it, run the command again with --history %s; for that one after all, with --history %s"
-                .formatted(maker.get().opening().history(), newest.history()));
+      if (!folder.id().equals(newest.history()) || folder.findClusterId().isEmpty()) {
+        continue;
+      }
+      Optional<Plan> maker = plans.findMaker(folder.findClusterId().get());
+      // The histories of the other repository have other ids.
+      Optional<String> before =
+          maker
+              .map(plan -> plan.opening().history())
+              .or(() -> folder.record().flatMap(HistoryRecord::continues));
+      for (Plan plan : maker.isPresent() ? List.of(maker.get()) : backups.other().plans()) {
+        if (plan.has(Step.ABANDONED, "") && plan.findClusterId().equals(folder.findClusterId())) {
+          throw new RefusedException(
+              "expected the backups of the cluster that counts, found that the newest are of the one that was given up with plan "
+                  + plan.id(),
+              "for the cluster before it, run the command again with --history %s; for that one after all, with --history %s"
+                  .formatted(before.orElse("ID"), newest.history()));
+        }
       }
     }
   }

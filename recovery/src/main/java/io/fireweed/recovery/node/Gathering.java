@@ -224,6 +224,7 @@ final class Gathering {
     OldDirectory old = new OldDirectory(node, plan, seat().name());
     old.requireNoneElsewhere(saved.revision());
     old.requireNotOutlived();
+    old.requireNotGivenUp();
     // Building the point may have taken minutes, in which members have come back.
     if (node.directories().isInUse() && !awaitNoQuorum()) {
       return;

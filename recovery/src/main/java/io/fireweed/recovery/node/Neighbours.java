@@ -46,6 +46,7 @@ final class Neighbours {
       found.addAll(level);
     }
     found.add(top);
+    found.addAll(belowMovedParents(data));
     List<MemberDir> neighbours = new ArrayList<>();
     for (Path one : found) {
       if (Files.isDirectory(MemberDir.of(one).snapDir())
@@ -57,6 +58,21 @@ final class Neighbours {
       }
     }
     return neighbours;
+  }
+
+  /// {@return those like `etcd.bak/default` for `etcd/default`}
+  private static List<Path> belowMovedParents(Path data) {
+    Path parent = data.getParent();
+    if (parent == null || parent.getParent() == null || !Files.isDirectory(parent)) {
+      return List.of();
+    }
+    return children(parent.getParent()).stream()
+        .filter(
+            one ->
+                String.valueOf(one.getFileName())
+                    .matches(Pattern.quote(String.valueOf(parent.getFileName())) + "[-._~].*"))
+        .map(one -> one.resolve(parent.relativize(data)))
+        .toList();
   }
 
   /// {@return the tag under which a command has put it aside: a plan's id, or that of a join}

@@ -102,6 +102,29 @@ final class OldDirectory {
         "for the cluster of the backups, run the command again with --directory ignore, which leaves this directory's writes out; for this directory's, with --directory use, which loses the other's");
   }
 
+  /// Refuses the directory of a cluster that was given up with its writes, unless the plan is for
+  /// that cluster's backups.
+  void requireNotGivenUp() throws IOException {
+    Optional<Long> cluster = findCluster(find());
+    Optional<Plan> maker =
+        node.plans().findMaker(cluster.orElse(0L)).filter(one -> one.has(Step.ABANDONED, ""));
+    if (maker.isPresent()
+        && plan.opening().at().isEmpty()
+        && node.orders().directory() == Orders.Directory.ASK
+        && node.lineOf(plan).folders().stream()
+            .noneMatch(folder -> folder.findClusterId().equals(cluster))) {
+      throw new RefusedException(
+          node.machine().place().dataDir()
+              + ": expected the cluster that counts, found the one that was given up with plan "
+              + maker.get().id()
+              + node.directories()
+                  .findKept(maker.get().id())
+                  .map(kept -> "; the one before it is kept as " + kept.dataDir())
+                  .orElse(""),
+          "move this directory to another disk, and put the old one back, if there is one. Or run the command again with --directory ignore, which leaves the writes of both out; or with --directory use, to have the given-up writes after all");
+    }
+  }
+
   /// Refuses a directory that has more than this machine has reported.
   void requireAsReported() throws IOException {
     Report report = plan.reports().get(seat);

@@ -9,9 +9,11 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.time.Instant;
@@ -64,27 +66,48 @@ final class PlannedHeir {
     }
   }
 
-  /// {@return why a point is not the one to restore, if it is of a cluster that was given up}
-  static Optional<String> findAbandoned(Catalog catalog, BuiltPoint point) throws IOException {
+  /// {@return what the plans say against a restore of the newest point}
+  static Optional<String> findObjection(Catalog catalog, BuiltPoint point) throws IOException {
     Folder folder = point.route().folder();
-    if (point.line().findContinuation().isEmpty() || folder.findClusterId().isEmpty()) {
-      return Optional.empty();
-    }
     try {
-      return new Plans(catalog.repository(), folder.cluster())
-          .findMaker(folder.findClusterId().get())
-          .filter(plan -> plan.has(Step.ABANDONED, ""))
-          .map(
-              plan ->
-                  "this is the cluster that was given up with plan %s; for the one before it, add --history %s; for this one after all, --history %s"
-                      .formatted(plan.id(), plan.opening().history(), folder.id()));
+      Plans plans = new Plans(catalog.repository(), folder.cluster());
+      Optional<String> abandoned =
+          plans
+              .findMaker(folder.findClusterId().orElse(0L))
+              .filter(plan -> plan.has(Step.ABANDONED, ""))
+              .map(
+                  plan ->
+                      "this is the cluster that was given up with plan %s; for the one before it, add --history %s; for this one after all, --history %s"
+                          .formatted(plan.id(), plan.opening().history(), folder.id()));
+      return abandoned.isPresent() ? abandoned : findReported(plans, point);
     } catch (CorruptException
         | NotFoundException
         | RefusedException
         | UnsupportedException unread) {
-      // Its backups are whole, and a plan that cannot be read must not stand in their way.
+      // The backups are whole, and a plan that cannot be read must not stand in their way.
       return Optional.empty();
     }
+  }
+
+  /// A recovery that was not finished has stored what a disk holds beyond the backups.
+  private static Optional<String> findReported(Plans plans, BuiltPoint point) throws IOException {
+    for (Plan plan : plans.all().reversed()) {
+      if (!plan.hasReplaced()
+          && !plan.has(Step.ABANDONED, "")
+          && point.line().folders().stream()
+              .anyMatch(folder -> folder.id().equals(plan.opening().history()))) {
+        for (Map.Entry<String, Report> report : plan.reports().entrySet()) {
+          long revision = report.getValue().committed().revision();
+          if (revision > point.line().lastRevision()) {
+            return Optional.of(
+                "the disk of %s has reported revision %d to plan %s, and this point is %d; for those writes, run on each machine: fireweed node recover"
+                    .formatted(
+                        Bytes.ofUtf8(report.getKey()), revision, plan.id(), point.revision()));
+          }
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private static Optional<String> findMisfit(Opening plan, long revision, Moment moment) {
