@@ -177,7 +177,9 @@ public final class MemberWait {
       }
       Optional<RollCall.Voice> forced =
           isChecked && wish.scope() == Scope.ALL ? call.findServing(wanted) : Optional.empty();
-      if (forced.isPresent() && isForcedOut(forced.get())) {
+      if (forced.isPresent()
+          && isForcedOut(forced.get())
+          && call.findSplit(forced.get().clusterId()).isEmpty()) {
         return new Agreement.Look.Pending(
             "for "
                 + machine.name()
