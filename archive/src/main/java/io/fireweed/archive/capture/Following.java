@@ -44,8 +44,9 @@ final class Following {
 
   /// Saves what a watch gives at a fair price. {@return why a snapshot has to give the rest, if so}
   Optional<String> catchUp() throws IOException {
-    hasChoice = present.hasRoomForSnapshot() && new FailedBases(run.workspace()).areFew();
-    if (!present.hasRoomForSnapshot() && present.findJournal().isEmpty()) {
+    boolean hasRoom = present.hasRoomForSnapshot();
+    hasChoice = hasRoom && new FailedBases(run.workspace()).areFew();
+    if (!hasRoom && present.findJournal().isEmpty()) {
       present
           .backlog()
           .findExcess(writer.head(), present.leases())
