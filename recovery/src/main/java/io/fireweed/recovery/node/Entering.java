@@ -131,7 +131,8 @@ record Entering(Node node) {
 
   /// {@return where the backups last saw this machine's member, else a word to fill in}
   private String formerUrls() {
-    return Optional.ofNullable(Whereabouts.all(node.backups().catalog()).get(node.machine().id()))
+    return new Selfcheck(node)
+        .findMine()
         .filter(seen -> seen.name().equals(node.machine().name()) && !seen.peerUrls().isEmpty())
         .map(seen -> ShellWord.of(String.join(",", seen.peerUrls())))
         .orElse("URL");

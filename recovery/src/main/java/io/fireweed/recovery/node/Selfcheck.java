@@ -91,7 +91,8 @@ record Selfcheck(Node node) {
         : member.peerUrls().equals(told.stream().sorted().toList());
   }
 
-  private Optional<Whereabouts> findMine() {
+  /// {@return the member that the backups last saw on this machine}
+  Optional<Whereabouts> findMine() {
     return Optional.ofNullable(Whereabouts.all(node.backups().catalog()).get(node.machine().id()));
   }
 
