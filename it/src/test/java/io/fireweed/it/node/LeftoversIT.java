@@ -7,6 +7,7 @@ import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.backup.RunningAgent;
+import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -484,6 +485,10 @@ class LeftoversIT extends Scenarios {
     m2.fireweed(
             "restore @latest --plan --members m2=%s --output-dir %s".formatted(m2.peerUrl, m2.data))
         .ends(3, "the disk of m1", "fireweed node recover");
+    Files.writeString(site.store().resolve(site.plan().path(Step.REPORT, "m1")), "damaged");
+    m2.fireweed(
+            "restore @latest --plan --members m2=%s --output-dir %s".formatted(m2.peerUrl, m2.data))
+        .ends(0, "warning", "is unreadable");
   }
 
   /// Debian's data directory is `etcd/default`, and people move `etcd`.

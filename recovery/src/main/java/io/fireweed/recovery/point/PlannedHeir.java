@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// A cluster that a plan has made, while it has no backups to replace the old ones.
 ///
@@ -67,7 +68,11 @@ final class PlannedHeir {
   }
 
   /// {@return what the plans say against a restore of the newest point}
-  static Optional<String> findObjection(Catalog catalog, BuiltPoint point) throws IOException {
+  ///
+  /// @param doubts hears of plans that cannot be read, which must not stand in the way of backups
+  ///     that are whole
+  static Optional<String> findObjection(Catalog catalog, BuiltPoint point, Consumer<String> doubts)
+      throws IOException {
     Folder folder = point.route().folder();
     try {
       Plans plans = new Plans(catalog.repository(), folder.cluster());
@@ -84,7 +89,9 @@ final class PlannedHeir {
         | NotFoundException
         | RefusedException
         | UnsupportedException unread) {
-      // The backups are whole, and a plan that cannot be read must not stand in their way.
+      doubts.accept(
+          "a plan may have given this cluster up, or hold later writes, and is unreadable: "
+              + unread.getMessage());
       return Optional.empty();
     }
   }

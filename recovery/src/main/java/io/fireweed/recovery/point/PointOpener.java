@@ -140,7 +140,14 @@ public record PointOpener(
                   : moment;
           built = built.lacking(PlannedHeir.find(catalog, built, meant).stream().toList());
           if (isSearched) {
-            built = built.lacking(PlannedHeir.findObjection(catalog, built).stream().toList());
+            built =
+                built.lacking(
+                    PlannedHeir.findObjection(
+                            catalog,
+                            built,
+                            text -> listener.hear(new PointRemark.BackupInDoubt(text)))
+                        .stream()
+                        .toList());
           }
         }
         listener.hear(new PointRemark.Built(moment, built));
