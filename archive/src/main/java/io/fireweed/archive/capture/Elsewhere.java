@@ -32,6 +32,11 @@ public interface Elsewhere {
   /// @param patience with the other repository, which tells nothing after that
   boolean isRecovered(long clusterId, Duration patience) throws IOException;
 
+  /// {@return the clusters that the operator has given up with their writes}
+  default Set<Long> abandoned(Duration patience) throws IOException {
+    return Set.of();
+  }
+
   /// {@return the restore that made a cluster, if there is another repository and it tells of one}
   Optional<Restored> findRestore(long clusterId);
 

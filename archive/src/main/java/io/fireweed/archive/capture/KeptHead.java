@@ -7,6 +7,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
 /// @param job the name of its folder there: the cluster's name and the machine's id come first
 /// @param revision its own, or that of the ticks which wait in the spool
 public record KeptHead(String job, Head head, long revision) {
+  private static final int MAX_HEAD_BYTES = 1 << 20;
+
   /// By when they last saw their cluster: a run that fails writes its head again.
   public static final Comparator<KeptHead> ORDER =
       Comparator.comparing((KeptHead kept) -> kept.head().reached())
@@ -41,8 +44,7 @@ public record KeptHead(String job, Head head, long revision) {
             find(() -> Workspace.find(job.resolve(Head.NAME))).stream(),
             spooled.stream()
                 .filter(file -> file.endsWith(Head.NAME))
-                .flatMap(
-                    file -> find(() -> Optional.of(Bytes.of(Files.readAllBytes(file)))).stream()))
+                .flatMap(file -> find(() -> Optional.of(head(file))).stream()))
         .map(head -> new KeptHead(String.valueOf(job.getFileName()), head, reach(head, spooled)))
         .toList();
   }
@@ -53,6 +55,12 @@ public record KeptHead(String job, Head head, long revision) {
         .flatMap(file -> ObjectName.parse(String.valueOf(file.getFileName())).stream())
         .mapToLong(ObjectName::to)
         .reduce(head.revision(), Math::max);
+  }
+
+  private static Bytes head(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return Bytes.of(in.readNBytes(MAX_HEAD_BYTES));
+    }
   }
 
   /// Whoever must not miss one asks [Spool#requireReadable].

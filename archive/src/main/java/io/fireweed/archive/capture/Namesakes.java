@@ -32,7 +32,7 @@ final class Namesakes {
   private static final int PAUSE_RUNS = 3;
 
   /// The head is written after the look, and another repository that is down must not delay it.
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final Run run;
   private final Optional<Head> earlier;
@@ -154,7 +154,7 @@ final class Namesakes {
     try {
       if (!hasFailed && isDue() && run.writer().head().rivals().isEmpty()) {
         Optional<Problem> beside = findBeside();
-        problem = beside.isPresent() ? beside : findPlan();
+        problem = beside.isPresent() ? beside : findPlan(catalog());
       }
     } catch (Fault | IOException unread) {
       failed(unread);
@@ -203,24 +203,31 @@ final class Namesakes {
   }
 
   /// Until the new cluster is backed up, only the plan tells of it.
-  private Optional<Problem> findPlan() throws IOException {
-    return isRecovered()
-        ? Optional.of(
+  private Optional<Problem> findPlan(Catalog catalog) throws IOException {
+    long cluster = run.writer().head().clusterId();
+    try {
+      if (run.job().elsewhere().isRecovered(cluster, PATIENCE)) {
+        return Optional.of(
             new Problem(
                 "expected the cluster that a recovery plan replaces to be stopped, found it running: the new cluster lacks what it takes now",
-                "if the plan was a rehearsal or a mistake, cancel it; else stop this cluster. See how with: fireweed recover status REPO"))
-        : Optional.empty();
-  }
-
-  private boolean isRecovered() throws IOException {
-    try {
-      return run.job().elsewhere().isRecovered(run.writer().head().clusterId(), PATIENCE);
+                "if the plan was a rehearsal or a mistake, cancel it; else stop this cluster. See how with: fireweed recover status REPO"));
+      }
     } catch (CorruptException
         | NotFoundException
         | RefusedException
         | UnsupportedException unread) {
       // That is left to `doctor`: another look would not mend it.
-      return false;
+      return Optional.empty();
     }
+    boolean wasRestored =
+        catalog.folders().stream()
+            .flatMap(folder -> folder.record().stream())
+            .anyMatch(record -> record.clusterId() == cluster && record.restore().isPresent());
+    return wasRestored && Rivals.abandoned(run).contains(cluster)
+        ? Optional.of(
+            new Problem(
+                "expected the cluster that was given up with its recovery plan to be stopped, found it running: the old members may run beside it",
+                "stop its members. See which plan that is with: fireweed recover status REPO"))
+        : Optional.empty();
   }
 }

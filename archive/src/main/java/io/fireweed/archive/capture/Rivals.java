@@ -6,12 +6,17 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Position;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnsupportedException;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// The histories that the saved cluster contradicts, and that no restore has left behind.
 ///
@@ -75,7 +80,17 @@ final class Rivals {
       run.writer().change(head -> head.withRivals(left));
       Optional<HistoryRecord> restored =
           findRecord(run, catalog).filter(own -> own.restore().isPresent());
-      if (!left.isEmpty() && restored.isPresent()) {
+      Set<Long> abandoned = left.isEmpty() ? Set.of() : abandoned(run);
+      if (!left.isEmpty()
+          && standing.stream()
+              .allMatch(folder -> folder.findClusterId().filter(abandoned::contains).isPresent())) {
+        run.problem(
+            new Problem(
+                "expected one history, found also %s, whose cluster was given up; until that is deleted, a restore needs --history %s"
+                    .formatted(String.join(", ", left), run.writer().head().history()),
+                "once you need none of its writes, this deletes them for good: "
+                    + removal(left, List.of())));
+      } else if (!left.isEmpty() && restored.isPresent()) {
         run.problem(ofRestored(run, standing, restored.get()));
       } else if (!left.isEmpty()) {
         long highest = standing.stream().mapToLong(Folder::knownRevision).max().orElseThrow();
@@ -90,6 +105,18 @@ final class Rivals {
               "expected the cluster of history %s, found another at revision %d; both are kept"
                   .formatted(String.join(", ", noted), run.writer().head().revision()),
               "see what there is with: fireweed points REPO"));
+    }
+  }
+
+  /// {@return the clusters that were given up; none if the plans are damaged}
+  static Set<Long> abandoned(Run run) throws IOException {
+    try {
+      return run.job().elsewhere().abandoned(Namesakes.PATIENCE);
+    } catch (CorruptException
+        | NotFoundException
+        | RefusedException
+        | UnsupportedException unread) {
+      return Set.of();
     }
   }
 

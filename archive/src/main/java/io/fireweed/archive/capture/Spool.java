@@ -62,8 +62,7 @@ public final class Spool {
   /// aside}
   static List<Path> files(Path workspace) throws IOException {
     List<Path> files = new ArrayList<>();
-    List<Path> level = new ArrayList<>(asides(workspace));
-    level.add(workspace.resolve(NAME));
+    List<Path> level = roots(workspace);
     for (int depth = 0; depth < DEPTH; depth++) {
       List<Path> below = new ArrayList<>();
       for (Path folder : level) {
@@ -73,6 +72,10 @@ public final class Spool {
       level = below;
     }
     return files;
+  }
+
+  private static List<Path> roots(Path workspace) throws IOException {
+    return Stream.concat(asides(workspace).stream(), Stream.of(workspace.resolve(NAME))).toList();
   }
 
   private static List<Path> asides(Path workspace) throws IOException {
@@ -121,14 +124,15 @@ public final class Spool {
   ///
   /// A store may have come back under another address, so each spool counts whose history is there.
   ///
-  /// @param restored the folders that are being restored, of which a spool counts that was put
-  ///     aside
+  /// @param folders those that are being restored. Of them a spool counts also if it was put aside,
+  ///     or was written under an earlier id of this machine
   /// @return how many objects they had
   /// @throws RefusedException if one cannot be read
   public static int copyAll(
-      Path workDir, String cluster, String machine, Repository target, Set<String> restored)
+      Path workDir, String cluster, String machine, Repository target, List<Folder> folders)
       throws IOException {
     requireReadable(workDir, cluster, machine);
+    List<String> restored = folders.stream().map(Folder::path).toList();
     Spool own = of(workDir, cluster, machine, target);
     int count = own.copy();
     for (Path job : workspaces(workDir, cluster, machine)) {
@@ -141,7 +145,33 @@ public final class Spool {
         count += restored.containsAll(other.histories()) ? other.copy() : 0;
       }
     }
+    for (Spool former : ofOtherIds(workDir, cluster, machine, target, folders)) {
+      count += restored.containsAll(former.histories()) ? former.copy() : 0;
+    }
     return count;
+  }
+
+  /// {@return the spools with which other ids of this machine have saved some folders}
+  private static List<Spool> ofOtherIds(
+      Path workDir, String cluster, String machine, Repository target, List<Folder> folders)
+      throws IOException {
+    List<Spool> spools = new ArrayList<>();
+    for (String id :
+        folders.stream()
+            .map(Folder::machine)
+            .filter(id -> !id.equals(machine))
+            .distinct()
+            .toList()) {
+      requireReadable(workDir, cluster, id);
+      for (Path job : workspaces(workDir, cluster, id)) {
+        for (Path root : roots(job)) {
+          if (!list(root).isEmpty()) {
+            spools.add(new Spool(root, cluster + "/" + id + "/", target));
+          }
+        }
+      }
+    }
+    return spools;
   }
 
   /// By its objects, since a spool of ticks alone has no head.

@@ -12,6 +12,7 @@ import io.fireweed.recovery.node.Guard;
 import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.node.PodGuard;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -78,12 +79,24 @@ final class GuardVerb {
   static Optional<RefusedException> findObjection(
       Invocation call, Settings settings, Machine machine) throws IOException {
     Guard guard = new Guard(machine);
-    Map<String, List<Plan>> byPlace = plans(call, settings, machine.cluster().name());
-    List<Plan> plans = Guard.inOrder(byPlace.values());
+    Map<String, Plans> byPlace = plans(call, settings, machine.cluster().name());
+    List<Plan> plans = Guard.inOrder(byPlace.values().stream().map(Plans::all).toList());
     Optional<RefusedException> objection =
         guard
             .findObjection(plans, Instant.now())
-            .map(found -> aimed(found, call, settings, machine, byPlace));
+            .map(
+                found ->
+                    aimed(
+                        found,
+                        call,
+                        settings,
+                        machine,
+                        settings.second().map(byPlace::get).map(Plans::all).orElse(List.of())));
+    for (Map.Entry<String, Plans> place : byPlace.entrySet()) {
+      if (objection.isEmpty() && guard.mayBeRenamed(place.getValue())) {
+        objection = findUnderOtherName(call, settings, place.getKey(), machine);
+      }
+    }
     if (objection.isEmpty()) {
       objection =
           new PodGuard(machine, _ -> {})
@@ -101,49 +114,58 @@ final class GuardVerb {
     return objection;
   }
 
-  /// {@return those of each repository; none of a store that does not tell}
-  private static Map<String, List<Plan>> plans(Invocation call, Settings settings, String cluster) {
+  private static Optional<RefusedException> findUnderOtherName(
+      Invocation call, Settings settings, String location, Machine machine) {
+    try {
+      return PlanReading.ask(
+              settings,
+              location,
+              machine.cluster().name(),
+              plans -> new Guard(machine).findUnderOtherName(plans, Instant.now()))
+          .await();
+    } catch (IOException | RuntimeException failure) {
+      RemarkPrinter.note(
+          call,
+          "a plan under another cluster.name cannot be compared: " + Failures.message(failure));
+      return Optional.empty();
+    }
+  }
+
+  /// {@return those of each repository that tells}
+  private static Map<String, Plans> plans(Invocation call, Settings settings, String cluster) {
     Map<String, PlanReading> readings = new TreeMap<>();
     settings
         .repositories()
         .forEach(location -> readings.put(location, new PlanReading(settings, location, cluster)));
-    Map<String, List<Plan>> plans = new TreeMap<>();
+    Map<String, Plans> plans = new TreeMap<>();
     readings.forEach(
         (location, reading) ->
-            plans.put(
-                location,
-                reading.await(
+            reading
+                .await(
                     why ->
                         RemarkPrinter.note(
                             call,
                             "etcd may start, unless its directory says otherwise; the store cannot be read: "
-                                + why))));
+                                + why))
+                .ifPresent(read -> plans.put(location, read)));
     return plans;
   }
 
-  /// {@return an objection whose commands name the second repository, if its plan is there}
   private static RefusedException aimed(
       RefusedException objection,
       Invocation call,
       Settings settings,
       Machine machine,
-      Map<String, List<Plan>> plans) {
+      List<Plan> second) {
     String message = String.valueOf(objection.getMessage());
-    return settings
-        .second()
-        .filter(
-            second ->
-                plans.getOrDefault(second, List.of()).stream()
-                    .anyMatch(plan -> message.contains(plan.id())))
-        .flatMap(
-            second ->
-                objection
-                    .hint()
-                    .map(
-                        hint ->
-                            Hints.about(
-                                settings, machine.cluster().name(), second, call, "hint: " + hint)))
-        .map(line -> new RefusedException(message, line.substring("hint: ".length())))
+    return objection
+        .hint()
+        .map(
+            hint ->
+                new RefusedException(
+                    message,
+                    OtherPlace.aimed(
+                        call, settings, machine.cluster().name(), second, message, hint)))
         .orElse(objection);
   }
 }

@@ -13,6 +13,7 @@ import io.fireweed.recovery.point.LaterWrites;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -90,6 +91,24 @@ final class OtherPlace {
                     switching,
                     warnings))
         .orElse(OtherRepository.NONE);
+  }
+
+  /// {@return a hint whose commands name the second repository, if a message is about a plan there}
+  static String aimed(
+      Invocation call,
+      Settings settings,
+      String cluster,
+      List<Plan> second,
+      String message,
+      String hint) {
+    return settings
+        .second()
+        .filter(_ -> second.stream().anyMatch(plan -> message.contains(plan.id())))
+        .map(
+            location ->
+                Hints.about(settings, cluster, location, call, "hint: " + hint)
+                    .substring("hint: ".length()))
+        .orElse(hint);
   }
 
   /// Two plans under way would make two clusters.

@@ -12,24 +12,42 @@ import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// The plans of one repository, read beside whatever else is waited for.
 final class PlanReading {
   private static final Duration STORE_LIMIT = Duration.ofSeconds(5);
 
-  private final Errand<List<Plan>> reading;
+  private final Errand<Plans> reading;
 
   PlanReading(Settings settings, String location, String cluster) {
     this.reading =
-        new Errand<>(
-            "plans",
-            STORE_LIMIT,
-            () -> {
-              try (ObjectStore store = Stores.open(location, settings.environment())) {
-                return Guard.read(new Plans(new Repository(store, settings.keys()), cluster));
-              }
+        ask(
+            settings,
+            location,
+            cluster,
+            plans -> {
+              List<Plan> _ = Guard.read(plans);
+              return plans;
             });
+  }
+
+  /// What is wanted of the plans while their store is open.
+  interface Question<T> {
+    T of(Plans plans) throws IOException;
+  }
+
+  static <T> Errand<T> ask(
+      Settings settings, String location, String cluster, Question<T> question) {
+    return new Errand<>(
+        "plans",
+        STORE_LIMIT,
+        () -> {
+          try (ObjectStore store = Stores.open(location, settings.environment())) {
+            return question.of(new Plans(new Repository(store, settings.keys()), cluster));
+          }
+        });
   }
 
   /// {@return whether every repository tells in time that it has nothing of a cluster}
@@ -53,15 +71,15 @@ final class PlanReading {
     return true;
   }
 
-  /// {@return none if the store does not tell in time} Whatever goes wrong, the guard decides.
+  /// {@return nothing if the store does not tell in time} Whatever goes wrong, the guard decides.
   ///
   /// @param silence hears why not
-  List<Plan> await(Consumer<String> silence) {
+  Optional<Plans> await(Consumer<String> silence) {
     try {
-      return reading.await();
+      return Optional.of(reading.await());
     } catch (IOException | RuntimeException failure) {
       silence.accept(Failures.message(failure));
-      return List.of();
+      return Optional.empty();
     }
   }
 }

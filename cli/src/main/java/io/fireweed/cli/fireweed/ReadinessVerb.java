@@ -9,6 +9,7 @@ import io.fireweed.format.text.Json;
 import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.node.OtherRepository;
 import io.fireweed.recovery.node.Readiness;
+import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -47,6 +48,28 @@ final class ReadinessVerb {
                   RecoverVerb.given(call, "history"),
                   scratch,
                   progress);
+      List<Plan> second = other.plans();
+      items =
+          items.stream()
+              .map(
+                  item ->
+                      item.part() != Readiness.Part.GUARD
+                          ? item
+                          : new Readiness.Item(
+                              item.part(),
+                              item.state(),
+                              item.message(),
+                              item.next()
+                                  .map(
+                                      next ->
+                                          OtherPlace.aimed(
+                                              call,
+                                              settings,
+                                              machine.cluster().name(),
+                                              second,
+                                              item.message(),
+                                              next))))
+              .toList();
     }
     boolean isReady = items.stream().noneMatch(item -> item.state() == Readiness.State.FAILED);
     PrintStream out = call.terminal().out();

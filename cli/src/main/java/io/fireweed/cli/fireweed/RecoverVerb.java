@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
@@ -11,9 +12,11 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
+import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.recovery.node.Abandoning;
 import io.fireweed.recovery.node.Backups;
 import io.fireweed.recovery.node.Decisions;
 import io.fireweed.recovery.node.Drafting;
@@ -51,7 +54,8 @@ final class RecoverVerb {
         fireweed recover cancel REPO    ends the open plan; members that run are not stopped
 
       A plan ends when all its members are in, or after 24 hours. Once its cluster may have run,
-      the old members stay guarded, until cancel --lost names every member that the plan has made.
+      the old members stay guarded, until cancel --lost names every member that the plan has made,
+      and none of those is seen to run.
 
       Exit codes: 0 done; 3 the backups are damaged; 4 a plan is open, or histories contradict each
       other; 5 no backups, or no plan.
@@ -171,9 +175,12 @@ final class RecoverVerb {
   private static ExitCode cancel(Invocation call) throws IOException {
     PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call));
     try (OpenRepository access = RepositoryFlags.open(call)) {
-      for (Plan plan : newest(plans(access, sealable(access)), call.text(ID))) {
+      Catalog catalog = sealable(access);
+      Plans plans = plans(access, catalog);
+      for (Plan plan : newest(plans, call.text(ID))) {
         if (call.isGiven("lost")) {
-          plan.abandon(call.list("lost"));
+          new Abandoning(plan, catalog, findClient(call, plans.cluster()))
+              .carryOut(call.list("lost"), Instant.now());
         } else if (call.isGiven(ID) || plan.state(Instant.now()) == Plan.State.OPEN) {
           plan.note(Step.CANCELLED, "");
         }
@@ -181,6 +188,15 @@ final class RecoverVerb {
       }
     }
     return ExitCode.DONE;
+  }
+
+  private static Optional<ClientOptions> findClient(Invocation call, String cluster)
+      throws IOException {
+    return RepositoryFlags.findSettings(call, call.arguments().stream().findFirst()).stream()
+        .flatMap(settings -> settings.clusters().stream())
+        .filter(one -> one.name().equals(cluster))
+        .map(Settings.Cluster::client)
+        .findFirst();
   }
 
   /// The machines would refuse a step without the seal of an encrypted repository.
@@ -273,11 +289,11 @@ final class RecoverVerb {
         TimeGap gap =
             new TimeGap(
                 new Lines(catalog).choose(moment, given(call, "history")), time, draft.revision());
-        gap.requireCovered();
+        gap.requireCovered(catalog);
         gap.findUndated().ifPresent(text -> call.terminal().err().println("warning: " + text));
       }
       new Successors(backups, plans)
-          .findSign(Optional.empty(), given(call, "history"))
+          .findSign(Optional.empty(), given(call, "history"), Instant.now())
           .ifPresent(
               sign ->
                   call.terminal()

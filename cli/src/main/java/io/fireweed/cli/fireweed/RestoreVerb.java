@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed;
 import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.capture.Spool;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.StandbyFolder;
 import io.fireweed.archive.settings.Settings;
@@ -214,15 +215,15 @@ final class RestoreVerb implements Action {
             : listed;
     Optional<Path> standby = settings.agent().standby();
     return new LaterWrites(
-        keptHeads(call, settings, cluster),
+        keptHeads(call, settings, cluster, catalog),
         standby.isPresent()
             ? new StandbyFolder(standby.get(), cluster).findPoint(catalog.repository().keys())
             : Optional.empty(),
         OtherPlace.read(call, settings, name.location(), catalog.repository().keys(), cluster));
   }
 
-  private static List<KeptHead> keptHeads(Invocation call, Settings settings, String cluster)
-      throws IOException {
+  private static List<KeptHead> keptHeads(
+      Invocation call, Settings settings, String cluster, Catalog catalog) throws IOException {
     Path workDir = ThisMachine.workDir(settings);
     if (Files.notExists(workDir)) {
       return List.of();
@@ -235,7 +236,11 @@ final class RestoreVerb implements Action {
           .err()
           .println("warning: " + unread.getMessage() + "; later writes in it would not show");
     }
-    return KeptHead.all(workDir).stream().filter(head -> head.isOf(cluster, machine)).toList();
+    // The machine may have had another id.
+    List<String> histories = catalog.folders().stream().map(Folder::history).toList();
+    return KeptHead.all(workDir).stream()
+        .filter(kept -> kept.isOf(cluster, machine) || histories.contains(kept.head().history()))
+        .toList();
   }
 
   private static RestoreSource.Evidence evidence(Invocation call) {

@@ -301,6 +301,21 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  void aSpoolIsFoundUnderAnEarlierMachineId() throws IOException {
+    spoolWhileAway(m2);
+    m2.id = "reinstalled";
+
+    m2.fireweed(
+            "restore @latest --plan --members m2=%s --output-dir %s".formatted(m2.peerUrl, m2.data))
+        .ends(3, "this machine has saved");
+    site.finish(
+        List.of(
+            m1.node("recover"), m2.node("recover --peer-urls " + m2.peerUrl), m3.node("recover")),
+        0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
   void aSpoolFindsItsStoreUnderAnotherAddress() throws IOException {
     spoolWhileAway(m2);
     site.all()

@@ -48,6 +48,8 @@ final class Box {
   Optional<Path> wal = Optional.empty();
   Kind kind;
   String configuredName;
+  String id;
+  String cluster = "prod";
   Optional<Path> configuredData = Optional.empty();
 
   /// Its `--initial-cluster` and its `cluster.endpoints`, if not those that were added with it.
@@ -78,6 +80,7 @@ final class Box {
     this.name = name;
     this.configuredName = name;
     this.home = home;
+    this.id = String.valueOf(home.getFileName());
     this.kind = site.kind;
     this.data = Files.createDirectories(home.resolve("disk")).resolve("data");
     if (site.form == Site.Form.MACHINES) {
@@ -154,7 +157,7 @@ final class Box {
         """
         %s
         machine-id: %s
-        cluster: {name: prod, endpoints: [%s]%s}
+        cluster: {name: %s, endpoints: [%s]%s}
         backup: {every: %s, work-dir: work}
         member: {name: %s, data-dir: '%s', start: 'sh "%s/start"', stop: 'sh "%<s/stop"'%s%s}
         %s
@@ -163,7 +166,8 @@ final class Box {
                 site.second
                     .map(other -> "repositories: ['" + site.repository + "', '" + other + "']")
                     .orElse("repository: '" + otherRepository.orElse(site.repository) + "'"),
-                home.getFileName(),
+                id,
+                cluster,
                 site.endpoints(this),
                 site.clusterSettings,
                 site.every,

@@ -68,7 +68,10 @@ class FormerClustersIT extends Scenarios {
     m1.node("recover").ends(0);
     site.backup();
     String history = site.plan().opening().history();
+    m1.kill();
     m1.fireweed("recover cancel --lost m1").ends(0);
+    m1.start();
+    m1.header();
     m1.node("wait --all --timeout 1s").ends(6, "given up");
     m1.wipe();
     site.awaitStaleBackup();
@@ -287,6 +290,87 @@ class FormerClustersIT extends Scenarios {
 
     m1.node("recover").ends(4, "given up with plan", "--directory ignore");
     m1.node("recover --directory ignore").ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
+  void theClusterBeforeAnAbandonedOneIsNotCalledWipedNorOutdated() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --at rev:5").ends(0);
+    m1.node("recover").ends(0);
+    site.backup();
+    m1.kill();
+    m1.fireweed("recover cancel --lost m1").ends(0);
+    String history = "--history " + site.plan().opening().history();
+    assertThat(
+            m1.fireweed(
+                    "restore @latest --plan %s --members m1=%s --output-dir %s"
+                        .formatted(history, m1.peerUrl, m2.data))
+                .ends(0)
+                .text())
+        .doesNotContain("leave --history out");
+    Path old = m1.kept().getFirst();
+    Files.move(m1.data, m1.data.resolveSibling("given-up"));
+    Files.move(old, m1.data);
+    m1.start();
+    site.write("again");
+
+    assertThat(m1.fireweed("backup").ends(3, "was given up", "fireweed expire").text())
+        .doesNotContain("wiped");
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover " + history).ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
+  void aMachineThatWasLeftOutTellsWhatTheNextRecoveryNeeds() throws IOException {
+    site.begin();
+    m3.kill();
+    site.lose(m1, m2);
+    site.awaitStaleBackup();
+    site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);
+    site.backup();
+    site.lose(m1, m2);
+    site.awaitStaleBackup();
+    m1.fireweed("recover").ends(0);
+    String lost = "--lost " + m3.clientUrl.replace("http://", "");
+
+    m3.node("recover").ends(4, "has not joined", lost, "node join");
+    site.onEach(List.of(m1, m2), "recover " + lost, 0);
+    m3.node("join").ends(0);
+    site.requireRecovered();
+  }
+
+  @Test
+  void aTimeAfterARecoveryIsNotAnsweredWithWhatThatHasUndone() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.fireweed("recover --at rev:5").ends(0);
+    m1.node("recover").ends(0);
+
+    m1.fireweed("recover --plan --at " + Instant.now())
+        .ends(4, "went back to revision 5", "--at rev:5");
+  }
+
+  @Test
+  void theDiskOfARecordedRestoreIsNotBlamedOnTheRepository() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    restore(site.repository, List.of(m1));
+    site.write("unsaved");
+    m1.kill();
+    site.awaitStaleBackup();
+
+    assertThat(m1.node("recover").ends(4, "was restored from revision 9", "--directory use").text())
+        .doesNotContain("correct repository");
+    m1.node("recover --directory use").ends(0);
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
 }

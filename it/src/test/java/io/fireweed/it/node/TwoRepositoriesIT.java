@@ -336,7 +336,11 @@ class TwoRepositoriesIT extends Scenarios {
     site.backup();
     m1.wipe();
     site.awaitStaleBackup();
+    m1.fireweed("doctor").ends(3, "recover cancel " + site.second.orElseThrow());
     m1.fireweed("recover cancel --second-repository --lost m1").ends(0);
+    m1.fireweed(
+            "restore @latest --plan --members m1=%s --output-dir %s".formatted(m1.peerUrl, m2.data))
+        .ends(3, "given up");
     m1.node("recover").ends(4, "given up", "--history");
   }
 }

@@ -15,7 +15,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /// The plans and the other repository, as one capture sees them.
 ///
@@ -37,6 +39,17 @@ record OtherPlaces(Settings settings, String cluster, Repository own, Optional<S
       }
     }
     return false;
+  }
+
+  @Override
+  public Set<Long> abandoned(Duration patience) throws IOException {
+    Set<Long> all = new HashSet<>(abandonedIn(own));
+    inOther(patience, this::abandonedIn).ifPresent(all::addAll);
+    return all;
+  }
+
+  private Set<Long> abandonedIn(Repository repository) throws IOException {
+    return Plans.abandoned(new Plans(repository, cluster).all()).keySet();
   }
 
   @Override

@@ -89,14 +89,18 @@ final class BackupReads {
           Duration seen = appeared.get(path);
           fresh.put(
               path,
-              round(head)
-                  .plus(head.every())
-                  .minus(
-                      seen != null
-                          ? watched.minus(seen)
-                          : Duration.between(head.reached(), now).abs()));
+              left(
+                  head,
+                  seen != null
+                      ? watched.minus(seen)
+                      : Duration.between(head.reached(), now).abs()));
         });
     return fresh.values().stream().filter(Duration::isPositive).max(Comparator.naturalOrder());
+  }
+
+  /// {@return how long a read of that age still counts}
+  static Duration left(Head head, Duration age) {
+    return round(head).plus(head.every()).minus(age);
   }
 
   private void lookForTicks(Predicate<String> isLive) throws IOException {

@@ -117,8 +117,7 @@ record Descent(
     if (revision.isEmpty()) {
       return new Finding.Unknown();
     }
-    Optional<Plan> abandoned =
-        Plans.findMaker(plans, serving.clusterId()).filter(plan -> plan.has(Step.ABANDONED, ""));
+    Optional<Plan> abandoned = Optional.ofNullable(Plans.abandoned(plans).get(serving.clusterId()));
     if (abandoned.isPresent() && history.isEmpty()) {
       return breaks(serving, revision.get(), "it was given up with plan " + abandoned.get().id());
     }

@@ -7,6 +7,7 @@ import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Roster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,6 +64,11 @@ interface Directories {
   }
 
   long logEnd(MemberDir at) throws IOException;
+
+  /// {@return the times at which the log is known to have been made or written, the oldest first}
+  default List<Instant> logTimes() throws IOException {
+    return List.of();
+  }
 
   /// {@return how far the member is, if its db and its log can be read}
   default Optional<RaftPlace> findRaftPlace() throws IOException {

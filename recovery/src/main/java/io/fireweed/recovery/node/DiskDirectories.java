@@ -32,6 +32,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -152,6 +153,24 @@ final class DiskDirectories implements Directories {
   public boolean isRecent(MemberDir at) throws IOException {
     return !Files.exists(at.db())
         || Files.getLastModifiedTime(at.db()).toInstant().plus(RECENT).isAfter(Instant.now());
+  }
+
+  @Override
+  public List<Instant> logTimes() throws IOException {
+    List<Instant> times = new ArrayList<>();
+    for (Path file : disk.exists(place.walDir()) ? disk.list(place.walDir()) : List.<Path>of()) {
+      if (file.toString().endsWith(".wal")) {
+        try {
+          BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+          times.add(attributes.creationTime().toInstant());
+          times.add(attributes.lastModifiedTime().toInstant());
+        } catch (NoSuchFileException purged) {
+          // Its member runs, and needs it no more.
+        }
+      }
+    }
+    // A file system without a time of creation may give 1970.
+    return times.stream().filter(Instant.EPOCH::isBefore).sorted().toList();
   }
 
   @Override

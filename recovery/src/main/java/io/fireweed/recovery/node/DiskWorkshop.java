@@ -1,7 +1,6 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.Spool;
-import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.BuiltPoint;
@@ -46,7 +45,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// Does that work with the files of this machine.
 record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories directories)
@@ -66,7 +64,7 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
             machine.cluster().name(),
             machine.id(),
             backups.repository(),
-            node.lineOf(plan).folders().stream().map(Folder::path).collect(Collectors.toSet()));
+            node.lineOf(plan).folders());
     if (count > 0) {
       node.patience().say("stored " + count + " objects that waited in this machine's spool");
     }

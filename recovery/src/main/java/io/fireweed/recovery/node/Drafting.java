@@ -110,25 +110,24 @@ public record Drafting(BackupView backups, Plans plans) {
   }
 
   private void requireNotAbandoned(BackupView.Saved newest) throws IOException {
-    for (Folder folder : backups.catalog().folders()) {
-      if (!folder.id().equals(newest.history()) || folder.findClusterId().isEmpty()) {
-        continue;
-      }
-      Optional<Plan> maker = plans.findMaker(folder.findClusterId().get());
+    Optional<Folder> folder =
+        backups.catalog().folders().stream()
+            .filter(one -> one.id().equals(newest.history()))
+            .findFirst();
+    Optional<Long> cluster = folder.flatMap(Folder::findClusterId);
+    Optional<Plan> here = plans.findAbandoned(cluster);
+    Optional<Plan> plan =
+        here.isPresent() ? here : cluster.map(Plans.abandoned(backups.other().plans())::get);
+    if (plan.isPresent()) {
       // The histories of the other repository have other ids.
       Optional<String> before =
-          maker
-              .map(plan -> plan.opening().history())
-              .or(() -> folder.record().flatMap(HistoryRecord::continues));
-      for (Plan plan : maker.isPresent() ? List.of(maker.get()) : backups.other().plans()) {
-        if (plan.has(Step.ABANDONED, "") && plan.findClusterId().equals(folder.findClusterId())) {
-          throw new RefusedException(
-              "expected the backups of the cluster that counts, found that the newest are of the one that was given up with plan "
-                  + plan.id(),
-              "for the cluster before it, run the command again with --history %s; for that one after all, with --history %s"
-                  .formatted(before.orElse("ID"), newest.history()));
-        }
-      }
+          here.map(one -> one.opening().history())
+              .or(() -> folder.flatMap(Folder::record).flatMap(HistoryRecord::continues));
+      throw new RefusedException(
+          "expected the backups of the cluster that counts, found that the newest are of the one that was given up with plan "
+              + plan.get().id(),
+          "for the cluster before it, run the command again with --history %s; for that one after all, with --history %s"
+              .formatted(before.orElse("ID"), newest.history()));
     }
   }
 

@@ -4,6 +4,7 @@ import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.plan.UnusedReport;
 import io.fireweed.recovery.salvage.LogPosition;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -11,20 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// What disks have added to plans that came to nothing. It lies in the repository, and a disk may
-/// have died since.
+/// Uses what disks have added to earlier plans that came to nothing, or tells that it is missing.
 record EarlierReports(Node node, Plan plan) {
-  private record Earlier(Plan plan, String seat, Report report) {
-    long revision() {
-      return report.committed().revision();
-    }
-
-    String told(long found) {
-      return "%s has reported revision %d to plan %s, and this one has %d"
-          .formatted(seat, revision(), plan.id(), found);
-    }
-  }
-
   /// {@return a machine's report, or an earlier one with more in its place}
   ///
   /// A machine that adds nothing also stands in for those that are left out. A forced member may be
@@ -32,13 +21,13 @@ record EarlierReports(Node node, Plan plan) {
   Report orBest(Report now, String seat) throws IOException {
     long revision = now.whole().revision();
     Decisions decisions = node.orders().decisions();
-    Optional<Earlier> best =
+    Optional<UnusedReport> best =
         beyond(revision).stream()
             .filter(
                 one ->
                     one.seat().equals(seat)
                         || (now.witness().isEmpty() && isLeftOut(one.seat(), decisions)))
-            .max(Comparator.comparingLong(Earlier::revision));
+            .max(Comparator.comparingLong(UnusedReport::revision));
     if (best.isEmpty()) {
       return now;
     }
@@ -48,7 +37,7 @@ record EarlierReports(Node node, Plan plan) {
         || (then.trace().traits().isForced()
             && node.orders().directory() != Orders.Directory.USE)) {
       return best.get().seat().equals(seat)
-          ? now.withUnsaved(best.get().revision(), best.get().told(revision))
+          ? now.withUnsaved(best.get().revision(), told(best.get(), revision))
           : now;
     }
     for (Offer offer : List.of(then.committed(), then.whole())) {
@@ -73,25 +62,30 @@ record EarlierReports(Node node, Plan plan) {
   List<String> losses(long revision) throws IOException {
     return beyond(revision).stream()
         .filter(one -> !plan.has(Step.REPORT, one.seat()))
-        .map(one -> one.told(revision))
+        .map(one -> told(one, revision))
         .toList();
   }
 
-  private List<Earlier> beyond(long revision) throws IOException {
-    List<Earlier> found = new ArrayList<>();
-    for (Plan earlier : plan.opening().at().isEmpty() ? node.plans().all() : List.<Plan>of()) {
-      if (earlier.opening().number() < plan.opening().number()
-          && !earlier.hasReplaced()
-          && node.lineOf(plan).folders().stream()
-              .anyMatch(folder -> folder.id().equals(earlier.opening().history()))) {
-        earlier.reports().forEach((seat, report) -> found.add(new Earlier(earlier, seat, report)));
+  private static String told(UnusedReport one, long found) {
+    return one.told() + ", and this one has " + found;
+  }
+
+  private List<UnusedReport> beyond(long revision) throws IOException {
+    List<Plan> earlier =
+        node.plans().all().stream()
+            .filter(
+                one ->
+                    plan.opening().at().isEmpty()
+                        && one.opening().number() < plan.opening().number())
+            .toList();
+    List<UnusedReport> found = new ArrayList<>();
+    for (UnusedReport one : UnusedReport.all(earlier)) {
+      if (one.revision() > revision
+          && DiskSalvage.isOfOneLife(revision, one.revision())
+          && one.isFor(node.lineOf(plan))) {
+        found.add(one);
       }
     }
-    found.removeIf(
-        one ->
-            one.revision() <= revision
-                || !DiskSalvage.isOfOneLife(revision, one.revision())
-                || one.report().committed().tail().isEmpty());
     return found;
   }
 }

@@ -6,6 +6,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.RenamedPlan;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 record Entering(Node node) {
   /// {@return nothing if no cluster has a quorum}
   Optional<Outcome> findJoined() throws IOException {
+    requireNotRenamed();
     Optional<RollCall.Voice> serving;
     List<Member> listed;
     try (RollCall call = node.rollCall(List.of(), RollCall.Haste.THOROUGH)) {
@@ -53,6 +55,19 @@ record Entering(Node node) {
                 listed,
                 own.peerUrls(),
                 serving.get().status().getDbSize()));
+  }
+
+  private void requireNotRenamed() throws IOException {
+    Optional<RenamedPlan> renamed =
+        node.orders().kin() == Orders.Kin.OF_THE_BACKUPS
+            ? RenamedPlan.find(node.plans(), node.backups().catalog(), Optional.empty(), node.now())
+            : Optional.empty();
+    if (renamed.isPresent()) {
+      throw new Flaw(
+              "expected no recovery under another name, found that " + renamed.get().told(),
+              renamed.get().advice() + ". If that was for a clone, first: fireweed backup")
+          .refusal();
+    }
   }
 
   /// {@return a member of the cluster of the backups if one serves, else of any that may run}

@@ -2,6 +2,9 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
@@ -56,6 +59,7 @@ final class Gathering {
 
   /// {@return who this machine is, when the point is fixed with its report or without}
   PlanRole carryOut() throws IOException {
+    requireNotLeftOut();
     boolean isUnnamed = true;
     while (isUnnamed && !isFixed()) {
       isUnnamed = vigil.awaitsOwnName();
@@ -112,6 +116,34 @@ final class Gathering {
     warnOfLeftOut();
     warnOfClients();
     return seat();
+  }
+
+  /// Refuses a machine that still has the member which an earlier plan has replaced. The others
+  /// cannot know that it has not joined since, and count its address as alive.
+  private void requireNotLeftOut() throws IOException {
+    String name = node.machine().name();
+    Optional<Plan> missed =
+        node.directories()
+            .findIdentity()
+            .map(WalMetadata::clusterId)
+            .map(node.plans().replaced()::get);
+    if (missed.isPresent() && !Census.Subject.of(plan).has(name)) {
+      List<String> addresses =
+          missed.get().opening().findVoter(name).stream()
+              .flatMap(voter -> Address.all(voter.clientUrls()).stream())
+              .map(Address::toString)
+              .toList();
+      throw new Flaw(
+              "expected a member of the cluster that plan %s recovers, found that %s has not joined it since plan %s"
+                  .formatted(plan.id(), name, missed.get().id()),
+              (addresses.isEmpty()
+                      ? ""
+                      : "keep its etcd stopped; if the other machines wait for its address, add there: --lost "
+                          + ShellWord.of(String.join(",", addresses))
+                          + ". ")
+                  + "When the cluster runs, here: fireweed node join")
+          .refusal();
+    }
   }
 
   /// Only the logs of a majority would show that members were removed since the last backup.

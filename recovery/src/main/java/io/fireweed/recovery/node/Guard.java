@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
@@ -8,8 +9,10 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.RenamedPlan;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,6 +33,9 @@ public final class Guard {
 
   /// A path without which etcd must not start, for a unit whose program was too slow to answer.
   private static final String NEEDS = ".needs";
+
+  /// A member may be stopped some minutes after its plan was written.
+  private static final Duration LAST_RUN = Duration.ofMinutes(30);
 
   private final Machine machine;
   private final Directories directories;
@@ -75,6 +81,52 @@ public final class Guard {
       throws IOException {
     Optional<RefusedException> local = findLocalObjection(plans, now);
     return local.isPresent() ? local : findPlannedObjection(plans, now);
+  }
+
+  /// {@return whether [#findUnderOtherName] is worth a list of the backups}
+  public boolean mayBeRenamed(Plans plans) throws IOException {
+    Optional<Long> cluster = directories.findWholeIdentity().map(WalMetadata::clusterId);
+    return plans.ofOtherNames().stream()
+        .map(Plan::opening)
+        .anyMatch(
+            opening ->
+                opening.findVoter(machine.name()).isPresent()
+                    && cluster.map(opening.oldClusters()::contains).orElse(true));
+  }
+
+  /// {@return why it may not start, by a plan under another `cluster.name`}
+  ///
+  /// That may be a clone's. So this machine must have the address of the member that it names, and
+  /// must not have run since.
+  public Optional<RefusedException> findUnderOtherName(Plans plans, Instant now)
+      throws IOException {
+    String name = machine.name();
+    Optional<RenamedPlan> renamed =
+        RenamedPlan.find(
+            plans,
+            Catalog.read(plans.repository(), plans.cluster() + "/"),
+            directories.findWholeIdentity().map(WalMetadata::clusterId),
+            now);
+    if (renamed.isEmpty()) {
+      return Optional.empty();
+    }
+    Plan plan = renamed.get().plan();
+    return (plan.hasReplaced() || countsOnStop(plan))
+            && plan.opening().findVoter(name).filter(new SocketNetwork()::isLocal).isPresent()
+            && directories.logTimes().stream()
+                .noneMatch(plan.opening().time().plus(LAST_RUN)::isBefore)
+        ? objection(
+            "that " + renamed.get().told(),
+            renamed.get().advice()
+                + ", then here: fireweed node join. If that plan was for a clone, start etcd once without the guard, and back up")
+        : Optional.empty();
+  }
+
+  private boolean countsOnStop(Plan plan) {
+    String name = machine.name();
+    return plan.isLost(name)
+        || Stream.of(Step.DOWN, Step.REPORT, Step.WITHOUT)
+            .anyMatch(step -> plan.has(step, name) || plan.has(step, Opening.formerSeat(name)));
   }
 
   /// Removes what would keep a member that may start from doing so on a day without the store.
@@ -169,7 +221,9 @@ public final class Guard {
           plan.opening().names().contains(name) || plan.first().names().contains(name)
               ? Ban.Empty.BANNED
               : Ban.Empty.ALLOWED;
-      List<Long> old = plan.opening().oldClusters();
+      List<Long> old =
+          Stream.concat(plan.opening().oldClusters().stream(), findUnknown(plan, plans).stream())
+              .toList();
       if (plan.has(Step.ABANDONED, "") && plan.findClusterId().isPresent()) {
         bans.add(
             new Ban(
@@ -187,15 +241,32 @@ public final class Guard {
                 plan.id(), isAlone ? Ban.Cause.REPLACED_BY_ONE : Ban.Cause.REPLACED, old, empty));
       } else if ((plan.state(now) == Plan.State.OPEN || plan.isAheadOf(now))
           && plan.opening().number() == plans.getLast().opening().number()
-          && (plan.isLost(name)
-              || Stream.of(Step.DOWN, Step.REPORT, Step.WITHOUT)
-                  .anyMatch(
-                      step -> plan.has(step, name) || plan.has(step, Opening.formerSeat(name))))) {
+          && countsOnStop(plan)) {
         bans.add(new Ban(plan.id(), Ban.Cause.STOPPED, old, empty));
       }
     }
     remembered().stream().filter(ban -> find(plans, ban).isEmpty()).forEach(bans::add);
     return bans;
+  }
+
+  /// {@return the cluster of this directory, if a plan has taken this member's place without
+  /// knowing of it} It may have been restored by hand, and never backed up. One that is restored
+  /// after a plan is the operator's last word.
+  private Optional<Long> findUnknown(Plan plan, List<Plan> plans) throws IOException {
+    String name = machine.name();
+    Optional<Long> cluster =
+        directories
+            .findWholeIdentity()
+            .map(WalMetadata::clusterId)
+            .filter(id -> !plan.opening().oldClusters().contains(id));
+    return cluster.isPresent()
+            && !plan.has(Step.BUILT, name)
+            && !plan.has(Step.IN, name)
+            && Plans.findMaker(plans.subList(plans.indexOf(plan), plans.size()), cluster.get())
+                .isEmpty()
+            && directories.logTimes().stream().anyMatch(plan.opening().time()::isAfter)
+        ? cluster
+        : Optional.empty();
   }
 
   private List<Ban> remembered() throws IOException {
@@ -258,9 +329,12 @@ public final class Guard {
                       .orElse(forget));
       case REPLACED, REPLACED_BY_ONE ->
           objection(
-              (cluster.isPresent()
-                      ? "a member of the cluster that plan %s has replaced"
-                      : "no member of the cluster with which plan %s has replaced the old one")
+              (cluster.isEmpty()
+                      ? "no member of the cluster with which plan %s has replaced the old one"
+                      : plan.filter(one -> !one.opening().oldClusters().contains(cluster.get()))
+                              .isPresent()
+                          ? "a member of a cluster without backups from before plan %s, which has made another"
+                          : "a member of the cluster that plan %s has replaced")
                   .formatted(ban.plan()),
               (ban.cause() == Ban.Cause.REPLACED
                       ? JOIN

@@ -8,6 +8,7 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.RenamedPlan;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -139,6 +140,13 @@ public final class MemberWait {
                   + " has no backups of "
                   + machine.cluster().name()
                   + ", so only what this machine remembers tells the right cluster from one that started empty; check repository and cluster.name");
+        }
+        Optional<RenamedPlan> renamed =
+            RenamedPlan.find(plans.get(), descent.catalog(), Optional.empty(), clock.instant());
+        if (renamed.isPresent()) {
+          return forTheBackups(
+              "that " + renamed.get().told(),
+              renamed.get().advice() + "; if that was for a clone: fireweed backup");
         }
         Optional<RollCall.Voice> serving = descent.findServing(call, wanted);
         Descent.Finding finding =

@@ -1,5 +1,7 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.Elsewhere;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
@@ -12,6 +14,7 @@ import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -102,17 +105,24 @@ final class OldDirectory {
         "for the cluster of the backups, run the command again with --directory ignore, which leaves this directory's writes out; for this directory's, with --directory use, which loses the other's");
   }
 
-  /// Refuses the directory of a cluster that was given up with its writes, unless the plan is for
+  /// {@return the plan with which a directory's cluster was given up} Nothing if this one is for
   /// that cluster's backups.
+  private Optional<Plan> findGivenUp(Optional<MemberDir> place) throws IOException {
+    Optional<Long> cluster = findCluster(place);
+    Optional<Plan> maker = node.plans().findAbandoned(cluster);
+    return maker.isPresent()
+            && node.lineOf(plan).folders().stream()
+                .noneMatch(folder -> folder.findClusterId().equals(cluster))
+        ? maker
+        : Optional.empty();
+  }
+
+  /// Refuses the directory of a cluster that was given up with its writes.
   void requireNotGivenUp() throws IOException {
-    Optional<Long> cluster = findCluster(find());
-    Optional<Plan> maker =
-        node.plans().findMaker(cluster.orElse(0L)).filter(one -> one.has(Step.ABANDONED, ""));
+    Optional<Plan> maker = findGivenUp(find());
     if (maker.isPresent()
         && plan.opening().at().isEmpty()
-        && node.orders().directory() == Orders.Directory.ASK
-        && node.lineOf(plan).folders().stream()
-            .noneMatch(folder -> folder.findClusterId().equals(cluster))) {
+        && node.orders().directory() == Orders.Directory.ASK) {
       throw new RefusedException(
           node.machine().place().dataDir()
               + ": expected the cluster that counts, found the one that was given up with plan "
@@ -269,7 +279,10 @@ final class OldDirectory {
       return found;
     }
     for (MemberDir other : node.directories().neighbours()) {
-      if (!isSettled(other) && isOwn(other) && !node.directories().isInUse(other)) {
+      if (!isSettled(other)
+          && findGivenUp(Optional.of(other)).isEmpty()
+          && isOwn(other)
+          && !node.directories().isInUse(other)) {
         found.add(other);
       }
     }
@@ -335,6 +348,9 @@ final class OldDirectory {
     }
     long revision = findRevision(place.orElseThrow()).orElse(0L);
     if (revision > savedRevision) {
+      Optional<RestoreRecord> restore =
+          Elsewhere.Restored.find(node.backups().catalog(), stranger.get())
+              .map(Elsewhere.Restored::record);
       throw new RefusedException(
           place.orElseThrow().dataDir()
               + ": expected a cluster of these backups, which reach revision "
@@ -342,8 +358,18 @@ final class OldDirectory {
               + ", found "
               + new ClusterId(stranger.get())
               + " at revision "
-              + revision,
-          "correct repository: if it names an old copy. If that cluster was restored from this data, run the command again with --directory use; else with --directory ignore, which leaves its writes out");
+              + revision
+              + restore
+                  .map(
+                      one ->
+                          ", which was restored from revision %d at %s, and has no backups"
+                              .formatted(
+                                  one.revision(), one.time().truncatedTo(ChronoUnit.SECONDS)))
+                  .orElse(""),
+          (restore.isPresent()
+                  ? "if that is the cluster that counts"
+                  : "correct repository: if it names an old copy. If that cluster was restored from this data")
+              + ", run the command again with --directory use; else with --directory ignore, which leaves its writes out");
     }
   }
 

@@ -14,6 +14,7 @@ import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.host.Errand;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.UnusedReport;
 import io.fireweed.recovery.point.LaterWrites;
 import java.io.Closeable;
 import java.io.IOException;
@@ -69,12 +70,21 @@ public final class OtherRepository implements Closeable {
   /// @param restored by id, the first revision of each cluster that was restored from there since
   /// @param contested the clusters of which it has histories that contradict each other
   /// @param authRevisions by id, how many changes of users and roles each has had
+  /// @param reported the furthest first
   record Holdings(
       Map<Long, Long> saved,
       Map<Long, Long> restored,
       Set<Long> contested,
-      Map<Long, Long> authRevisions) {
-    static final Holdings NONE = new Holdings(Map.of(), Map.of(), Set.of(), Map.of());
+      Map<Long, Long> authRevisions,
+      List<UnusedReport> reported) {
+    static final Holdings NONE = new Holdings(Map.of(), Map.of(), Set.of(), Map.of(), List.of());
+
+    /// {@return what a disk of the cluster of some backups has reported beyond a revision}
+    Optional<UnusedReport> findReported(List<Folder> folders, long revision) {
+      return reported.stream()
+          .filter(one -> one.isOf(folders) && one.revision() > revision)
+          .findFirst();
+    }
 
     /// {@return whether it has more changes of users and roles than are known of some cluster}
     boolean hasUsersBeyond(Map<Long, Long> known) {
@@ -153,12 +163,13 @@ public final class OtherRepository implements Closeable {
 
   Holdings holdings() throws IOException {
     Optional<Catalog> listed = findCatalog();
+    List<Plan> read = plans();
     return listed.isEmpty()
         ? Holdings.NONE
-        : ask(LIST_LIMIT, _ -> holdingsOf(listed.get())).orElse(Holdings.NONE);
+        : ask(LIST_LIMIT, _ -> holdingsOf(listed.get(), read)).orElse(Holdings.NONE);
   }
 
-  private static Holdings holdingsOf(Catalog listed) throws IOException {
+  private static Holdings holdingsOf(Catalog listed, List<Plan> plans) throws IOException {
     Map<Long, Long> saved = new HashMap<>();
     for (Folder folder : listed.folders()) {
       saved.merge(folder.findClusterId().orElse(0L), folder.lastRevision(), Math::max);
@@ -176,7 +187,8 @@ public final class OtherRepository implements Closeable {
           .filter(id -> !seen.add(id))
           .forEach(contested::add);
     }
-    return new Holdings(saved, restored, contested, authRevisionsOf(listed.folders()));
+    return new Holdings(
+        saved, restored, contested, authRevisionsOf(listed.folders()), UnusedReport.all(plans));
   }
 
   static Map<Long, Long> authRevisionsOf(List<Folder> folders) {

@@ -511,12 +511,17 @@ public final class Readiness {
   }
 
   private void examineGuard(Optional<Catalog> catalog) throws IOException {
+    Guard guard = new Guard(machine);
+    Optional<Plans> plans =
+        catalog.isPresent()
+            ? Optional.of(new Plans(catalog.get().repository(), machine.cluster().name()))
+            : Optional.empty();
     Optional<RefusedException> objection =
-        new Guard(machine)
-            .findObjection(
-                Guard.inOrder(
-                    List.of(catalog.isPresent() ? plans(catalog.get()) : List.of(), other.plans())),
-                now);
+        guard.findObjection(
+            Guard.inOrder(List.of(plans.map(Plans::all).orElse(List.of()), other.plans())), now);
+    if (objection.isEmpty() && plans.isPresent() && guard.mayBeRenamed(plans.get())) {
+      objection = guard.findUnderOtherName(plans.get(), now);
+    }
     if (objection.isPresent()) {
       throw objection.get();
     }

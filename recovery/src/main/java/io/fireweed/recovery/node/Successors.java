@@ -12,8 +12,10 @@ import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.RenamedPlan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.plan.UnusedReport;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.point.LaterWrites;
 import java.io.IOException;
@@ -50,7 +52,7 @@ public record Successors(BackupView backups, Plans plans) {
           "warning: the last backup is %d days old; if there are later ones, stop this command, and correct repository and cluster.name"
               .formatted(age.toDays()));
     }
-    Optional<Sign> sign = findSign(own, history);
+    Optional<Sign> sign = findSign(own, history, now);
     if (sign.isPresent()) {
       throw new Flaw(
               sign.get().message(),
@@ -65,7 +67,8 @@ public record Successors(BackupView backups, Plans plans) {
 
   /// @param own the cluster of a disk that has survived, which may have all that the other has
   /// @param history the one that the operator has named
-  public Optional<Sign> findSign(Optional<Long> own, Optional<String> history) throws IOException {
+  public Optional<Sign> findSign(Optional<Long> own, Optional<String> history, Instant now)
+      throws IOException {
     Optional<String> heir = findHeir(history);
     if (heir.isPresent()) {
       return Optional.of(
@@ -75,6 +78,14 @@ public record Successors(BackupView backups, Plans plans) {
               "To lose those writes"));
     }
     Catalog catalog = backups.catalog();
+    Optional<RenamedPlan> misnamed = RenamedPlan.find(plans, catalog, own, now);
+    if (misnamed.isPresent()) {
+      return Optional.of(
+          new Sign(
+              "expected no recovery under another name, found that " + misnamed.get().told(),
+              misnamed.get().advice(),
+              "If that was for a clone"));
+    }
     Set<Long> known = new HashSet<>(clustersOf(catalog, plans.all()));
     own.ifPresent(known::add);
     OtherRepository other = backups.other();
@@ -127,6 +138,15 @@ public record Successors(BackupView backups, Plans plans) {
               "run this command on every machine " + other.switching(),
               "To go on with this one"));
     }
+    Optional<UnusedReport> reported = there.findReported(current, revisionOf(catalog));
+    if (own.isEmpty() && reported.isPresent()) {
+      return Optional.of(
+          new Sign(
+              "expected the repository with the newest writes, found that this one ends at revision %d, and that in the other %s"
+                  .formatted(revisionOf(catalog), reported.get().told()),
+              "run this command on every machine " + other.switching(),
+              "To go on with this one"));
+    }
     Optional<String> renamed = own.isEmpty() ? findRenamed(0) : Optional.empty();
     if (renamed.isPresent()) {
       return Optional.of(
@@ -153,9 +173,9 @@ public record Successors(BackupView backups, Plans plans) {
     Lines lines = new Lines(backups.catalog());
     Line named = lines.choose(new Moment.Latest(), history);
     Optional<Folder> heir = lines.findHeir(named);
-    Optional<Plan> maker = plans.findMaker(heir.flatMap(Folder::findClusterId).orElse(0L));
-    return heir.filter(_ -> maker.filter(plan -> plan.has(Step.ABANDONED, "")).isEmpty())
-        .map(folder -> Lines.toldHeir(named, folder));
+    return plans.findAbandoned(heir.flatMap(Folder::findClusterId)).isPresent()
+        ? Optional.empty()
+        : heir.map(folder -> Lines.toldHeir(named, folder));
   }
 
   /// {@return what tells that the cluster has gone beyond a revision under another `cluster.name`}
@@ -208,6 +228,11 @@ public record Successors(BackupView backups, Plans plans) {
       if (other.hasReplaced() && other.opening().time().isAfter(plan.opening().time())) {
         later = other.findClusterId();
       }
+    }
+    Optional<RenamedPlan> misnamed =
+        RenamedPlan.find(plans, backups.catalog(), Optional.empty(), now);
+    if (misnamed.isPresent() && misnamed.get().plan().hasReplaced()) {
+      later = misnamed.get().plan().findClusterId();
     }
     if (later.isPresent() && plan.having(Step.IN).isEmpty()) {
       throw new RefusedException(
@@ -264,9 +289,10 @@ public record Successors(BackupView backups, Plans plans) {
   Optional<String> findMissing(Plan plan, Verdict verdict) throws IOException {
     long here = Math.max(verdict.offer().revision(), verdict.droppedRevision());
     // The cluster of this plan may be saved there by now, and one that was given up does not count.
-    Set<Long> passed = new HashSet<>();
+    Set<Long> passed = new HashSet<>(Plans.abandoned(plans.all()).keySet());
+    passed.addAll(Plans.abandoned(backups.other().plans()).keySet());
     for (Plan one : plans.all()) {
-      if (one.opening().number() >= plan.opening().number() || one.has(Step.ABANDONED, "")) {
+      if (one.opening().number() >= plan.opening().number()) {
         one.findClusterId().ifPresent(passed::add);
       }
     }
@@ -296,6 +322,13 @@ public record Successors(BackupView backups, Plans plans) {
       return Optional.of(
           "the other repository has later changes of users or roles than this point; a restore has them "
               + other.switching());
+    }
+    Optional<UnusedReport> reported =
+        there.findReported(plan.lineIn(backups.catalog()).folders(), here);
+    if (reported.isPresent()) {
+      return Optional.of(
+          "in the other repository %s, and this point is %d; a recovery has those writes %s"
+              .formatted(reported.get().told(), here, other.switching()));
     }
     long furthest = there.revisionOf(id -> !passed.contains(id));
     if (furthest > here) {

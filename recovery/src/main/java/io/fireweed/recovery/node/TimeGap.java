@@ -1,9 +1,12 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.RefusedException;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -17,7 +20,23 @@ import java.util.stream.Stream;
 /// @param revision that stands for the time
 public record TimeGap(Line line, Instant time, long revision) {
   /// Refuses a time after the backups had stopped.
-  public void requireCovered() {
+  public void requireCovered(Catalog catalog) throws IOException {
+    for (RestoreRecord restore : catalog.restores().sequencedValues().reversed()) {
+      if (restore.revision() < revision
+          && restore.time().isBefore(time)
+          && line.endsBefore(restore.time())
+          && line.folders().stream().anyMatch(folder -> folder.id().equals(restore.history()))) {
+        throw new RefusedException(
+            "--at expected backups up to %s, found that they end with revision %d, and that a restore of %s went back to revision %d"
+                .formatted(
+                    time,
+                    revision,
+                    restore.time().truncatedTo(ChronoUnit.SECONDS),
+                    restore.revision()),
+            "for what that restore began with, run the command again with --at rev:%d; for the writes that it left out too, with --at rev:%d. For all that the disks have, leave --at out"
+                .formatted(restore.revision(), revision));
+      }
+    }
     Duration twoRuns =
         line.folders().stream()
             .flatMap(folder -> folder.head().stream())

@@ -204,9 +204,13 @@ public final class Plan {
   }
 
   /// Gives its cluster up.
-  ///
-  /// @param lost must name every member that it has made
-  public void abandon(List<String> lost) throws IOException {
+  public void abandon() throws IOException {
+    note(Step.CANCELLED, "");
+    note(Step.ABANDONED, "");
+  }
+
+  /// Refuses a list that lacks a member which it has made.
+  public void requireAllNamed(List<String> lost) {
     if (!lost.containsAll(made())) {
       throw new RefusedException(
           "--lost expected every member that plan "
@@ -217,8 +221,6 @@ public final class Plan {
               + lost,
           howToAbandon());
     }
-    note(Step.CANCELLED, "");
-    note(Step.ABANDONED, "");
   }
 
   public String howToAbandon() {
@@ -228,7 +230,8 @@ public final class Plan {
         + String.join(",", made());
   }
 
-  private List<String> made() {
+  /// {@return the names of the members that it has built, or that have joined}
+  public List<String> made() {
     return opening().names().stream()
         .filter(name -> has(Step.BUILT, name) || has(Step.IN, name))
         .toList();

@@ -47,6 +47,7 @@ public final class Plans {
   private final Set<String> written = new HashSet<>();
 
   private final List<Plan> plans = new ArrayList<>();
+  private final List<Plan> ofOtherNames = new ArrayList<>();
   private final Map<String, Opening> parsed = new HashMap<>();
   private final Map<String, Opening> amended = new HashMap<>();
 
@@ -63,15 +64,17 @@ public final class Plans {
     Map<String, Opening> openings = new TreeMap<>();
     for (String path : listed) {
       if (path.endsWith("-open.txt") && OPEN.matcher(path).matches()) {
-        findOpening(path)
-            .filter(opening -> opening.cluster().equals(cluster))
-            .ifPresent(opening -> openings.put(opening.id(), opening));
+        findOpening(path).ifPresent(opening -> openings.put(opening.id(), opening));
       }
     }
     plans.clear();
+    ofOtherNames.clear();
     openings.values().stream()
         .sorted(Comparator.comparingLong(Opening::number))
-        .forEach(opening -> plans.add(new Plan(this, opening)));
+        .forEach(
+            opening ->
+                (opening.cluster().equals(cluster) ? plans : ofOtherNames)
+                    .add(new Plan(this, opening)));
     for (Plan plan : plans) {
       plan.readAmended().ifPresent(opening -> amended.put(plan.id(), opening));
     }
@@ -88,6 +91,27 @@ public final class Plans {
   /// {@return the oldest first}
   public List<Plan> all() {
     return List.copyOf(plans);
+  }
+
+  /// {@return those in the same repository that were made under another `cluster.name`}
+  public List<Plan> ofOtherNames() {
+    return List.copyOf(ofOtherNames);
+  }
+
+  /// {@return the clusters that were given up with their writes, each with the plan that made it}
+  public static Map<Long, Plan> abandoned(List<Plan> plans) throws IOException {
+    Map<Long, Plan> abandoned = new HashMap<>();
+    for (Plan plan : plans) {
+      if (plan.has(Step.ABANDONED, "")) {
+        plan.findClusterId().ifPresent(id -> abandoned.put(id, plan));
+      }
+    }
+    return abandoned;
+  }
+
+  /// {@return the one with which a cluster was given up}
+  public Optional<Plan> findAbandoned(Optional<Long> cluster) throws IOException {
+    return cluster.map(abandoned(plans)::get);
   }
 
   /// {@return the clusters that must not run again, each with the last plan that says so}

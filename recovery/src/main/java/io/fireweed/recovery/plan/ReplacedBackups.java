@@ -3,12 +3,16 @@ package io.fireweed.recovery.plan;
 import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,9 +21,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/// A cluster that a plan has replaced, and that is still backed up. Both may take writes, and the
-/// guard keeps the old members from starting again.
+/// Backups of a cluster that must not run: a plan has replaced it and they go on, or it was given
+/// up and they are the newest.
 public record ReplacedBackups(String text, String hint) {
   /// A run that read before the quorum died may write its head after the reports.
   private static final Duration CLOCK_SLACK = Duration.ofSeconds(5);
@@ -28,7 +33,8 @@ public record ReplacedBackups(String text, String hint) {
   public static Optional<ReplacedBackups> find(Catalog catalog, String cluster, Instant now)
       throws IOException {
     try {
-      Map<Long, Plan> replaced = new Plans(catalog.repository(), cluster).replaced();
+      Plans plans = new Plans(catalog.repository(), cluster);
+      Map<Long, Plan> replaced = plans.replaced();
       for (Folder folder : catalog.folders()) {
         Optional<Head> head =
             folder
@@ -44,16 +50,39 @@ public record ReplacedBackups(String text, String hint) {
                       + plan.get().howToAbandon()));
         }
       }
+      return findAbandoned(catalog, plans);
     } catch (CorruptException
         | NotFoundException
         | RefusedException
         | UnsupportedException unread) {
       // The backups are told of all the same.
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<ReplacedBackups> findAbandoned(Catalog catalog, Plans plans)
+      throws IOException {
+    Map<Long, Plan> abandoned = Plans.abandoned(plans.all());
+    for (Line line : abandoned.isEmpty() ? List.<Line>of() : new Lines(catalog).current()) {
+      Optional<Plan> maker = line.folders().getFirst().findClusterId().map(abandoned::get);
+      if (maker.isPresent()) {
+        return Optional.of(
+            new ReplacedBackups(
+                "expected the backups of the cluster that counts, found that history %s is of the one that was given up with plan %s"
+                    .formatted(Bytes.ofUtf8(line.id()), maker.get().id()),
+                "keep its members stopped. Once you need none of its writes, see what its removal would delete: fireweed expire REPO --history "
+                    + ShellWord.of(
+                        line.folders().stream()
+                            .map(Folder::history)
+                            .distinct()
+                            .collect(Collectors.joining(",")))));
+      }
     }
     return Optional.empty();
   }
 
-  private static boolean hasReadSince(Plan plan, Head head) throws IOException {
+  /// {@return whether a head has seen a quorum after the machines of a plan had stopped}
+  static boolean hasReadSince(Plan plan, Head head) throws IOException {
     List<Label> reports = new ArrayList<>();
     for (String name : plan.having(Step.REPORT)) {
       plan.find(Step.REPORT, name)

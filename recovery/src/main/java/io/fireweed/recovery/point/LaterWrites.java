@@ -17,6 +17,8 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Retry;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.UnusedReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -54,14 +57,19 @@ public record LaterWrites(
   /// @param lineCount more than one if its histories contradict each other
   /// @param replacing its plans whose cluster may have taken writes
   /// @param restores those that no plan has made
+  /// @param abandoned the clusters that were given up there, each with the id of its plan
   public record Other(
       String location,
       String moment,
       int lineCount,
       List<Folder> folders,
       List<Replacing> replacing,
-      List<RestoreRecord> restores) {
+      List<RestoreRecord> restores,
+      List<UnusedReport> reported,
+      Map<Long, String> abandoned) {
     public Other {
+      reported = List.copyOf(reported);
+      abandoned = Map.copyOf(abandoned);
       folders = List.copyOf(folders);
       replacing = List.copyOf(replacing);
       restores = List.copyOf(restores);
@@ -85,7 +93,10 @@ public record LaterWrites(
           replacing,
           catalog.restores().values().stream()
               .filter(restore -> restore.clusterId() != 0 && !planned.contains(restore.time()))
-              .toList());
+              .toList(),
+          UnusedReport.all(plans),
+          Plans.abandoned(plans).entrySet().stream()
+              .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().id())));
     }
 
     /// {@return this without the clusters that were made after a time}
@@ -104,7 +115,9 @@ public record LaterWrites(
                           .isEmpty())
               .toList(),
           replacing.stream().filter(plan -> !plan.opening().time().isAfter(time)).toList(),
-          restores.stream().filter(restore -> !restore.time().isAfter(time)).toList());
+          restores.stream().filter(restore -> !restore.time().isAfter(time)).toList(),
+          reported,
+          abandoned);
     }
   }
 
@@ -215,7 +228,19 @@ public record LaterWrites(
             text ->
                 text
                     + "; for that, restore "
-                    + ShellWord.of(there.location() + "@" + there.moment()));
+                    + ShellWord.of(there.location() + "@" + there.moment()))
+        .or(
+            () ->
+                there.reported().stream()
+                    .filter(
+                        one ->
+                            one.isOf(point.line().folders()) && one.revision() > point.revision())
+                    .findFirst()
+                    .map(
+                        one ->
+                            "in %s %s, and this point is %d; for those writes, recover by that repository"
+                                .formatted(
+                                    ShellWord.of(there.location()), one.told(), point.revision())));
   }
 
   private static boolean hasAllOf(Folder folder, KeptHead kept) {

@@ -1,7 +1,6 @@
 package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
@@ -24,6 +23,8 @@ import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -132,37 +133,27 @@ public record PointOpener(
               moment instanceof Moment.Latest ? built.revision() : built.line().lastRevision();
           built = built.lacking(later.beyond(all, built.line(), revision));
         }
+        PlanObjections objections = new PlanObjections(catalog, built);
         if (history.isEmpty()) {
           // A restore of the newest point makes a second cluster beside that of the plan.
           Moment meant =
               isSearched && moment instanceof Moment.Latest
                   ? new Moment.AtTime(Instant.MAX)
                   : moment;
-          built = built.lacking(PlannedHeir.find(catalog, built, meant).stream().toList());
-          if (isSearched) {
-            built =
-                built.lacking(
-                    PlannedHeir.findObjection(
-                            catalog,
-                            built,
-                            text -> listener.hear(new PointRemark.BackupInDoubt(text)))
-                        .stream()
-                        .toList());
-          }
+          built = built.lacking(objections.findUnsavedHeir(meant).stream().toList());
+        }
+        List<String> doubts = new ArrayList<>(built.warnings());
+        if (isSearched) {
+          PlanObjections.Findings found = objections.ofNewest(history, later.other());
+          built = built.lacking(found.losses());
+          doubts.addAll(found.doubts());
         }
         listener.hear(new PointRemark.Built(moment, built));
         Keys keys = repository.repository().keys();
         if (keys.hasIdentity() && !keys.hasLinkKey()) {
           listener.hear(new PointRemark.NoLinkKey());
         }
-        built.warnings().forEach(text -> listener.hear(new PointRemark.BackupInDoubt(text)));
-        if (history.isPresent() && search.isPresent() && moment instanceof Moment.Latest) {
-          Line named = built.line();
-          new Lines(catalog)
-              .findHeir(named)
-              .map(heir -> Lines.toldHeir(named, heir) + "; for those writes, leave --history out")
-              .ifPresent(text -> listener.hear(new PointRemark.BackupInDoubt(text)));
-        }
+        doubts.forEach(text -> listener.hear(new PointRemark.BackupInDoubt(text)));
         built.losses().forEach(text -> listener.hear(new PointRemark.Missing(text)));
         return new RepositoryPoint(repository, catalog, scratch, built);
       } catch (IOException | RuntimeException failure) {

@@ -1,0 +1,89 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// `fireweed recover cancel --lost`: gives a plan's cluster up, unless that is seen to run. The
+/// guard lets the old members start afterwards.
+///
+/// @param client nothing without a configuration; then no member can tell whose port is open
+public record Abandoning(Plan plan, Catalog catalog, Optional<ClientOptions> client) {
+  /// @param lost must name every member that the plan has made
+  public void carryOut(List<String> lost, Instant now) throws IOException {
+    plan.requireAllNamed(lost);
+    Optional<Long> cluster = plan.findClusterId();
+    if (cluster.isPresent() && !plan.has(Step.ABANDONED, "")) {
+      requireStopped(cluster.get(), now);
+    }
+    plan.abandon();
+  }
+
+  private void requireStopped(long cluster, Instant now) throws IOException {
+    Network network = new SocketNetwork();
+    List<Peer> members =
+        plan.made().stream().flatMap(name -> plan.opening().findMember(name).stream()).toList();
+    List<String> taken = client.isPresent() ? ask(network, cluster, members) : List.of();
+    Map<Peer, Network.Port> ports = network.probePeers(members);
+    for (Peer member : members) {
+      if (ports.get(member) == Network.Port.OPEN
+          && Collections.disjoint(member.peerUrls(), taken)) {
+        throw refusal(
+            member.name() + " takes connections at " + member.peerUrls(),
+            ". If a member of another cluster has that address, run this command with a configuration whose cluster.endpoints list it");
+      }
+    }
+    long closedCount = Collections.frequency(ports.values(), Network.Port.CLOSED);
+    Optional<Duration> fresh =
+        catalog.folders().stream()
+            .flatMap(folder -> folder.head().stream())
+            .filter(head -> head.clusterId() == cluster)
+            .map(head -> BackupReads.left(head, Duration.between(head.reached(), now).abs()))
+            .filter(Duration::isPositive)
+            .max(Comparator.naturalOrder());
+    if (fresh.isPresent() && closedCount < members.size()) {
+      throw refusal(
+          "a backup has just read from it",
+          ". If they have stopped since, run the command again in "
+              + (fresh.get().toSeconds() + 1)
+              + " s");
+    }
+  }
+
+  /// Refuses if one of its members answers. {@return the peer URLs of those of other clusters}
+  private List<String> ask(Network network, long cluster, List<Peer> members) throws IOException {
+    List<String> urls = members.stream().flatMap(member -> member.clientUrls().stream()).toList();
+    List<String> taken = new ArrayList<>();
+    try (RollCall call =
+        new RollCall(network, client.orElseThrow(), urls, RollCall.Haste.THOROUGH)) {
+      for (RollCall.Voice voice : call.voices()) {
+        if (voice.clusterId() == cluster) {
+          throw refusal("a member answers at " + voice.endpoint(), "");
+        }
+        voice.members().stream()
+            .filter(member -> member.getID() == voice.id())
+            .forEach(member -> taken.addAll(member.getPeerURLsList()));
+      }
+    }
+    return taken;
+  }
+
+  private RefusedException refusal(String found, String more) {
+    return new Flaw(
+            "--lost expected the members of plan " + plan.id() + " stopped, found that " + found,
+            "first stop etcd on the machines of " + plan.made() + more)
+        .refusal();
+  }
+}

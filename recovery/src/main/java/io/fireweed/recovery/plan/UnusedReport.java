@@ -1,0 +1,49 @@
+package io.fireweed.recovery.plan;
+
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// What a disk has added to the backups for a plan that made no cluster. It lies in the repository,
+/// and the disk may have died since.
+public record UnusedReport(Plan plan, String seat, Report report) {
+  /// {@return those of some plans, the furthest first}
+  public static List<UnusedReport> all(List<Plan> plans) throws IOException {
+    List<UnusedReport> found = new ArrayList<>();
+    for (Plan plan : plans) {
+      if (!plan.hasReplaced()) {
+        plan.reports().forEach((seat, report) -> found.add(new UnusedReport(plan, seat, report)));
+      }
+    }
+    found.removeIf(one -> one.report.committed().tail().isEmpty());
+    found.sort(Comparator.comparingLong(UnusedReport::revision).reversed());
+    return found;
+  }
+
+  /// {@return the last that the disk knew to be committed}
+  public long revision() {
+    return report.committed().revision();
+  }
+
+  /// {@return whether its plan was for those backups, in the same repository}
+  public boolean isFor(Line line) {
+    return line.folders().stream().anyMatch(folder -> folder.id().equals(plan.opening().history()));
+  }
+
+  /// {@return whether its disk was of the cluster of some backups} Histories have other ids in the
+  /// other repository.
+  public boolean isOf(List<Folder> folders) {
+    return folders.stream()
+        .anyMatch(folder -> folder.findClusterId().equals(Optional.of(report.trace().cluster())));
+  }
+
+  public String told() {
+    return "the disk of %s has reported revision %d to plan %s"
+        .formatted(Bytes.ofUtf8(seat), revision(), plan.id());
+  }
+}

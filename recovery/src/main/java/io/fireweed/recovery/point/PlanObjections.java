@@ -1,0 +1,162 @@
+package io.fireweed.recovery.point;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnsupportedException;
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.RenamedPlan;
+import io.fireweed.recovery.plan.UnusedReport;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// What the plans of a repository say against a point of its backups.
+///
+/// The record of a restore may be that of a trial. A plan says that its cluster is the one that
+/// counts.
+final class PlanObjections {
+  private final Catalog catalog;
+  private final BuiltPoint point;
+  private final Folder folder;
+  private Optional<Plans> read = Optional.empty();
+
+  PlanObjections(Catalog catalog, BuiltPoint point) {
+    this.catalog = catalog;
+    this.point = point;
+    this.folder = point.route().folder();
+  }
+
+  private Plans plans() throws IOException {
+    if (read.isEmpty()) {
+      read = Optional.of(new Plans(catalog.repository(), folder.cluster()));
+    }
+    return read.get();
+  }
+
+  /// {@return why a point of the old backups is not the moment that was asked for, while the
+  /// cluster of a plan has none to replace them}
+  Optional<String> findUnsavedHeir(Moment moment) throws IOException {
+    // A plan records its restore before any member is built.
+    if (moment instanceof Moment.AtRevision
+        || moment instanceof Moment.Pinned
+        || point.line().folders().stream().allMatch(one -> one.all(ObjectKind.RESTORE).isEmpty())) {
+      return Optional.empty();
+    }
+    boolean isUnsaved =
+        catalog.restores().values().stream()
+            .anyMatch(
+                restore ->
+                    catalog.origins(restore).contains(folder)
+                        && !catalog.hasBackupsOf(restore.clusterId())
+                        && !(moment instanceof Moment.AtTime(Instant time)
+                            && time.isBefore(restore.time())));
+    try {
+      Optional<Plan> plan = folder.findClusterId().map(plans().replaced()::get);
+      return plan.isEmpty() || plan.get().findClusterId().filter(catalog::hasBackupsOf).isPresent()
+          ? Optional.empty()
+          : findMisfit(plan.get().opening(), point.revision(), moment);
+    } catch (CorruptException
+        | NotFoundException
+        | RefusedException
+        | UnsupportedException unread) {
+      return Optional.of(
+              "a cluster without backups was restored from this one, and the plans cannot be read that tell whether it counts: %s; back that cluster up, or name @rev:%d"
+                  .formatted(unread.getMessage(), point.revision()))
+          .filter(_ -> isUnsaved);
+    }
+  }
+
+  /// What they say against a restore of the newest point.
+  ///
+  /// @param losses what the point lacks
+  /// @param doubts what the operator may have meant, or cannot be read
+  record Findings(List<String> losses, List<String> doubts) {}
+
+  /// @param history the one that the operator has named
+  Findings ofNewest(Optional<String> history, Optional<LaterWrites.Other> other)
+      throws IOException {
+    List<String> losses = new ArrayList<>();
+    List<String> doubts = new ArrayList<>();
+    Optional<Folder> heir =
+        history.isPresent() ? new Lines(catalog).findHeir(point.line()) : Optional.empty();
+    try {
+      Map<Long, String> abandoned =
+          new HashMap<>(other.map(LaterWrites.Other::abandoned).orElse(Map.of()));
+      Plans.abandoned(plans().all()).forEach((id, plan) -> abandoned.put(id, plan.id()));
+      heir = heir.filter(one -> one.findClusterId().filter(abandoned::containsKey).isEmpty());
+      Optional<String> plan = folder.findClusterId().map(abandoned::get);
+      if (history.isEmpty() && plan.isPresent()) {
+        losses.add(toldAbandoned(plan.get()));
+      }
+      findReported().ifPresent(losses::add);
+      RenamedPlan.find(plans(), catalog, Optional.empty(), Instant.now())
+          .map(one -> one.told() + "; for that, add --cluster " + ShellWord.of(one.name()))
+          .ifPresent(losses::add);
+    } catch (CorruptException
+        | NotFoundException
+        | RefusedException
+        | UnsupportedException unread) {
+      // They must not stand in the way of backups that are whole.
+      doubts.add(
+          "a plan may have given this cluster up, or hold later writes, and is unreadable: "
+              + unread.getMessage());
+    }
+    heir.map(one -> Lines.toldHeir(point.line(), one) + "; for those writes, leave --history out")
+        .ifPresent(doubts::add);
+    return new Findings(losses, doubts);
+  }
+
+  private String toldAbandoned(String plan) throws IOException {
+    // The histories of the other repository have other ids.
+    Optional<String> before =
+        plans()
+            .findAbandoned(folder.findClusterId())
+            .map(own -> own.opening().history())
+            .or(() -> folder.record().flatMap(HistoryRecord::continues));
+    return "this is the cluster that was given up with plan %s; for the one before it, add --history %s; for this one after all, --history %s"
+        .formatted(plan, before.orElse("ID"), folder.id());
+  }
+
+  private Optional<String> findReported() throws IOException {
+    return UnusedReport.all(plans().all()).stream()
+        .filter(one -> one.isFor(point.line()) && one.revision() > point.line().lastRevision())
+        .findFirst()
+        .map(
+            one ->
+                "%s, and this point is %d; for those writes, run on each machine: fireweed node recover"
+                    .formatted(one.told(), point.revision()));
+  }
+
+  private static Optional<String> findMisfit(Opening plan, long revision, Moment moment) {
+    if (moment instanceof Moment.AtTime(Instant time) && !time.isAfter(plan.time())) {
+      return Optional.empty();
+    }
+    return plan.at()
+        .filter(at -> at < revision)
+        .map(
+            at ->
+                "plan %s went back to revision %d, and this point has the writes that it undid; back its cluster up, or name @rev:%<d, or @rev:%d for those writes"
+                    .formatted(plan.id(), at, revision))
+        .or(
+            () ->
+                Optional.of(
+                        "plan %s has replaced this cluster, and its cluster has no backup yet; back that up, or name @rev:%d"
+                            .formatted(plan.id(), revision))
+                    .filter(_ -> moment instanceof Moment.AtTime));
+  }
+}
