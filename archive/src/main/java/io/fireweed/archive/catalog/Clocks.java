@@ -44,6 +44,11 @@ public final class Clocks {
     }
   }
 
+  /// {@return those of some lines}
+  public static List<Skew> skewsOf(List<Line> lines) {
+    return lines.stream().flatMap(line -> new Clocks(line).skews().stream()).toList();
+  }
+
   private record Stamp(long revision, Instant time) {}
 
   /// What one clock has noted.

@@ -123,8 +123,7 @@ public record Overview(
       throws IOException {
     Lines all = new Lines(catalog);
     List<Line> lines = all.current();
-    List<Clocks.Skew> skews =
-        lines.stream().flatMap(line -> new Clocks(line).skews().stream()).toList();
+    List<Clocks.Skew> skews = Clocks.skewsOf(lines);
     List<Entry> entries = new ArrayList<>();
     for (Folder folder :
         catalog.folders().stream().sorted(Comparator.comparing(Folder::reached)).toList()) {

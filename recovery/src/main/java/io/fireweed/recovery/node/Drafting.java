@@ -48,48 +48,13 @@ public record Drafting(BackupView backups, Plans plans) {
     }
     BackupView.Saved point =
         moment instanceof Moment.Latest ? newest : backups.read(moment, history);
-    List<MemberRow> voters =
-        newest.members().stream().filter(row -> row.role() == MemberRow.Role.VOTER).toList();
-    List<Peer> old = voters.stream().map(Peer::of).toList();
-    // After a restore by 3.4, a base lists each member under its former id too.
-    Set<Map.Entry<String, List<String>>> seen = new HashSet<>();
-    List<Peer> usual =
-        voters.stream()
-            .filter(row -> !row.name().isEmpty() && seen.add(Map.entry(row.name(), row.peerUrls())))
-            .map(Peer::of)
-            .toList();
-    List<Peer> learners =
-        newest.members().stream()
-            .filter(row -> row.role() != MemberRow.Role.VOTER && !row.name().isEmpty())
-            .map(Peer::of)
-            .toList();
-    SequencedSet<Long> saved = new LinkedHashSet<>();
-    backups.catalog().folders().forEach(folder -> folder.findClusterId().ifPresent(saved::add));
-    SequencedSet<Long> clusters = new LinkedHashSet<>(saved);
-    // The voters that a replaced history saw are not the last.
-    boolean isReplaced = new Successors(backups, plans).findHeir(history).isPresent();
-    boolean isPassed = false;
+    Electors electors = electors(newest, history);
     // The cluster of an earlier plan may have lived, or live, without a backup.
+    SequencedSet<Long> clusters = new LinkedHashSet<>();
+    backups.catalog().folders().forEach(folder -> folder.findClusterId().ifPresent(clusters::add));
     for (Plan earlier : plans.all()) {
-      Optional<Long> made = earlier.findClusterId();
-      made.ifPresent(clusters::add);
-      boolean isOfThisLine = newest.line().contains(earlier.opening().history());
-      isPassed |= isReplaced && isOfThisLine;
-      if (!earlier.hasReplaced()) {
-        Optional<List<Peer>> later =
-            isOfThisLine ? findLaterVoters(earlier, newest.revision()) : Optional.empty();
-        old = later.orElse(old);
-        usual = later.orElse(usual);
-      } else if (isPassed
-          || (saved.contains(made.orElseThrow())
-              ? hasJoinedSince(earlier, newest.membersRevision(), old)
-              : isOfThisLine)) {
-        old = votersOf(earlier);
-        learners = List.of();
-        usual = earlier.opening().members();
-      }
+      earlier.findClusterId().ifPresent(clusters::add);
     }
-
     Opening opening =
         new Opening(
             HistoryRecord.newId(),
@@ -99,14 +64,69 @@ public record Drafting(BackupView backups, Plans plans) {
             point.history(),
             moment instanceof Moment.Latest ? Optional.empty() : Optional.of(point.revision()),
             List.copyOf(clusters),
-            old,
-            Peer.names(learners),
-            learners.stream().flatMap(learner -> learner.clientUrls().stream()).toList(),
-            Peer.toBeMade(members.orElse(usual)),
+            electors.voters(),
+            Peer.names(electors.learners()),
+            electors.learners().stream().flatMap(learner -> learner.clientUrls().stream()).toList(),
+            Peer.toBeMade(members.orElse(electors.usual())),
             members.isPresent() ? Opening.Choice.GIVEN : Opening.Choice.AS_THEY_WERE,
             founder);
     require(opening);
     return new Draft(opening, point.revision(), point.dbBytes(), point.losses());
+  }
+
+  /// Who belongs to the cluster that is lost.
+  ///
+  /// @param usual the new members, unless the operator names others
+  private record Electors(List<Peer> voters, List<Peer> learners, List<Peer> usual) {
+    static Electors of(List<MemberRow> rows) {
+      List<MemberRow> voters =
+          rows.stream().filter(row -> row.role() == MemberRow.Role.VOTER).toList();
+      // After a restore by 3.4, a base lists each member under its former id too.
+      Set<Map.Entry<String, List<String>>> seen = new HashSet<>();
+      return new Electors(
+          voters.stream().map(Peer::of).toList(),
+          rows.stream()
+              .filter(row -> row.role() != MemberRow.Role.VOTER && !row.name().isEmpty())
+              .map(Peer::of)
+              .toList(),
+          voters.stream()
+              .filter(
+                  row -> !row.name().isEmpty() && seen.add(Map.entry(row.name(), row.peerUrls())))
+              .map(Peer::of)
+              .toList());
+    }
+
+    static Electors madeBy(Plan plan) throws IOException {
+      return new Electors(votersOf(plan), List.of(), plan.opening().members());
+    }
+
+    Electors withVoters(List<Peer> later) {
+      return new Electors(later, learners, later);
+    }
+  }
+
+  /// {@return those that the backups saw, unless an earlier plan knows better}
+  private Electors electors(BackupView.Saved newest, Optional<String> history) throws IOException {
+    Electors electors = Electors.of(newest.members());
+    // After a history that was replaced, every plan is later than its backups.
+    boolean isReplaced = new Successors(backups, plans).findHeir(history).isPresent();
+    boolean isPassed = false;
+    for (Plan earlier : plans.all()) {
+      boolean isOfThisLine = newest.line().contains(earlier.opening().history());
+      isPassed |= isReplaced && isOfThisLine;
+      if (earlier.hasReplaced()) {
+        boolean knowsBetter =
+            isPassed
+                || (Descent.isSaved(backups.catalog(), earlier.findClusterId().orElseThrow())
+                    ? hasJoinedSince(earlier, newest.membersRevision(), electors.voters())
+                    : isOfThisLine);
+        electors = knowsBetter ? Electors.madeBy(earlier) : electors;
+      } else if (isOfThisLine) {
+        electors =
+            findLaterVoters(earlier, newest.revision()).map(electors::withVoters).orElse(electors);
+      }
+    }
+    return electors;
   }
 
   private void requireNotAbandoned(BackupView.Saved newest) throws IOException {

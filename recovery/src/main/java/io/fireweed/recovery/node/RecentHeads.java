@@ -21,9 +21,7 @@ public record RecentHeads(SortedMap<String, Head> byMachine, List<Clocks.Skew> s
   public record WrongSetting(String machine, String text) {}
 
   public static RecentHeads of(Catalog catalog, Instant now) throws IOException {
-    List<Clocks.Skew> skews =
-        new Lines(catalog)
-            .current().stream().flatMap(line -> new Clocks(line).skews().stream()).toList();
+    List<Clocks.Skew> skews = Clocks.skewsOf(new Lines(catalog).current());
     SortedMap<String, Head> heads = new TreeMap<>();
     for (Folder folder : catalog.folders()) {
       Instant byItsClock = now.minus(Clocks.lagOf(folder, skews));
