@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.recovery.plan.Step;
@@ -87,6 +88,30 @@ class ClientsIT extends Scenarios {
     Files.writeString(m3.home.resolve("client"), "");
     m3.node("join").ends(0, "stopping the clients", "clients   started");
     site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void theyStayStoppedWhileAnotherClusterServesAtAnEndpoint() throws IOException {
+    giveClients(m1, m2);
+    site.begin();
+    site.lose(m1, m2, m3);
+    List<Call> early = List.of(m1.node("recover"), m3.node("recover"));
+    early.forEach(call -> call.says("for the reports of [m2]"));
+    early.getLast().abandon();
+    List<Call> calls = List.of(early.getFirst(), m2.node("recover"));
+    calls.forEach(call -> call.says("before the clients start"));
+    m3.founding = Optional.of(List.of(m3));
+    m3.peerListen = Optional.of("http://127.0.0.1:" + FreePorts.one());
+    m3.start();
+    m3.put("apart");
+
+    m1.fireweed("recover " + site.repository + " --without m3").ends(0);
+    calls.forEach(call -> call.says("also cluster"));
+    assertThat(diary()).containsOnly("stop");
+    m3.kill();
+    site.finish(calls, 0);
+    assertThat(diary()).endsWith("start", "start");
   }
 
   @Test

@@ -211,4 +211,25 @@ class WrongSettingsIT extends Scenarios {
     m1.header();
     m1.fireweed("doctor").ends(3, "--force-new-cluster");
   }
+
+  @Test
+  @Slow
+  void doctorWarnsOfAClockThatIsBehind() {
+    String library = "/usr/lib/*/faketime/libfaketimeMT.so.1";
+    Assumptions.assumeTrue(Site.succeeds("ls " + library), "libfaketime is not installed");
+    site.begin();
+    site.write("later");
+    m2.process(
+            List.of(
+                "env",
+                "LD_PRELOAD=" + Site.run("sh", "-c", "ls " + library).strip(),
+                "FAKETIME=-3h",
+                "FAKETIME_DONT_FAKE_MONOTONIC=1",
+                "FAKETIME_FORCE_MONOTONIC_FIX=0",
+                "NO_FAKE_STAT=1"),
+            "backup")
+        .ends(0);
+
+    m1.fireweed("doctor").says("the clock of machine box2 is at least");
+  }
 }
