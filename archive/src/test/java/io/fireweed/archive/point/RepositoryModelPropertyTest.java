@@ -68,18 +68,19 @@ class RepositoryModelPropertyTest {
 
   @Test
   void noPointIsOfAnotherLineAndMonitoringKnowsIt() {
-    SeededRandom.check(
-        TestTier.rounds(75, 2_000),
-        random -> {
-          Path scratch = Files.createTempDirectory(folder, "seed");
-          Story story = new Story(random, scratch);
-          try (ModelSite _ = story.site) {
-            story.tell();
-          } catch (Error | Exception failure) {
-            throw new AssertionError(failure + "\n" + story, failure);
-          }
-          new LocalDisk().deleteTree(scratch);
-        });
+    SeededRandom.check(TestTier.rounds(75, 2_000), random -> play(random, folder));
+  }
+
+  static void play(Random random, Path below) throws IOException {
+    Path scratch = Files.createTempDirectory(below, "seed");
+    Story story = new Story(random, scratch);
+    try (ModelSite _ = story.site) {
+      story.tell();
+    } catch (Error | Exception failure) {
+      throw new AssertionError(failure + "\n" + story, failure);
+    } finally {
+      new LocalDisk().deleteTree(scratch);
+    }
   }
 
   private static final class Story {

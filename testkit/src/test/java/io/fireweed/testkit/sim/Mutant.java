@@ -12,6 +12,7 @@ import static io.fireweed.testkit.sim.invariant.ViolationKind.RAN_BACKWARDS;
 import static io.fireweed.testkit.sim.invariant.ViolationKind.STALE_READ;
 import static io.fireweed.testkit.sim.invariant.ViolationKind.TWO_LEADERS;
 
+import io.fireweed.fixtures.Edit;
 import io.fireweed.testkit.sim.invariant.ViolationKind;
 import java.util.List;
 import java.util.Set;

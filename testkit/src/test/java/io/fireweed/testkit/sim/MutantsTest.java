@@ -3,6 +3,7 @@ package io.fireweed.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.GateCases;
+import io.fireweed.fixtures.MutantLoader;
 import io.fireweed.fixtures.Slow;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -23,9 +24,9 @@ class MutantsTest {
 
   private static String seenOf(Mutant mutant) throws Exception {
     if (!mutant.isSeenByChance()) {
-      return MutantLoader.load(Scenario.class, mutant.edits()).apply(mutant.scenario());
+      return MutantLoader.load(Scenario.class, "raft", mutant.edits()).apply(mutant.scenario());
     }
-    LongFunction<String> run = MutantLoader.load(SeedRun.class, mutant.edits());
+    LongFunction<String> run = MutantLoader.load(SeedRun.class, "raft", mutant.edits());
     String seen = SeedRun.PASSED;
     for (long seed = 1; seed <= MOST_SEEDS && seen.equals(SeedRun.PASSED); seed++) {
       seen = run.apply(seed);
@@ -36,7 +37,7 @@ class MutantsTest {
   @Test
   @Slow
   void theRealCoreLoadedTheSameWayPassesTheSameSeeds() throws Exception {
-    LongFunction<String> run = MutantLoader.load(SeedRun.class, List.of());
+    LongFunction<String> run = MutantLoader.load(SeedRun.class, "raft", List.of());
     for (long seed = 1; seed <= MOST_SEEDS; seed++) {
       assertThat(run.apply(seed)).as("seed %d", seed).isEqualTo(SeedRun.PASSED);
     }
@@ -44,7 +45,7 @@ class MutantsTest {
 
   @Test
   void theRealCoreLoadedTheSameWayPassesTheScenarios() throws Exception {
-    LongFunction<String> run = MutantLoader.load(Scenario.class, List.of());
+    LongFunction<String> run = MutantLoader.load(Scenario.class, "raft", List.of());
     for (long scenario = 0; scenario < Scenario.COUNT; scenario++) {
       assertThat(run.apply(scenario)).as("scenario %d", scenario).isEqualTo(SeedRun.PASSED);
     }
