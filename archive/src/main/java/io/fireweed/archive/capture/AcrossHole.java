@@ -3,6 +3,8 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Survivors;
+import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.object.Head;
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
@@ -28,35 +30,51 @@ record AcrossHole(Run run, Present present, TakenSnapshot taken) {
     List<Folder> uncompared = new ArrayList<>();
     long agreed = head.revision();
     for (Folder folder : endingInside(ends.catalog(), head)) {
-      Optional<Boolean> isSame = hasEndOf(folder, ends);
-      if (!isSame.orElse(true)) {
+      Survivors.Finding found = ends.compare(folder, taken);
+      if (found == Survivors.Finding.DIFFERS) {
         return Optional.of("the rows that history " + folder.id() + " had saved read differently");
       }
-      if (isSame.isEmpty() && folder.history().equals(head.history()) && run.writer().isSetBack()) {
-        // A reader with the identity compares two folders, but not the two sides of a hole.
-        return Optional.of(
-            "its work directory was set back, and the last saved revision compacted");
+      if (found == Survivors.Finding.HAS_END) {
+        agreed = Math.max(agreed, endOf(folder));
+        continue;
       }
-      if (isSame.isPresent()) {
-        agreed = Math.max(agreed, folder.savedRevision());
-      } else {
-        uncompared.add(folder);
+      uncompared.add(folder);
+      // A reader with the identity compares two folders, but not the two sides of a hole.
+      if (folder.history().equals(head.history())) {
+        if (found == Survivors.Finding.UNSHOWN && run.writer().isSetBack()) {
+          return Optional.of(
+              "its work directory was set back, and the last saved revision compacted");
+        }
+        if (Ends.hasCompactedTicks(folder, taken)
+            && run.keys().hasRecipient()
+            && !run.keys().hasIdentity()) {
+          return Optional.of(
+              "the revisions of its last ticks were compacted before a segment had them");
+        }
       }
     }
     for (Folder folder : uncompared) {
-      if (folder.savedRevision() > agreed && present.hasLostMembers()) {
+      if (endOf(folder) > agreed && present.hasLostMembers()) {
         run.problem(
             new Problem(
                 "expected the cluster that %s saved up to revision %d, found one that has compacted that revision and lost its other members, as after --force-new-cluster: it may lack the writes after revision %d"
-                    .formatted(folder.told(), folder.savedRevision(), head.revision()),
+                    .formatted(folder.told(), endOf(folder), head.revision()),
                 "this is told only once. See the keys of those backups with: fireweed ls REPO@rev:%d --history %s"
-                    .formatted(folder.savedRevision(), folder.id())));
+                    .formatted(endOf(folder), folder.id())));
       }
     }
     return Optional.empty();
   }
 
-  /// Its own folder only if no ledger has been compared.
+  /// Ticks above the compaction need no comparison by what is left.
+  private long endOf(Folder folder) {
+    return TickRun.findAfter(List.of(folder), folder.savedRevision())
+        .filter(_ -> Ends.hasCompactedTicks(folder, taken))
+        .map(ticks -> Math.min(ticks.last().to(), taken.revision()))
+        .orElse(folder.savedRevision());
+  }
+
+  /// Its own folder only for its ticks, or if no ledger has been compared.
   private List<Folder> endingInside(Catalog catalog, Head head) throws IOException {
     Lines lines = new Lines(catalog);
     return catalog.folders().stream()
@@ -64,20 +82,9 @@ record AcrossHole(Run run, Present present, TakenSnapshot taken) {
         .flatMap(own -> catalog.kin(own).stream())
         .filter(
             folder ->
-                folder.history().equals(head.history())
-                    ? run.writer().isHeadAdopted()
-                    : folder.savedRevision() > head.revision())
+                endOf(folder) > head.revision()
+                    || (folder.history().equals(head.history()) && run.writer().isHeadAdopted()))
         .filter(folder -> folder.savedRevision() <= taken.revision() && !lines.isReplaced(folder))
         .toList();
-  }
-
-  private Optional<Boolean> hasEndOf(Folder folder, Ends ends) throws IOException {
-    Optional<Head> last =
-        ends.findHead(folder).filter(one -> one.revision() == folder.savedRevision());
-    Optional<Boolean> hasTip =
-        last.isPresent()
-            ? taken.tip(run.keys(), last.get().revision()).hasRowsOf(last.get().position())
-            : Optional.empty();
-    return hasTip.isPresent() ? hasTip : ends.isIn(folder, taken);
   }
 }

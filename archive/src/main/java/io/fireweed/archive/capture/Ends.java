@@ -3,14 +3,15 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Survivors;
+import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
-import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /// How the histories of a catalog end, also those that no head names any more.
@@ -50,28 +51,42 @@ record Ends(Catalog catalog, Workspace workspace) {
         : catalog.findLabel(folder, last.get()).map(Position::of);
   }
 
-  /// {@return whether a snapshot has the rows of a folder's newest object; nothing if none tell}
+  /// {@return how a snapshot stands to a folder with its ticks}
   ///
   /// By its last revision; if a compaction took that, by the rows that it has left.
-  Optional<Boolean> isIn(Folder folder, TakenSnapshot taken) throws IOException {
-    Optional<ObjectName> last =
-        Survivors.findLastRows(folder).filter(name -> name.to() <= taken.revision());
-    Optional<Label> label =
-        last.isPresent() ? catalog.findLabel(folder, last.get()) : Optional.empty();
-    if (label.isEmpty()) {
-      return Optional.empty();
+  Survivors.Finding compare(Folder folder, TakenSnapshot taken) throws IOException {
+    if (folder.findNewest().filter(name -> name.to() > taken.revision()).isPresent()) {
+      return Survivors.Finding.UNSHOWN;
     }
-    ObjectName name = last.orElseThrow();
+    Optional<Position> end = findEnd(folder).filter(one -> one.revision() <= taken.revision());
     Optional<Boolean> hasTip =
-        taken.tip(catalog.repository().keys(), name.to()).hasRowsOf(Position.of(label.get()));
-    if (hasTip.isPresent()) {
-      return hasTip;
+        end.isPresent()
+            ? taken.tip(catalog.repository().keys(), end.get().revision()).hasRowsOf(end.get())
+            : Optional.empty();
+    if (hasTip.isPresent() && !(hasTip.get() && hasCompactedTicks(folder, taken))) {
+      return hasTip.get() ? Survivors.Finding.HAS_END : Survivors.Finding.DIFFERS;
     }
-    Survivors survivors =
-        new Survivors(catalog, workspace.disk(), workspace.scratch().resolve("ended.db"));
-    // Older objects can refute, but a cluster that has parted since has their rows too.
-    boolean isNewest =
-        taken.ledger().holdsAnyOf(name.kind() == ObjectKind.BASE ? 0 : name.from(), name.to());
-    return survivors.areOf(folder, taken.ledger()).filter(isSame -> isNewest || !isSame);
+    Survivors.Finding found =
+        taken.survivorsOf(
+            new Survivors(catalog, workspace.disk(), workspace.scratch().resolve("ended.db")),
+            folder);
+    return found == Survivors.Finding.UNSHOWN && hasTip.isPresent()
+        ? Survivors.Finding.HAS_LAST_OBJECT
+        : found;
+  }
+
+  /// A head may lag behind its folder.
+  private Optional<Position> findEnd(Folder folder) throws IOException {
+    Optional<Head> head = findHead(folder).filter(one -> one.revision() == folder.savedRevision());
+    Optional<ObjectName> last = Survivors.findLastRows(folder);
+    return head.isPresent() || last.isEmpty()
+        ? head.map(Head::position)
+        : catalog.findLabel(folder, last.get()).map(Position::of);
+  }
+
+  /// {@return whether a folder ends in ticks, of which a snapshot no longer has all rows}
+  static boolean hasCompactedTicks(Folder folder, TakenSnapshot taken) {
+    return taken.compactRevision() > folder.savedRevision()
+        && TickRun.findAfter(List.of(folder), folder.savedRevision()).isPresent();
   }
 }

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Predecessor;
+import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectName;
@@ -140,7 +141,9 @@ final class Lineage {
             || folder.lastRevision() > now.revision()
             || Rivals.hasNewerUsers(folder, authRevision)
             || folder.findClusterId().filter(id -> id != now.member().clusterId()).isPresent()
-            || (tick.isPresent() && tick.get().isContradictedBy(now, continuity.keys(), taken));
+            || (tick.isPresent() && tick.get().isContradictedBy(now, continuity.keys(), taken))
+            || (Ends.hasCompactedTicks(folder, taken)
+                && ends.compare(folder, taken) == Survivors.Finding.DIFFERS);
     Optional<Head> head = ends.findHead(folder).filter(last -> last.findPassedBy().isEmpty());
     Optional<Boolean> isSame =
         isOther
@@ -149,7 +152,12 @@ final class Lineage {
     if (isSame.orElse(false)) {
       agrees.add(folder.id());
     } else if (isSame.isEmpty()) {
-      isSame = ends.isIn(folder, taken);
+      isSame =
+          switch (ends.compare(folder, taken)) {
+            case DIFFERS -> Optional.of(false);
+            case UNSHOWN -> Optional.empty();
+            case HAS_LAST_OBJECT, HAS_END -> Optional.of(true);
+          };
     }
     if (isSame.orElse(false)) {
       alike.add(folder.id());

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.tick.TickClaim;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -181,6 +182,19 @@ final class Namesakes {
   private Optional<Problem> findBeside() throws IOException {
     Head head = run.writer().head();
     List<Folder> others = new Lines(catalog()).contradicting(head);
+    // A history that an earlier run has told of, or that is dated after now, is older than this
+    // read.
+    List<String> beside =
+        others.stream()
+            .flatMap(folder -> folder.record().stream())
+            .filter(record -> record.replaces().containsKey(head.history()))
+            .filter(
+                record ->
+                    record.time().isAfter(run.clock().instant())
+                        || findLast().filter(last -> last.text().contains(record.id())).isPresent())
+            .map(HistoryRecord::id)
+            .toList();
+    run.writer().change(last -> last.withBeside(beside));
     if (others.isEmpty()) {
       return Optional.empty();
     }

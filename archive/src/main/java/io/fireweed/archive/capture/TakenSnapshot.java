@@ -1,5 +1,7 @@
 package io.fireweed.archive.capture;
 
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
@@ -64,6 +66,10 @@ final class TakenSnapshot implements AutoCloseable {
           || (saved.hasSurvivorsOf(ledger, head.revision())
               && saved.hadKeysOf(tx, head.revision()));
     }
+  }
+
+  Survivors.Finding survivorsOf(Survivors survivors, Folder folder) throws IOException {
+    return survivors.compare(folder, ledger, Optional.of(tx));
   }
 
   /// {@return whether the rows up to a witness that agreed are others now, as a later one said}

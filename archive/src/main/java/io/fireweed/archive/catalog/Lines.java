@@ -150,7 +150,13 @@ public final class Lines {
           .anyMatch(old -> next.follows(old) && old.findClusterId().equals(folder.findClusterId()));
     }
     Instant begun = next.record().orElseThrow().time();
-    return folder.head().filter(head -> head.reached().isAfter(begun.plus(CLOCK_SLACK))).isEmpty();
+    return folder
+        .head()
+        .filter(
+            head ->
+                head.reached().isAfter(begun.plus(CLOCK_SLACK))
+                    || head.beside().contains(next.history()))
+        .isEmpty();
   }
 
   private Stream<HistoryRecord> records() {
@@ -282,19 +288,29 @@ public final class Lines {
   }
 
   /// {@return for each part of a line that ended before a folder began or in a hole of it, and that
-  /// nothing links to it, the folder that went furthest}
+  /// nothing links to it, the folder that went furthest; and those whose ticks end there}
   public List<Folder> unlinkedBefore(Line line, Folder own) throws IOException {
-    return group(line.folders()).stream()
-        .filter(part -> part.folders().stream().noneMatch(own::isSameAs))
-        .map(
-            part ->
-                Collections.max(part.folders(), Comparator.comparingLong(Folder::savedRevision)))
-        .filter(
-            other ->
-                other.savedRevision() > 0
-                    && (other.savedRevision() < own.firstRevision()
-                        || hasHoleAt(own, other.savedRevision())))
-        .toList();
+    Stream<Folder> ticked =
+        line.folders().stream()
+            .filter(other -> !other.isSameAs(own))
+            .filter(
+                other ->
+                    TickRun.findAfter(List.of(other), other.savedRevision())
+                        .filter(run -> isBefore(run.last().to(), own))
+                        .isPresent());
+    Stream<Folder> parts =
+        group(line.folders()).stream()
+            .filter(part -> part.folders().stream().noneMatch(own::isSameAs))
+            .map(
+                part ->
+                    Collections.max(
+                        part.folders(), Comparator.comparingLong(Folder::savedRevision)))
+            .filter(other -> isBefore(other.savedRevision(), own));
+    return Stream.concat(parts, ticked).distinct().toList();
+  }
+
+  private static boolean isBefore(long revision, Folder own) {
+    return revision > 0 && (revision < own.firstRevision() || hasHoleAt(own, revision));
   }
 
   private static boolean hasHoleAt(Folder folder, long revision) {

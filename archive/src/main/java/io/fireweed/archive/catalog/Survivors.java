@@ -16,10 +16,14 @@ import io.fireweed.host.Room;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
-/// Compares a cluster with a folder that ended before its compaction, by the old rows that still
-/// live in it.
+/// Compares a cluster with a folder that ended before its compaction, by the old rows and keys
+/// that still live in it.
 ///
 /// @param file where a base may be unpacked for a while
 public record Survivors(Catalog catalog, Disk disk, Path file) {
@@ -30,44 +34,123 @@ public record Survivors(Catalog catalog, Disk disk, Path file) {
         .findFirst();
   }
 
-  /// {@return whether the old rows of a cluster are those of a folder; nothing if none tell}
-  ///
-  /// The newest object that has one of them tells, back to the newest base.
-  public Optional<Boolean> areOf(Folder folder, RowLedger later) throws IOException {
-    for (ObjectName name : folder.online().data().reversed()) {
-      Optional<Boolean> verdict = areOf(folder, name, later);
-      if (verdict.isPresent() || name.kind() == ObjectKind.BASE) {
-        return verdict;
-      }
-    }
-    return Optional.empty();
+  /// What comes of it.
+  public enum Finding {
+    DIFFERS,
+    /// Nothing speaks against it, but a cluster that has parted since would have those rows too.
+    UNSHOWN,
+    /// It has a row of the folder's last base or segment.
+    HAS_LAST_OBJECT,
+    /// It has a row of the folder's last revision.
+    HAS_END
   }
 
-  /// {@return the same by one base or segment}
-  public Optional<Boolean> areOf(Folder folder, ObjectName name, RowLedger later)
-      throws IOException {
-    long from = name.kind() == ObjectKind.BASE ? 0 : name.from();
-    // Rows that live in a ledger which ends earlier need not have survived.
-    Optional<Label> label =
-        later.holdsAnyOf(from, name.to()) && later.holdsAnyOf(name.to() - 1, Long.MAX_VALUE)
-            ? catalog.findLabel(folder, name)
-            : Optional.empty();
-    if (label.isEmpty()
-        || (name.kind() == ObjectKind.BASE
-            && !Room.fits(file.resolveSibling(""), label.get().number("bytes")))) {
-      return Optional.empty();
+  /// {@return how a cluster stands to a folder with its ticks}
+  ///
+  /// The newest old row that lives in the cluster shows how far the two were one. What the folder
+  /// has written since must not have changed a key that is still as it was then.
+  ///
+  /// @param db of the ledger, whose keys also tell when they were created
+  public Finding compare(Folder folder, RowLedger later, Optional<ReadTx> db) throws IOException {
+    List<ObjectName> names = sinceSurvivor(folder, later);
+    if (!names.isEmpty()
+        && names.getFirst().kind() == ObjectKind.BASE
+        && db.isEmpty()
+        && !later.holdsAnyOf(0, names.getFirst().to())) {
+      return Finding.UNSHOWN;
     }
-    try (RowLedger saved = new RowLedger();
-        OpenObject object = catalog.repository().open(folder.path(), name)) {
-      if (name.kind() == ObjectKind.BASE) {
-        readBase(object, saved);
-      } else {
-        new SegmentReader(object, catalog.repository().keys()).finish(saved::add);
+    while (!names.isEmpty()) {
+      try (RowLedger saved = new RowLedger()) {
+        int readCount = read(folder, names, saved);
+        if (readCount == names.size()) {
+          return judge(folder, names, saved, later, db);
+        }
+        names = names.subList(readCount + 1, names.size());
       }
-      return Optional.of(saved.hasSurvivorsOf(later, from, name.to()));
-    } catch (CorruptException | NotFoundException | RefusedException unread) {
-      return Optional.empty();
     }
+    return Finding.UNSHOWN;
+  }
+
+  /// {@return the objects that lead to the end of a folder, from the last with a row that lives}
+  private static List<ObjectName> sinceSurvivor(Folder folder, RowLedger later) {
+    Deque<ObjectName> names = new ArrayDeque<>();
+    // Rows that live in a ledger which ends earlier need not have survived.
+    Predicate<ObjectName> isReached = name -> later.holdsAnyOf(name.to() - 1, Long.MAX_VALUE);
+    for (ObjectName name : folder.online().data().reversed()) {
+      if ((name.kind() == ObjectKind.BASE || name.from() < name.to())
+          && isReached.test(name)
+          && (names.isEmpty() || name.end().equals(names.getFirst().start()))) {
+        names.addFirst(name);
+        if (name.kind() == ObjectKind.BASE || later.holdsAnyOf(name.from(), name.to())) {
+          break;
+        }
+      }
+    }
+    if (!names.isEmpty() && names.getLast().to() == folder.savedRevision()) {
+      TickRun.findAfter(List.of(folder), folder.savedRevision())
+          .ifPresent(run -> run.ticks().stream().filter(isReached).forEach(names::addLast));
+    }
+    return List.copyOf(names);
+  }
+
+  private static long startOf(ObjectName name) {
+    return name.kind() == ObjectKind.BASE ? 0 : name.from();
+  }
+
+  private static Finding judge(
+      Folder folder,
+      List<ObjectName> names,
+      RowLedger saved,
+      RowLedger later,
+      Optional<ReadTx> db) {
+    long from = startOf(names.getFirst());
+    long end = names.getLast().to();
+    if (!saved.hasSurvivorsOf(later, from, end)
+        || saved.changesSurvivorsOf(later, from, end)
+        || db.filter(tx -> !saved.hadKeysOf(tx, from, end)).isPresent()) {
+      return Finding.DIFFERS;
+    }
+    if (end >= folder.savedRevision() && later.holdsAnyOf(end - 1, end)) {
+      return Finding.HAS_END;
+    }
+    return findLastRows(folder)
+            .filter(last -> names.contains(last) && later.holdsAnyOf(startOf(last), end))
+            .isPresent()
+        ? Finding.HAS_LAST_OBJECT
+        : Finding.UNSHOWN;
+  }
+
+  /// {@return how many of them could be read, from the first on}
+  private int read(Folder folder, List<ObjectName> names, RowLedger into) throws IOException {
+    long reached = 0;
+    for (int i = 0; i < names.size(); i++) {
+      ObjectName name = names.get(i);
+      Optional<Label> label = catalog.findLabel(folder, name);
+      if (label.isEmpty()
+          || (name.kind() == ObjectKind.BASE
+              && !Room.fits(file.resolveSibling(""), label.get().number("bytes")))) {
+        return i;
+      }
+      // A tick may begin within the last segment.
+      long known = reached;
+      try (OpenObject object = catalog.repository().open(folder.path(), name)) {
+        if (name.kind() == ObjectKind.BASE) {
+          readBase(object, into);
+        } else {
+          new SegmentReader(object, catalog.repository().keys())
+              .finish(
+                  row -> {
+                    if (row.main() > known) {
+                      into.add(row);
+                    }
+                  });
+        }
+      } catch (CorruptException | NotFoundException | RefusedException unread) {
+        return i;
+      }
+      reached = name.to();
+    }
+    return names.size();
   }
 
   private void readBase(OpenObject base, RowLedger into) throws IOException {

@@ -440,6 +440,15 @@ public final class Head {
     return new Head(label.withAll("own-" + about, values));
   }
 
+  /// {@return the histories that had begun when a run read from this cluster, whatever their times}
+  public List<String> beside() {
+    return label.all("beside");
+  }
+
+  public Head withBeside(List<String> histories) {
+    return new Head(label.withAll("beside", histories));
+  }
+
   public Optional<String> findFailure() {
     return label.find("failure");
   }

@@ -87,9 +87,9 @@ record Scrutiny(Catalog catalog, Lines lines, PointRequest request, Scratch scra
   /// A machine without the identity could not look into the folders that ended before it began.
   Optional<Folder> findEarlierStranger(Line line, Way way, RowLedger ledger) throws IOException {
     for (Folder other : lines.unlinkedBefore(line, way.route().folder())) {
-      if (!new Survivors(catalog, scratch.disk(), scratch.fresh("earlier.db"))
-          .areOf(other, ledger)
-          .orElse(true)) {
+      if (new Survivors(catalog, scratch.disk(), scratch.fresh("earlier.db"))
+              .compare(other, ledger, Optional.empty())
+          == Survivors.Finding.DIFFERS) {
         return Optional.of(other);
       }
     }

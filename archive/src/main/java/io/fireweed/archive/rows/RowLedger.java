@@ -249,11 +249,33 @@ public final class RowLedger implements AutoCloseable {
     return true;
   }
 
+  /// {@return whether it has written a key whose row from up to `from` still lives in another}
+  ///
+  /// The ledger has the rows after `from`, up to `revision`.
+  public boolean changesSurvivorsOf(RowLedger later, long from, long revision) {
+    long[] written = keysOf(IntStream.range(countUpTo(from), countUpTo(revision)));
+    int end = later.countUpTo(from);
+    return later.living(Math.max(revision, later.compactRevision)).stream()
+        .takeWhile(i -> i < end)
+        .anyMatch(i -> Arrays.binarySearch(written, later.longAt(i, KEY_HASH)) >= 0);
+  }
+
+  private long[] keysOf(IntStream places) {
+    return places.mapToLong(i -> longAt(i, KEY_HASH)).sorted().toArray();
+  }
+
   /// {@return whether every key that a db says to have been created by a revision lived here then}
   ///
   /// That shows in keys that have changed since, too. The ledger must have all rows up to there.
   public boolean hadKeysOf(ReadTx later, long revision) {
-    long[] lived = living(revision).stream().mapToLong(i -> longAt(i, KEY_HASH)).sorted().toArray();
+    return hadKeysOf(later, 0, revision);
+  }
+
+  /// {@return the same if it has only the rows after `from`} An older key must not have been
+  /// deleted.
+  public boolean hadKeysOf(ReadTx later, long from, long revision) {
+    long[] lived = keysOf(living(revision).stream());
+    long[] written = from == 0 ? lived : keysOf(IntStream.range(0, countUpTo(revision)));
     for (Cursor rows = later.requireBucket(EtcdBucket.KEY.bytes()).cursor(); rows.next(); ) {
       Row row = DbRows.current(rows);
       if (row.main() > revision
@@ -262,7 +284,9 @@ public final class RowLedger implements AutoCloseable {
           && row.value().byteSize() > 0
           && view.parse(row.value(), 0, row.value().byteSize())
           && view.createRevision() <= revision
-          && Arrays.binarySearch(lived, Fnv1a64.of(view.key())) < 0) {
+          && Arrays.binarySearch(lived, Fnv1a64.of(view.key())) < 0
+          && (view.createRevision() > from
+              || Arrays.binarySearch(written, Fnv1a64.of(view.key())) >= 0)) {
         return false;
       }
     }

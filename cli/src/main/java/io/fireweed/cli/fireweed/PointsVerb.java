@@ -13,6 +13,7 @@ import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.plan.ReplacedBackups;
+import io.fireweed.recovery.point.PlanObjections;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.time.Duration;
@@ -86,12 +87,18 @@ final class PointsVerb {
         }
         List<String> found = new ArrayList<>(overview.problems());
         if (maxAge.isPresent()) {
-          ReplacedBackups.find(catalog, cluster, Instant.now())
-              .ifPresent(
-                  replaced -> {
-                    found.add(replaced.text());
-                    hints.add("\nhint: " + replaced.hint());
-                  });
+          Optional<ReplacedBackups> replaced =
+              ReplacedBackups.find(catalog, cluster, Instant.now());
+          if (replaced.isPresent()) {
+            found.add(replaced.get().text());
+            hints.add("\nhint: " + replaced.get().hint());
+          } else if (overview.lines().size() == 1) {
+            PlanObjections.findForMonitoring(catalog, overview.lines().getFirst())
+                .ifPresent(
+                    text ->
+                        found.add(
+                            "expected a newest point that lacks nothing, found that " + text));
+          }
         }
         found.forEach(
             text ->

@@ -11,6 +11,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
@@ -68,11 +69,12 @@ class TimeTravelIT {
     return machine;
   }
 
-  /// A letter puts that key, `.` only lengthens the log, and `!` compacts.
+  /// A letter puts that key, `-` deletes `b`, `.` only lengthens the log, and `!` compacts.
   private void write(String steps) {
     for (char step : steps.toCharArray()) {
       switch (step) {
         case '.' -> site.client().delete(Ask.delete("none"));
+        case '-' -> site.client().delete(Ask.delete("b"));
         case '!' -> site.client().compact(site.client().revision());
         default -> site.client().put(String.valueOf(step), "1");
       }
@@ -445,6 +447,91 @@ class TimeTravelIT {
     write("efg....!");
     assertThat(saver.backup().problems().isEmpty()).isEqualTo(!isSetBack || isEncrypted);
     assertThat(saver.restore("@latest").exitCode()).isEqualTo(isSetBack ? 4 : 0);
+  }
+
+  /// The copy has no row of its own from before the hole, only some that were changed since.
+  @ParameterizedTest
+  @CsvSource({"a, b, false", "-, a, false", "-, b, false", "a, b, true", "-, a, true"})
+  void lostUpdatesAndDeletionsShowAfterAHole(String lost, String beat, boolean isEncrypted)
+      throws IOException {
+    Saver late = machine("late");
+    if (isEncrypted) {
+      encrypt(saver, late);
+    }
+    saver.backup();
+    late.backup();
+    Path disk = disk();
+    write(lost);
+    real = saver.backup().history();
+    run(disk);
+    write(beat.repeat(4) + "!");
+
+    assertThat(told(late).contains(real)).isEqualTo(!isEncrypted);
+    assertThat(late.restore("@latest").exitCode()).isEqualTo(4);
+  }
+
+  @Test
+  void aWipedClusterWithoutAnOldRowShowsByTheKeysThatItHasCreated() throws IOException {
+    real = saver.backup().history();
+    write("c");
+    saver.backup();
+    site.lose();
+    site.start();
+    new LocalDisk().deleteTree(saver.workDir);
+    write("z".repeat(12) + "!");
+
+    assertThat(told(saver)).contains("expected the cluster of history " + real);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "one, true, false", "one, true, true", "one, false, false", "one, false, true",
+    "late, true, false", "late, true, true", "late, false, false", "late, false, true",
+    "new, true, false", "new, true, true", "new, false, false"
+  })
+  void ticksThatEndInAHoleAreCompared(String id, boolean isSetBack, boolean isEncrypted)
+      throws IOException {
+    Saver next = machine(id);
+    if (isEncrypted) {
+      encrypt(saver, next);
+    }
+    real = saver.backup().history();
+    if (id.equals("late")) {
+      next.backup();
+    }
+    Path disk = disk();
+    saver.backupSettings = ", every: 1h";
+    Map<String, String> withIdentity = saver.environment;
+    saver.environment = Map.of();
+    try (LoggedProcess killed = saver.agentProcess()) {
+      killed.awaitLog("revision 3");
+      write("ac");
+      killed.await(Member.PATIENCE, "ticks", () -> saver.current().lastRevision() == 5);
+    }
+    saver.environment = withIdentity;
+    if (isSetBack) {
+      run(disk);
+    }
+    write("xxxx....!");
+
+    assertThat(told(next).contains("expected the cluster of history"))
+        .isEqualTo(isSetBack && !isEncrypted);
+    assertThat(next.restore("@latest").exitCode()).isEqualTo(isSetBack ? 4 : 0);
+  }
+
+  @Test
+  void aRehearsalWhoseClockIsAheadDoesNotReplaceAnIdleCluster() throws IOException {
+    saver.backup();
+    Path running = disk();
+    restore("@latest");
+    write("x");
+    Saver lab = machine("lab");
+    lab.ahead = Duration.ofHours(2);
+    lab.backup();
+    run(running);
+
+    assertThat(told(saver.whenWitnessIsDue())).contains("expected one cluster under this name");
+    assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
   }
 
   /// No run asks so large a db for its hash, and the last saved revision is the same in both.

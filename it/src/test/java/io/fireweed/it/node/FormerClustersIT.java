@@ -373,4 +373,18 @@ class FormerClustersIT extends Scenarios {
     m1.node("recover --directory use").ends(0);
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
+
+  @Test
+  void monitoringIsNotContentUntilARecoveredClusterHasABackup() throws IOException {
+    site.size = 1;
+    site.every = "1h";
+    site.begin();
+    m1.kill();
+    m1.fireweed("recover --at rev:5").ends(0);
+    m1.node("recover").ends(0);
+
+    m1.fireweed("points --max-age 1h").ends(3, "went back to revision 5");
+    site.backup();
+    m1.fireweed("points --max-age 1h").ends(0);
+  }
 }

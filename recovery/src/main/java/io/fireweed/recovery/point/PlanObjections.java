@@ -2,11 +2,11 @@ package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
-import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -29,16 +29,29 @@ import java.util.Optional;
 ///
 /// The record of a restore may be that of a trial. A plan says that its cluster is the one that
 /// counts.
-final class PlanObjections {
+public final class PlanObjections {
   private final Catalog catalog;
-  private final BuiltPoint point;
+  private final Line line;
+  private final long revision;
   private final Folder folder;
   private Optional<Plans> read = Optional.empty();
 
-  PlanObjections(Catalog catalog, BuiltPoint point) {
+  /// @param folder of the line, from which the point is built
+  PlanObjections(Catalog catalog, Line line, Folder folder, long revision) {
     this.catalog = catalog;
-    this.point = point;
-    this.folder = point.route().folder();
+    this.line = line;
+    this.folder = folder;
+    this.revision = revision;
+  }
+
+  /// {@return why a restore of the newest point of a line would exit with 3}
+  public static Optional<String> findForMonitoring(Catalog catalog, Line line) throws IOException {
+    PlanObjections objections =
+        new PlanObjections(catalog, line, line.folders().getFirst(), line.lastRevision());
+    Optional<String> heir = objections.findUnsavedHeir(new Moment.AtTime(Instant.MAX));
+    return heir.isPresent()
+        ? heir
+        : objections.ofNewest(Optional.empty(), Optional.empty()).losses().stream().findFirst();
   }
 
   private Plans plans() throws IOException {
@@ -54,7 +67,7 @@ final class PlanObjections {
     // A plan records its restore before any member is built.
     if (moment instanceof Moment.AtRevision
         || moment instanceof Moment.Pinned
-        || point.line().folders().stream().allMatch(one -> one.all(ObjectKind.RESTORE).isEmpty())) {
+        || line.folders().stream().allMatch(one -> one.all(ObjectKind.RESTORE).isEmpty())) {
       return Optional.empty();
     }
     boolean isUnsaved =
@@ -69,14 +82,14 @@ final class PlanObjections {
       Optional<Plan> plan = folder.findClusterId().map(plans().replaced()::get);
       return plan.isEmpty() || plan.get().findClusterId().filter(catalog::hasBackupsOf).isPresent()
           ? Optional.empty()
-          : findMisfit(plan.get().opening(), point.revision(), moment);
+          : findMisfit(plan.get().opening(), revision, moment);
     } catch (CorruptException
         | NotFoundException
         | RefusedException
         | UnsupportedException unread) {
       return Optional.of(
               "a cluster without backups was restored from this one, and the plans cannot be read that tell whether it counts: %s; back that cluster up, or name @rev:%d"
-                  .formatted(unread.getMessage(), point.revision()))
+                  .formatted(unread.getMessage(), revision))
           .filter(_ -> isUnsaved);
     }
   }
@@ -93,7 +106,7 @@ final class PlanObjections {
     List<String> losses = new ArrayList<>();
     List<String> doubts = new ArrayList<>();
     Optional<Folder> heir =
-        history.isPresent() ? new Lines(catalog).findHeir(point.line()) : Optional.empty();
+        history.isPresent() ? new Lines(catalog).findHeir(line) : Optional.empty();
     try {
       Map<Long, String> abandoned =
           new HashMap<>(other.map(LaterWrites.Other::abandoned).orElse(Map.of()));
@@ -116,7 +129,7 @@ final class PlanObjections {
           "a plan may have given this cluster up, or hold later writes, and is unreadable: "
               + unread.getMessage());
     }
-    heir.map(one -> Lines.toldHeir(point.line(), one) + "; for those writes, leave --history out")
+    heir.map(one -> Lines.toldHeir(line, one) + "; for those writes, leave --history out")
         .ifPresent(doubts::add);
     return new Findings(losses, doubts);
   }
@@ -134,12 +147,12 @@ final class PlanObjections {
 
   private Optional<String> findReported() throws IOException {
     return UnusedReport.all(plans().all()).stream()
-        .filter(one -> one.isFor(point.line()) && one.revision() > point.line().lastRevision())
+        .filter(one -> one.isFor(line) && one.revision() > line.lastRevision())
         .findFirst()
         .map(
             one ->
                 "%s, and this point is %d; for those writes, run on each machine: fireweed node recover"
-                    .formatted(one.told(), point.revision()));
+                    .formatted(one.told(), revision));
   }
 
   private static Optional<String> findMisfit(Opening plan, long revision, Moment moment) {

@@ -133,7 +133,8 @@ public record PointOpener(
               moment instanceof Moment.Latest ? built.revision() : built.line().lastRevision();
           built = built.lacking(later.beyond(all, built.line(), revision));
         }
-        PlanObjections objections = new PlanObjections(catalog, built);
+        PlanObjections objections =
+            new PlanObjections(catalog, built.line(), built.route().folder(), built.revision());
         if (history.isEmpty()) {
           // A restore of the newest point makes a second cluster beside that of the plan.
           Moment meant =
