@@ -3,6 +3,7 @@ package io.fireweed.archive.capture;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Position;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.format.fault.Fault;
@@ -30,7 +31,8 @@ public final class HeadCheck {
         return Optional.of("changes of users or roles are gone");
       }
       return plain.isPresent()
-              || !(continuity.hashesDifferently(head) || readsDifferently(continuity, head))
+              || !(continuity.hashesDifferently(head)
+                  || readsDifferently(continuity, head.position()))
           ? plain
           : Optional.of("revision " + head.revision() + " reads differently");
     } catch (MemberFailure failure) {
@@ -53,6 +55,21 @@ public final class HeadCheck {
     }
   }
 
+  /// {@return whether its cluster has other rows at a revision; false if it cannot give them}
+  ///
+  /// @throws Fault if the member does not answer
+  public static boolean contradicts(
+      EtcdClient client, Endpoint endpoint, StatusResponse status, Position position, Keys keys)
+      throws IOException {
+    try {
+      Reading now =
+          Reading.take(new AnsweringMember(client, endpoint, status), InstantSource.system());
+      return readsDifferently(new Continuity(keys, now), position);
+    } catch (MemberFailure failure) {
+      throw failure.fault();
+    }
+  }
+
   private static boolean lacksUsers(AnsweringMember member, Head head) {
     return head.findAuthRevision()
         .filter(saved -> saved > 1 && !member.status().getVersion().startsWith("3.4."))
@@ -61,12 +78,14 @@ public final class HeadCheck {
         .isPresent();
   }
 
-  private static boolean readsDifferently(Continuity continuity, Head head) throws IOException {
+  private static boolean readsDifferently(Continuity continuity, Position saved)
+      throws IOException {
     Reading now = continuity.now();
-    if (now.compactRevision() > head.revision()
-        || now.revision() - head.revision() > Following.MAX_WATCHED_REVISIONS) {
+    if (now.compactRevision() > saved.revision()
+        || now.revision() < saved.revision()
+        || now.revision() - saved.revision() > Following.MAX_WATCHED_REVISIONS) {
       return false;
     }
-    return !continuity.watchesRowsOf(head.position()).orElse(true);
+    return !continuity.watchesRowsOf(saved).orElse(true);
   }
 }

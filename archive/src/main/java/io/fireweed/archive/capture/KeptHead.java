@@ -3,6 +3,7 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
@@ -20,8 +21,8 @@ import java.util.stream.Stream;
 /// it.
 ///
 /// @param job the name of its folder there: the cluster's name and the machine's id come first
-/// @param revision its own, or that of the ticks which wait in the spool
-public record KeptHead(String job, Head head, long revision) {
+/// @param spooled the last object of its history that waits in a spool
+public record KeptHead(String job, Head head, Optional<ObjectName> spooled) {
   private static final int MAX_HEAD_BYTES = 1 << 20;
 
   /// By when they last saw their cluster: a run that fails writes its head again.
@@ -45,16 +46,22 @@ public record KeptHead(String job, Head head, long revision) {
             spooled.stream()
                 .filter(file -> file.endsWith(Head.NAME))
                 .flatMap(file -> find(() -> Optional.of(head(file))).stream()))
-        .map(head -> new KeptHead(String.valueOf(job.getFileName()), head, reach(head, spooled)))
+        .map(head -> new KeptHead(String.valueOf(job.getFileName()), head, findLast(head, spooled)))
         .toList();
   }
 
-  private static long reach(Head head, List<Path> spooled) {
+  private static Optional<ObjectName> findLast(Head head, List<Path> spooled) {
     return spooled.stream()
         .filter(file -> file.resolveSibling("").endsWith(head.history()))
         .flatMap(file -> ObjectName.parse(String.valueOf(file.getFileName())).stream())
-        .mapToLong(ObjectName::to)
-        .reduce(head.revision(), Math::max);
+        .max(
+            Comparator.comparingLong(ObjectName::to)
+                .thenComparing(name -> name.kind() == ObjectKind.TICK));
+  }
+
+  /// {@return its own, or that of the ticks which wait in the spool}
+  public long revision() {
+    return Math.max(head.revision(), spooled.map(ObjectName::to).orElse(0L));
   }
 
   private static Bytes head(Path file) throws IOException {

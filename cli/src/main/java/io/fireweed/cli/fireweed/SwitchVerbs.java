@@ -1,16 +1,24 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
+import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.command.ProgressLine;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Json;
+import io.fireweed.recovery.node.Backups;
 import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.node.MemberSwitch;
 import io.fireweed.recovery.node.OtherRepository;
+import io.fireweed.recovery.node.StartCheck;
+import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.util.Optional;
@@ -28,7 +36,9 @@ final class SwitchVerbs {
       """
       Starts this machine's member unless the guard refuses, and its clients when the member has a
       quorum. Run it on every machine after fireweed node stop, or after a recovery was cancelled.
-      Exit codes: 0 they run; 4 the guard refuses; 6 --timeout is over, or a client did not start.
+      It refuses an empty directory if the cluster has backups, and one with writes that the running
+      cluster lacks.
+      Exit codes: 0 they run; 4 the start is refused; 6 --timeout is over, or a client did not start.
       """;
 
   private SwitchVerbs() {}
@@ -78,15 +88,38 @@ final class SwitchVerbs {
     }
     try (OpenRepository access = RepositoryFlags.open(call);
         OtherRepository other = OtherPlace.of(call, settings, access, machine.cluster().name())) {
+      Optional<Plans> plans = NodeVerbs.findPlans(call, access, machine);
+      Optional<Catalog> catalog = plans.flatMap(read -> findBackups(call, read));
+      StartCheck.requireData(machine, catalog.isPresent());
+      if (catalog.isPresent()) {
+        try (Scratch scratch = PointFlags.folders(call).newScratch();
+            ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
+          new StartCheck(
+                  machine,
+                  RecoverVerb.given(call, "history"),
+                  new Backups(catalog.get(), machine.cluster().name(), scratch, progress),
+                  NodeVerbs.patience(call))
+              .requireContained();
+        }
+      }
       NodeVerbs.print(
           new MemberSwitch(machine, NodeVerbs.patience(call))
-              .start(
-                  NodeVerbs.findPlans(call, access, machine),
-                  other,
-                  RecoverVerb.given(call, "history")),
+              .start(plans, other, RecoverVerb.given(call, "history")),
           format,
           call.terminal().out());
     }
     return ExitCode.DONE;
+  }
+
+  /// A store that fails keeps no member from starting.
+  private static Optional<Catalog> findBackups(Invocation call, Plans plans) {
+    try {
+      return Optional.of(Catalog.read(plans.repository(), plans.cluster() + "/"))
+          .filter(read -> !read.folders().isEmpty());
+    } catch (Fault | IOException unread) {
+      RemarkPrinter.note(
+          call, "the directory is not compared with the cluster: " + Failures.message(unread));
+      return Optional.empty();
+    }
   }
 }

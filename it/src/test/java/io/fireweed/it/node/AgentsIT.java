@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -265,6 +266,10 @@ class AgentsIT extends Scenarios {
   private void spoolWhileAway(Box box) throws IOException {
     Files.createSymbolicLink(site.store(), Files.createDirectory(site.folder.resolve("disk")));
     begin(box);
+    spool(box);
+  }
+
+  private void spool(Box box) throws IOException {
     Files.move(site.folder.resolve("disk"), site.folder.resolve("away"));
     long revision = site.write("spooled");
     Eventually.within(
@@ -313,6 +318,28 @@ class AgentsIT extends Scenarios {
             m1.node("recover"), m2.node("recover --peer-urls " + m2.peerUrl), m3.node("recover")),
         0);
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
+  void aClusterThatWasRestoredWithoutASpoolIsNotJoinedInSilence() throws IOException {
+    spoolWhileAway(m2);
+    restore(site.repository, List.of(m1));
+
+    String join = "join --peer-urls " + m2.peerUrl;
+    m2.node(join).ends(4, "this machine has saved revision", "spool");
+    m2.node(join + " --directory ignore").ends(0);
+  }
+
+  @Test
+  void oldCopiesThatHavePassedASpoolAreNotJoined() throws IOException {
+    Files.createSymbolicLink(site.store(), Files.createDirectory(site.folder.resolve("disk")));
+    begin(m1);
+    List<Path> images = copiesOfTheOthers();
+    spool(m1);
+    startOldCopies(images);
+    IntStream.range(0, 40).forEach(_ -> m2.put("other"));
+
+    m1.node("join").ends(4, "reads differently than this machine's spool");
   }
 
   @Test

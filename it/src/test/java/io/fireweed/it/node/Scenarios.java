@@ -4,6 +4,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -60,6 +61,27 @@ abstract class Scenarios {
     site.all().forEach(Box::kill);
     m1.force();
     IntStream.range(0, 8).forEach(i -> m1.put("forced-" + i));
+  }
+
+  /// {@return copies of the directories of `m2` and `m3`, which run on}
+  List<Path> copiesOfTheOthers() {
+    List<Path> images = new ArrayList<>();
+    for (Box box : List.of(m2, m3)) {
+      box.kill();
+      images.add(box.image("image"));
+      box.start();
+      box.header();
+    }
+    return images;
+  }
+
+  /// Stops all members, and starts `m2` and `m3` on those copies.
+  void startOldCopies(List<Path> images) {
+    site.all().forEach(Box::kill);
+    m2.putBack(images.getFirst());
+    m3.putBack(images.getLast());
+    List.of(m2, m3).forEach(Box::start);
+    m2.header();
   }
 
   /// Stops `m1`, and writes a plan with all three.

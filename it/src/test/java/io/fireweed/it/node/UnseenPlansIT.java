@@ -81,6 +81,61 @@ class UnseenPlansIT extends Scenarios {
   }
 
   @Test
+  void aRestoredClusterStaysRefusedIfAPlanHasMovedItsNames() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    restore(site.repository, List.of(m1));
+    m1.put("unsaved");
+    m1.kill();
+    Box moved = site.add("m1");
+    site.awaitStaleBackup();
+    moved.fireweed("recover --lost m1 --members m1=" + moved.peerUrl).ends(0);
+    moved.node("recover --peer-urls " + moved.peerUrl).ends(0);
+
+    m1.node("guard").ends(4, "from before plan");
+    moved.node("guard").ends(0);
+    m1.start();
+    m1.header();
+    m1.node("wait --timeout 1s").ends(6, "has made another since");
+  }
+
+  @Test
+  void aClusterThatHasGrownIsNotGivenUpWhileItsLaterMembersRun() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    Box m4 = recoverElsewhere("prod");
+    List<Box> grown = List.of(m4, site.add("m5"), site.add("m6"));
+    for (Box box : grown.subList(1, 3)) {
+      box.node("join --peer-urls " + box.peerUrl).ends(0);
+    }
+    m4.kill();
+    grown.getLast().header();
+    site.backup(grown.getLast());
+
+    m1.fireweed("recover cancel --lost m4").ends(4, "a member answers at", "m5");
+  }
+
+  @Test
+  void clientsWaitWhileTheReplacedClusterIsBackedUpOutOfReach() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    Box m4 = recoverElsewhere("prod");
+    site.all().forEach(Box::start);
+    m1.header();
+    site.every = "1h";
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () ->
+            m1.fireweed("backup").exitCode() != 6
+                && m4.node("wait --all --timeout 1s").exitCode() == 6);
+
+    m4.node("wait --all --timeout 1s").ends(6, "still backs it up");
+    m4.fireweed("doctor").ends(3, "still backs it up");
+  }
+
+  @Test
   void aPlanUnderAnotherNameCountsOnTheMachinesThatKeptTheOldOne() throws IOException {
     site.begin();
     m1.cluster = "live";

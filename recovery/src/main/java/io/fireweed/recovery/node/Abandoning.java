@@ -1,6 +1,8 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Head;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.plan.Peer;
@@ -15,6 +17,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// `fireweed recover cancel --lost`: gives a plan's cluster up, unless that is seen to run. The
 /// guard lets the old members start afterwards.
@@ -35,7 +40,19 @@ public record Abandoning(Plan plan, Catalog catalog, Optional<ClientOptions> cli
     Network network = new SocketNetwork();
     List<Peer> members =
         plan.made().stream().flatMap(name -> plan.opening().findMember(name).stream()).toList();
-    List<String> taken = client.isPresent() ? ask(network, cluster, members) : List.of();
+    List<Head> heads =
+        catalog.folders().stream()
+            .flatMap(folder -> folder.head().stream())
+            .filter(head -> head.clusterId() == cluster)
+            .toList();
+    List<String> urls =
+        Stream.concat(
+                members.stream().flatMap(member -> member.clientUrls().stream()),
+                heads.stream()
+                    .flatMap(head -> KnownEndpoint.all(head).stream())
+                    .map(KnownEndpoint::url))
+            .toList();
+    List<String> taken = client.isPresent() ? ask(network, cluster, urls) : List.of();
     Map<Peer, Network.Port> ports = network.probePeers(members);
     for (Peer member : members) {
       if (ports.get(member) == Network.Port.OPEN
@@ -45,15 +62,19 @@ public record Abandoning(Plan plan, Catalog catalog, Optional<ClientOptions> cli
             ". If a member of another cluster has that address, run this command with a configuration whose cluster.endpoints list it");
       }
     }
-    long closedCount = Collections.frequency(ports.values(), Network.Port.CLOSED);
+    List<String> stopped =
+        Peer.names(
+            members.stream().filter(member -> ports.get(member) == Network.Port.CLOSED).toList());
     Optional<Duration> fresh =
-        catalog.folders().stream()
-            .flatMap(folder -> folder.head().stream())
-            .filter(head -> head.clusterId() == cluster)
+        heads.stream()
+            .filter(
+                head ->
+                    stopped.size() < members.size()
+                        || !stopped.containsAll(head.notes(Checkup.VOTERS)))
             .map(head -> BackupReads.left(head, Duration.between(head.reached(), now).abs()))
             .filter(Duration::isPositive)
             .max(Comparator.naturalOrder());
-    if (fresh.isPresent() && closedCount < members.size()) {
+    if (fresh.isPresent()) {
       throw refusal(
           "a backup has just read from it",
           ". If they have stopped since, run the command again in "
@@ -63,8 +84,7 @@ public record Abandoning(Plan plan, Catalog catalog, Optional<ClientOptions> cli
   }
 
   /// Refuses if one of its members answers. {@return the peer URLs of those of other clusters}
-  private List<String> ask(Network network, long cluster, List<Peer> members) throws IOException {
-    List<String> urls = members.stream().flatMap(member -> member.clientUrls().stream()).toList();
+  private List<String> ask(Network network, long cluster, List<String> urls) throws IOException {
     List<String> taken = new ArrayList<>();
     try (RollCall call =
         new RollCall(network, client.orElseThrow(), urls, RollCall.Haste.THOROUGH)) {
@@ -80,10 +100,21 @@ public record Abandoning(Plan plan, Catalog catalog, Optional<ClientOptions> cli
     return taken;
   }
 
-  private RefusedException refusal(String found, String more) {
+  /// {@return also those that have joined without the plan, and that a backup has seen}
+  private SortedSet<String> names() throws IOException {
+    SortedSet<String> names = new TreeSet<>(plan.made());
+    for (Folder folder : catalog.folders()) {
+      if (folder.findClusterId().equals(plan.findClusterId())) {
+        folder.head().ifPresent(head -> names.addAll(head.notes(Checkup.VOTERS)));
+      }
+    }
+    return names;
+  }
+
+  private RefusedException refusal(String found, String more) throws IOException {
     return new Flaw(
             "--lost expected the members of plan " + plan.id() + " stopped, found that " + found,
-            "first stop etcd on the machines of " + plan.made() + more)
+            "first stop etcd on the machines of " + names() + more)
         .refusal();
   }
 }

@@ -103,6 +103,11 @@ final class BackupReads {
     return round(head).plus(head.every()).minus(age);
   }
 
+  /// {@return whether its read still counts, by this machine's clock}
+  static boolean isFresh(Head head, Instant now) {
+    return left(head, Duration.between(head.reached(), now).abs()).isPositive();
+  }
+
   private void lookForTicks(Predicate<String> isLive) throws IOException {
     for (Folder folder : folders) {
       if (folder.head().flatMap(Head::findTick).isPresent() && isLive.test(folder.machine())) {

@@ -23,6 +23,9 @@ record Ban(String plan, Cause cause, List<Long> clusters, Empty empty) {
     REPLACED_BY_ONE,
     /// The plan counts on this member's being stopped.
     STOPPED,
+    /// The plan has come to nothing, and a disk had more than the backups. It is about no cluster,
+    /// which is written 0.
+    REPORTED,
     /// The plan's own cluster was given up.
     ABANDONED
   }

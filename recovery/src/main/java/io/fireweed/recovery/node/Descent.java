@@ -11,7 +11,9 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
@@ -19,6 +21,7 @@ import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.plan.UnusedReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,7 +138,9 @@ record Descent(
             "see them: fireweed points REPO; then run this command again with the right one as --history");
       }
       Optional<String> outdated = findOutdated(serving.clusterId(), lines);
-      return (outdated.isPresent() ? outdated : findBreak(serving, revision.get(), lines))
+      Optional<String> broken =
+          outdated.isPresent() ? outdated : findBreak(serving, revision.get(), lines);
+      return (broken.isPresent() ? broken : findUnstored(serving, revision.get()))
           .or(() -> findUnshown(serving, lines))
           .<Finding>map(why -> breaks(serving, revision.get(), why))
           .orElseGet(() -> new Finding.Continues(findDoubt(serving, lines)));
@@ -170,7 +175,57 @@ record Descent(
                 + " since");
       }
     }
-    return Optional.empty();
+    return findLaterPlan(cluster)
+        .map(plan -> "it has no backups, and plan " + plan.id() + " has made another since");
+  }
+
+  /// {@return what it lacks of writes that are in no history: in a report, or in this machine's
+  /// spool}
+  private Optional<String> findUnstored(RollCall.Voice serving, long revision) throws IOException {
+    Keys keys = catalog.repository().keys();
+    for (UnusedReport one : history.isEmpty() ? UnusedReport.all(plans) : List.<UnusedReport>of()) {
+      if (one.report().trace().cluster() == serving.clusterId()
+          && !one.isForced()
+          && DiskSalvage.isOfOneLife(revision, one.revision())) {
+        Optional<Position> end = one.findEnd(catalog.repository());
+        if (revision < one.revision()) {
+          return Optional.of(one.told());
+        }
+        if (end.isPresent() && serving.line().contradicts(end.get(), keys)) {
+          return Optional.of(one.told() + ", which reads differently there");
+        }
+      }
+    }
+    Optional<KeptHead> spooled =
+        findRemembered(serving.clusterId(), revision).filter(kept -> kept.spooled().isPresent());
+    if (spooled.isEmpty()) {
+      return Optional.empty();
+    }
+    ObjectName last = spooled.get().spooled().orElseThrow();
+    boolean differs =
+        last.kind() == ObjectKind.TICK
+            ? serving.line().contradicts(new LastTick(last, Optional.empty()), keys)
+            : serving.line().contradicts(spooled.get().head().position(), keys);
+    return Optional.of(
+            "it reads differently than this machine's spool, up to revision " + last.to())
+        .filter(_ -> differs);
+  }
+
+  /// {@return the last plan, if a cluster without backups was restored before that made its own}
+  private Optional<Plan> findLaterPlan(long cluster) throws IOException {
+    Optional<Plan> later = Optional.empty();
+    boolean isRestored = false;
+    for (RestoreRecord restore :
+        isSaved(catalog, cluster) ? List.<RestoreRecord>of() : catalog.restores().values()) {
+      Optional<Plan> maker = Plans.findMaker(plans, restore.clusterId());
+      if (restore.clusterId() == cluster) {
+        isRestored = true;
+        later = Optional.empty();
+      } else if (isRestored && maker.isPresent() && maker.get().hasReplaced()) {
+        later = maker;
+      }
+    }
+    return later;
   }
 
   private boolean isPlanned(long cluster) throws IOException {
@@ -279,7 +334,9 @@ record Descent(
       why = Optional.of("they are of another cluster id");
     } else if (revision < line.lastRevision()) {
       why = Optional.of("they reach revision " + line.lastRevision());
-    } else if (isBehindRemembered(id, revision)) {
+    } else if (findRemembered(id, revision)
+        .filter(kept -> kept.revision() > revision)
+        .isPresent()) {
       why =
           Optional.of(
               "this machine has saved revision %d, to its spool or another repository"
@@ -311,18 +368,20 @@ record Descent(
         : why;
   }
 
-  /// A restore without a bump may give a cluster its id again.
-  private boolean isBehindRemembered(long cluster, long revision) throws IOException {
+  /// {@return what this machine has saved of a cluster} A restore without a bump may give a cluster
+  /// its id again.
+  private Optional<KeptHead> findRemembered(long cluster, long revision) throws IOException {
     List<RestoreRecord> restores = restores(cluster, revision);
-    return history.isEmpty()
-        && remembered
-            .filter(kept -> kept.revision() > revision)
-            .map(KeptHead::head)
-            .filter(head -> head.clusterId() == cluster && head.rivals().isEmpty())
-            .filter(
-                head ->
-                    restores.stream().noneMatch(restore -> restore.time().isAfter(head.reached())))
-            .isPresent();
+    return remembered
+        .filter(
+            kept ->
+                history.isEmpty()
+                    && kept.head().clusterId() == cluster
+                    && kept.head().rivals().isEmpty())
+        .filter(
+            kept ->
+                restores.stream()
+                    .noneMatch(restore -> restore.time().isAfter(kept.head().reached())));
   }
 
   /// A copy without its records may not tell its cluster.

@@ -22,7 +22,8 @@ record EarlierReports(Node node, Plan plan) {
     long revision = now.whole().revision();
     Decisions decisions = node.orders().decisions();
     Optional<UnusedReport> best =
-        beyond(revision).stream()
+        ofThisLine().stream()
+            .filter(one -> isBeyond(one, revision))
             .filter(
                 one ->
                     one.seat().equals(seat)
@@ -34,8 +35,7 @@ record EarlierReports(Node node, Plan plan) {
     Report then = best.get().report();
     if (!now.whole().end().equals(LogPosition.START)
         || !then.whole().last().equals(now.whole().last())
-        || (then.trace().traits().isForced()
-            && node.orders().directory() != Orders.Directory.USE)) {
+        || (best.get().isForced() && node.orders().directory() != Orders.Directory.USE)) {
       return best.get().seat().equals(seat)
           ? now.withUnsaved(best.get().revision(), told(best.get(), revision))
           : now;
@@ -58,19 +58,29 @@ record EarlierReports(Node node, Plan plan) {
         || decisions.lost().contains(seat);
   }
 
-  /// {@return what machines that have no report now have reported beyond a revision}
+  /// {@return what machines that have no report now have reported beyond a revision, and what the
+  /// cluster has gone on without}
   List<String> losses(long revision) throws IOException {
-    return beyond(revision).stream()
-        .filter(one -> !plan.has(Step.REPORT, one.seat()))
-        .map(one -> told(one, revision))
-        .toList();
+    List<String> losses = new ArrayList<>();
+    for (UnusedReport one : ofThisLine()) {
+      if (isBeyond(one, revision) && !plan.has(Step.REPORT, one.seat())) {
+        losses.add(told(one, revision));
+      } else if (!one.isForced() && one.differsFrom(node.backups().catalog(), node.lineOf(plan))) {
+        losses.add(one.told() + ", and the cluster has gone on with other writes");
+      }
+    }
+    return losses;
   }
 
   private static String told(UnusedReport one, long found) {
     return one.told() + ", and this one has " + found;
   }
 
-  private List<UnusedReport> beyond(long revision) throws IOException {
+  private static boolean isBeyond(UnusedReport one, long revision) {
+    return one.revision() > revision && DiskSalvage.isOfOneLife(revision, one.revision());
+  }
+
+  private List<UnusedReport> ofThisLine() throws IOException {
     List<Plan> earlier =
         node.plans().all().stream()
             .filter(
@@ -80,9 +90,7 @@ record EarlierReports(Node node, Plan plan) {
             .toList();
     List<UnusedReport> found = new ArrayList<>();
     for (UnusedReport one : UnusedReport.all(earlier)) {
-      if (one.revision() > revision
-          && DiskSalvage.isOfOneLife(revision, one.revision())
-          && one.isFor(node.lineOf(plan))) {
+      if (one.isFor(node.lineOf(plan))) {
         found.add(one);
       }
     }

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Label;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
@@ -11,6 +12,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.RenamedPlan;
 import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.plan.UnusedReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,10 +59,11 @@ public final class Guard {
   /// {@return the plans, with all read that the guard will ask them}
   public static List<Plan> read(Plans plans) throws IOException {
     for (Plan plan : plans.all()) {
-      if (!plan.hasReplaced()) {
-        Optional<Long> _ = plan.findClusterId();
+      for (String name : plan.having(Step.BUILT)) {
+        Optional<Label> _ = plan.find(Step.BUILT, name);
       }
     }
+    List<UnusedReport> _ = UnusedReport.all(plans.all());
     return plans.all();
   }
 
@@ -245,6 +248,11 @@ public final class Guard {
         bans.add(new Ban(plan.id(), Ban.Cause.STOPPED, old, empty));
       }
     }
+    for (UnusedReport unused : UnusedReport.all(plans)) {
+      if (unused.plan().opening().names().contains(name)) {
+        bans.add(new Ban(unused.plan().id(), Ban.Cause.REPORTED, List.of(0L), Ban.Empty.BANNED));
+      }
+    }
     remembered().stream().filter(ban -> find(plans, ban).isEmpty()).forEach(bans::add);
     return bans;
   }
@@ -253,15 +261,15 @@ public final class Guard {
   /// knowing of it} It may have been restored by hand, and never backed up. One that is restored
   /// after a plan is the operator's last word.
   private Optional<Long> findUnknown(Plan plan, List<Plan> plans) throws IOException {
-    String name = machine.name();
     Optional<Long> cluster =
         directories
             .findWholeIdentity()
             .map(WalMetadata::clusterId)
             .filter(id -> !plan.opening().oldClusters().contains(id));
     return cluster.isPresent()
-            && !plan.has(Step.BUILT, name)
-            && !plan.has(Step.IN, name)
+            && plan.find(Step.BUILT, machine.name())
+                .filter(label -> label.all("machine").contains(machine.id()))
+                .isEmpty()
             && Plans.findMaker(plans.subList(plans.indexOf(plan), plans.size()), cluster.get())
                 .isEmpty()
             && directories.logTimes().stream().anyMatch(plan.opening().time()::isAfter)
@@ -283,7 +291,7 @@ public final class Guard {
   Set<Long> replaced() {
     try {
       return remembered().stream()
-          .filter(ban -> ban.cause() != Ban.Cause.STOPPED)
+          .filter(ban -> ban.cause() != Ban.Cause.STOPPED && ban.cause() != Ban.Cause.REPORTED)
           .flatMap(ban -> ban.clusters().stream())
           .collect(Collectors.toSet());
     } catch (IOException hidden) {
@@ -319,6 +327,11 @@ public final class Guard {
     return switch (ban.cause()) {
       case ABANDONED ->
           objection("a member of the cluster of plan " + ban.plan() + ", which was given up", JOIN);
+      case REPORTED ->
+          objection(
+              "no data, and a disk has reported writes to plan %s that an empty member could outvote"
+                  .formatted(ban.plan()),
+              "if the cluster has a quorum: fireweed node join; if not, on each machine: fireweed node recover");
       case STOPPED ->
           objection(
               "that plan " + ban.plan() + " counts on its member being stopped",

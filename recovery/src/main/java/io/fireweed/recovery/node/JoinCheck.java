@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.RestoreRecord;
@@ -50,9 +51,26 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     } else {
       requireContained(directories.findRemains());
     }
+    requireNothingSpooled();
     for (MemberDir other : isOfTheBackups() ? directories.neighbours() : List.<MemberDir>of()) {
       if (isMovedAside(other)) {
         requireContained(Optional.of(other));
+      }
+    }
+  }
+
+  /// `fireweed restore` knows the spool of its own machine only.
+  private void requireNothingSpooled() throws IOException {
+    for (KeptHead kept : node.files().keptHeads()) {
+      Optional<RestoreRecord> restore =
+          kept.spooled().isEmpty() ? Optional.empty() : findRestore(kept.head().clusterId());
+      if (restore.filter(one -> one.lacks(kept.revision())).isPresent()) {
+        throw new Flaw(
+                "expected a cluster that has all writes of this machine's spool, found that it was restored from revision %d, and this machine has saved revision %d"
+                    .formatted(restore.get().revision(), kept.revision()),
+                "to read them, copy the content of the spool in %s over a copy of the repository. To join without them, add --directory ignore to: fireweed node join"
+                    .formatted(node.machine().workDir().resolve(kept.job())))
+            .refusal();
       }
     }
   }
@@ -169,7 +187,8 @@ record JoinCheck(Node node, RollCall.Voice serving) {
       return;
     }
     boolean isRestored = findRestore(cluster).isPresent();
-    if (isAbandoned(cluster) || !(isRestored || isOfTheBackups())) {
+    if (node.plans().findAbandoned(Optional.of(cluster)).isPresent()
+        || !(isRestored || isOfTheBackups())) {
       return;
     }
     long here = requireRevision(cluster);
@@ -213,10 +232,6 @@ record JoinCheck(Node node, RollCall.Voice serving) {
                 + ". To join, and leave them out: fireweed node join --directory ignore");
       }
     }
-  }
-
-  private boolean isAbandoned(long cluster) throws IOException {
-    return node.plans().findMaker(cluster).filter(plan -> plan.has(Step.ABANDONED, "")).isPresent();
   }
 
   /// {@return how far the directory of another cluster is}
@@ -264,7 +279,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
                 + (old.place().equals(node.machine().place())
                     ? "directory has"
                     : "machine's directories have")
-                + ", add --directory ignore")
+                + ", add --directory ignore to: fireweed node join")
         .refusal();
   }
 }

@@ -9,6 +9,7 @@ import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.RenamedPlan;
+import io.fireweed.recovery.plan.ReplacedBackups;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -199,6 +200,20 @@ public final class MemberWait {
       String other = passedOver(call, replaced);
       if (!other.isEmpty()) {
         return new Agreement.Look.Pending("for the new cluster alone" + other);
+      }
+      Optional<ReplacedBackups> apart =
+          hasBackups && wish.scope() == Scope.ALL
+              ? ReplacedBackups.findRunning(
+                  catalog(plans.orElseThrow()),
+                  plans.get().all(),
+                  head -> BackupReads.isFresh(head, clock.instant()))
+              : Optional.empty();
+      if (apart.isPresent()) {
+        return new Agreement.Look.Pending(
+            "for the new cluster alone; "
+                + apart.get().text()
+                + ". This ends two runs after you "
+                + apart.get().hint());
       }
       Agreement.Look look =
           wish.scope() == Scope.ALL

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Position;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
@@ -40,6 +41,11 @@ interface Network {
 
     /// {@return whether its cluster has other rows than the ticks}
     boolean contradicts(LastTick tick, Keys keys) throws IOException;
+
+    /// {@return whether its cluster has other rows at a revision}
+    default boolean contradicts(Position position, Keys keys) throws IOException {
+      return false;
+    }
 
     /// Saves a snapshot of its db in a file that is not there yet, and refuses one that is damaged.
     void save(Disk disk, Path file, Progress progress) throws IOException;

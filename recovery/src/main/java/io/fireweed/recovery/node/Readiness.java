@@ -32,6 +32,7 @@ import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.ReplacedBackups;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -256,7 +257,7 @@ public final class Readiness {
             State.WARNING,
             new Flaw(
                 "expected every voter to answer, found " + silent + " silent",
-                "start them; one whose disk is lost is replaced on its machine: fireweed node join"));
+                "on their machines: fireweed node start; one whose disk is lost is replaced there: fireweed node join"));
       } else if (items.stream().noneMatch(item -> item.part() == Part.CLUSTER)) {
         ok(
             Part.CLUSTER,
@@ -310,6 +311,10 @@ public final class Readiness {
                             + open.id()
                             + ", which a recovery would follow",
                         "see it: fireweed recover status REPO; if it is not wanted: fireweed recover cancel REPO")));
+    ReplacedBackups.find(catalog, plans.cluster(), now)
+        .ifPresent(
+            replaced ->
+                add(Part.BACKUPS, State.FAILED, new Flaw(replaced.text(), replaced.hint())));
     Duration every =
         heads(catalog).map(Head::every).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
     // What the heads say of settings is told with their machines.

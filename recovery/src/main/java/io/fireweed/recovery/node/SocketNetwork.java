@@ -6,6 +6,7 @@ import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.capture.LiveSnapshot;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Position;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
@@ -65,6 +66,11 @@ final class SocketNetwork implements Network {
     @Override
     public boolean contradicts(LastTick tick, Keys keys) throws IOException {
       return HeadCheck.contradicts(client, endpoint, status, tick, keys);
+    }
+
+    @Override
+    public boolean contradicts(Position position, Keys keys) throws IOException {
+      return HeadCheck.contradicts(client, endpoint, status, position, keys);
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Backups of a cluster that must not run: a plan has replaced it and they go on, or it was given
@@ -34,23 +35,12 @@ public record ReplacedBackups(String text, String hint) {
       throws IOException {
     try {
       Plans plans = new Plans(catalog.repository(), cluster);
-      Map<Long, Plan> replaced = plans.replaced();
-      for (Folder folder : catalog.folders()) {
-        Optional<Head> head =
-            folder
-                .head()
-                .filter(one -> one.reached().plus(Alarms.silence(one.every())).isAfter(now));
-        Optional<Plan> plan = head.map(Head::clusterId).map(replaced::get);
-        if (plan.isPresent() && hasReadSince(plan.get(), head.orElseThrow())) {
-          return Optional.of(
-              new ReplacedBackups(
-                  "expected the cluster that plan %s has replaced to stay stopped, found that %s still backs it up: two clusters may take writes, and the guard refuses the old one's members"
-                      .formatted(plan.get().id(), folder.told()),
-                  "stop the old members, and bring their machines in: fireweed node join. Or, if that plan was a rehearsal: "
-                      + plan.get().howToAbandon()));
-        }
-      }
-      return findAbandoned(catalog, plans);
+      Optional<ReplacedBackups> running =
+          findRunning(
+              catalog,
+              plans.all(),
+              head -> head.reached().plus(Alarms.silence(head.every())).isAfter(now));
+      return running.isPresent() ? running : findAbandoned(catalog, plans);
     } catch (CorruptException
         | NotFoundException
         | RefusedException
@@ -58,6 +48,25 @@ public record ReplacedBackups(String text, String hint) {
       // The backups are told of all the same.
       return Optional.empty();
     }
+  }
+
+  /// {@return the first of a replaced cluster, by the heads that are recent enough}
+  public static Optional<ReplacedBackups> findRunning(
+      Catalog catalog, List<Plan> plans, Predicate<Head> isRecent) throws IOException {
+    Map<Long, Plan> replaced = Plans.replaced(plans);
+    for (Folder folder : catalog.folders()) {
+      Optional<Head> head = folder.head().filter(isRecent);
+      Optional<Plan> plan = head.map(Head::clusterId).map(replaced::get);
+      if (plan.isPresent() && hasReadSince(plan.get(), head.orElseThrow())) {
+        return Optional.of(
+            new ReplacedBackups(
+                "expected the cluster that plan %s has replaced to stay stopped, found that %s still backs it up: two clusters may take writes, and the guard refuses the old one's members"
+                    .formatted(plan.get().id(), folder.told()),
+                "stop the old members, and bring their machines in: fireweed node join. Or, if that plan was a rehearsal: "
+                    + plan.get().howToAbandon()));
+      }
+    }
+    return Optional.empty();
   }
 
   private static Optional<ReplacedBackups> findAbandoned(Catalog catalog, Plans plans)

@@ -1,7 +1,14 @@
 package io.fireweed.recovery.plan;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,6 +47,40 @@ public record UnusedReport(Plan plan, String seat, Report report) {
   public boolean isOf(List<Folder> folders) {
     return folders.stream()
         .anyMatch(folder -> folder.findClusterId().equals(Optional.of(report.trace().cluster())));
+  }
+
+  /// {@return where it ends, if these keys open it}
+  public Optional<Position> findEnd(Repository repository) throws IOException {
+    try {
+      return Optional.of(
+          Position.of(
+              repository.label(plan.tailPrefix(), report.committed().tail().orElseThrow())));
+    } catch (CorruptException | NotFoundException | RefusedException unread) {
+      return Optional.empty();
+    }
+  }
+
+  /// {@return whether the backups have gone on with other writes in the place of its last}
+  public boolean differsFrom(Catalog catalog, Line line) throws IOException {
+    Optional<Position> end = findEnd(catalog.repository());
+    for (Folder folder : end.isPresent() ? line.folders() : List.<Folder>of()) {
+      for (ObjectName name : folder.holders(revision())) {
+        try {
+          return !catalog
+              .position(folder, name, revision())
+              .hasRowsOf(end.orElseThrow())
+              .orElse(true);
+        } catch (CorruptException | NotFoundException | RefusedException unread) {
+          // Another may hold it.
+        }
+      }
+    }
+    return false;
+  }
+
+  /// A forced member may be why its plan was cancelled.
+  public boolean isForced() {
+    return report.trace().traits().isForced();
   }
 
   public String told() {

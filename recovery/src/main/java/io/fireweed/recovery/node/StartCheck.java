@@ -1,0 +1,68 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/// What `fireweed node start` asks beyond the guard, which must be quick, and lets a member start
+/// empty that was added by hand.
+public final class StartCheck {
+  private final Node node;
+
+  public StartCheck(Machine machine, Optional<String> history, Backups backups, Patience patience)
+      throws IOException {
+    Orders orders =
+        new Orders(
+            Orders.Role.JOIN,
+            Optional.empty(),
+            history,
+            new Decisions(List.of(), List.of(), UncommittedTail.KEEP),
+            Orders.Directory.ASK,
+            List.of(),
+            Orders.Access.SHARED,
+            Orders.Kin.OF_THE_BACKUPS);
+    this.node =
+        Node.of(new LocalDisk(), machine, orders, backups, patience, InstantSource.system());
+  }
+
+  /// Refuses an empty member of a cluster that has been saved. Under its old id it would vote for
+  /// any log, or found the cluster anew.
+  ///
+  /// @param isSaved whether the store has backups of the cluster
+  public static void requireData(Machine machine, boolean isSaved) throws IOException {
+    Disk disk = new LocalDisk();
+    Directories directories = new DiskDirectories(disk, machine.place());
+    if (directories.findWholeIdentity().isEmpty()
+        && !directories.isInUse()
+        && (isSaved
+            || KeptHead.all(machine.workDir()).stream()
+                .anyMatch(kept -> kept.isOf(machine.cluster().name(), machine.id())))) {
+      throw new Flaw(
+              "%s: expected the member %s of a cluster that has backups, found no data"
+                  .formatted(machine.place().dataDir(), machine.name()),
+              "mount its disk. If the data is lost and other members have a quorum: fireweed node join. If they have none, on each machine: fireweed node recover. For a new cluster, change cluster.name")
+          .refusal();
+    }
+  }
+
+  /// Refuses a directory with writes that its running cluster lacks: the leader would overwrite
+  /// them.
+  public void requireContained() throws IOException {
+    Optional<Long> own = node.directories().findWholeIdentity().map(WalMetadata::clusterId);
+    if (own.isEmpty() || node.directories().isInUse()) {
+      return;
+    }
+    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
+      Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get());
+      if (serving.isPresent()) {
+        new JoinCheck(node, serving.get()).require();
+      }
+    }
+  }
+}
