@@ -79,6 +79,45 @@ class AncestryPropertyTest {
     assertThat(seen).contains(Ancestry.AHEAD, Ancestry.DIFFERS, Ancestry.UNSHOWN);
   }
 
+  /// The backups are read only from some revision on, and the cluster has compacted all of them.
+  @Test
+  void theEndOfTheBackupsFitsTheClusterThatWentOnAndNoCopyWithAKeyThatItChanged() {
+    SeededRandom.check(
+        600,
+        random -> {
+          List<Write> common = extended(List.of(), random);
+          List<Write> saved = extended(common, random);
+          boolean isCopy = random.nextBoolean();
+          List<Write> later = extended(isCopy ? common : saved, random);
+          while (later.size() < saved.size()) {
+            later = extended(later, random);
+          }
+          long from = 1 + random.nextInt(common.size() + 1);
+          long end = saved.size() + 1;
+          try (SnapshotImage backups = db("saved", saved, 0);
+              SnapshotImage cluster = db("later", later, later.size());
+              ReadTx before = backups.db().read();
+              ReadTx after = cluster.db().read();
+              RowLedger read = new RowLedger();
+              RowLedger left = new RowLedger()) {
+            RowSource rows = new DbRows(before);
+            for (long revision = from + 1; revision <= end; revision++) {
+              rows.read(revision, read::add);
+            }
+            left.addAll(after);
+            boolean fits =
+                read.hasSurvivorsOf(left, from, end) && !read.changesSurvivorsOf(left, from, end);
+            List<KeyValue> old =
+                living(later, later.size()).values().stream()
+                    .filter(row -> row.modRevision() <= end)
+                    .toList();
+
+            assertThat(fits).isEqualTo(living(saved, saved.size()).values().containsAll(old));
+            assertThat(isCopy || read.hadKeysOf(after, from, end)).isTrue();
+          }
+        });
+  }
+
   private static List<Write> extended(List<Write> past, Random random) {
     List<Write> writes = new ArrayList<>(past);
     for (int left = 1 + random.nextInt(8); left > 0; left--) {
