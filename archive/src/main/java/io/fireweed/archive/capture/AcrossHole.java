@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.format.fault.Fault;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -74,16 +75,24 @@ record AcrossHole(Run run, Present present, TakenSnapshot taken) {
         .orElse(folder.savedRevision());
   }
 
+  /// A new work directory has none until its first base.
+  private boolean hasLedger(Head head) throws IOException {
+    try (RowLedger ledger = new RowLedger()) {
+      return run.workspace().loadLedger(ledger, head.position().link());
+    }
+  }
+
   /// Its own folder only for its ticks, or if no ledger has been compared.
   private List<Folder> endingInside(Catalog catalog, Head head) throws IOException {
     Lines lines = new Lines(catalog);
+    boolean isOwnUncompared = run.writer().isHeadAdopted() || !hasLedger(head);
     return catalog.folders().stream()
         .filter(folder -> folder.history().equals(head.history()))
         .flatMap(own -> catalog.kin(own).stream())
         .filter(
             folder ->
                 endOf(folder) > head.revision()
-                    || (folder.history().equals(head.history()) && run.writer().isHeadAdopted()))
+                    || (folder.history().equals(head.history()) && isOwnUncompared))
         .filter(folder -> folder.savedRevision() <= taken.revision() && !lines.isReplaced(folder))
         .toList();
   }

@@ -364,6 +364,7 @@ final class HistoryWriter {
     Position before = head().position();
     Chain chain = new Chain(repository.keys(), before.revision(), before.link());
     Optional<ObjectName> tick = ticks.findBeyond(head(), goal.revision());
+    boolean isLinked = tick.filter(last -> ticks.leadTo(last, head())).isPresent();
     try (RowLedger piece = new RowLedger();
         DiskFile spool = workspace.fresh("rows")) {
       try (DataOutputStream out =
@@ -382,7 +383,8 @@ final class HistoryWriter {
           }
           if (tick.isPresent()
               && tick.get().to() == chain.revision()
-              && tick.get().contradicts(chain.position().tip())) {
+              && (tick.get().contradicts(chain.position().tip())
+                  || (isLinked && !chain.link().toHex().startsWith(tick.get().end().link())))) {
             throw new Untrue(chain.revision());
           }
         }

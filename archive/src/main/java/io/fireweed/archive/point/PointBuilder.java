@@ -112,9 +112,7 @@ public final class PointBuilder {
           scrutiny.requireDescent(line, way, replay.ledger());
         }
         Optional<Folder> stranger =
-            dissent.isPresent()
-                ? Optional.empty()
-                : scrutiny.findStranger(line, way, replay.ledger());
+            dissent.isPresent() ? Optional.empty() : scrutiny.findStranger(line, replay);
         if (stranger.isPresent()) {
           choice.part(route.folder(), stranger.get());
         } else if (request.moment() instanceof Moment.Proven

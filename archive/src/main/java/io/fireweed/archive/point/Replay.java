@@ -9,6 +9,7 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.SegmentReader;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.wire.Bytes;
@@ -121,6 +122,10 @@ final class Replay implements AutoCloseable {
       end = ticks.get().replay(ledger::add);
       course.passTick(ticks.get().leases());
     }
+  }
+
+  ReadTx firstRows() {
+    return first.tx();
   }
 
   private void read(ObjectName name, OpenObject object) throws IOException {

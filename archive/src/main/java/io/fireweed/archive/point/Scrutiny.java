@@ -11,6 +11,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.RowLedger;
+import io.fireweed.format.bbolt.ReadTx;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,7 @@ record Scrutiny(Catalog catalog, Lines lines, PointRequest request, Scratch scra
       return false;
     }
     requireDescent(line, replay.way(), replay.ledger());
-    return findStranger(line, replay.way(), replay.ledger()).isEmpty();
+    return findStranger(line, replay).isEmpty();
   }
 
   /// {@return a dissent that the request accepts}
@@ -74,21 +75,26 @@ record Scrutiny(Catalog catalog, Lines lines, PointRequest request, Scratch scra
   }
 
   /// Two clusters can have one row in common. The hashes that other machines took cover all keys.
-  Optional<Folder> findStranger(Line line, Way way, RowLedger ledger) throws IOException {
+  Optional<Folder> findStranger(Line line, Replay replay) throws IOException {
+    Way way = replay.way();
+    RowLedger ledger = replay.ledger();
     for (Folder other : line.folders()) {
       if (!other.path().equals(way.route().folder().path())
           && sawOtherKeys(other, way.revision(), ledger)) {
         return Optional.of(other);
       }
     }
-    return findEarlierStranger(line, way, ledger);
+    return findEarlierStranger(line, way, ledger, Optional.of(replay.firstRows()));
   }
 
   /// A machine without the identity could not look into the folders that ended before it began.
-  Optional<Folder> findEarlierStranger(Line line, Way way, RowLedger ledger) throws IOException {
+  ///
+  /// @param db that the ledger began with
+  Optional<Folder> findEarlierStranger(Line line, Way way, RowLedger ledger, Optional<ReadTx> db)
+      throws IOException {
     for (Folder other : lines.unlinkedBefore(line, way.route().folder())) {
       if (new Survivors(catalog, scratch.disk(), scratch.fresh("earlier.db"))
-              .compare(other, ledger, Optional.empty())
+              .compare(other, ledger, db)
           == Survivors.Finding.DIFFERS) {
         return Optional.of(other);
       }

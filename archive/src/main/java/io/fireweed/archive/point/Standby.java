@@ -325,7 +325,7 @@ public final class Standby implements AutoCloseable {
       compared = evidence;
       if (routed.add(way.route().folder().id())) {
         scrutiny
-            .findEarlierStranger(line, way, ledger)
+            .findEarlierStranger(line, way, ledger, Optional.empty())
             .ifPresent(other -> requireAgreed(Optional.of(false), other.path()));
       }
     }

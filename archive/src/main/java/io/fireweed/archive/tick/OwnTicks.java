@@ -108,6 +108,20 @@ public final class OwnTicks {
         .findFirst();
   }
 
+  /// {@return whether ticks lead from a head to one, whose link so stands for all rows between}
+  ///
+  /// A base after a hole begins another chain than the ticks before it have.
+  public synchronized boolean leadTo(ObjectName last, Head head) {
+    ObjectName first = last;
+    for (ObjectName tick : ticks.headSet(last, false).reversed()) {
+      if (first.from() > head.revision() && tick.end().equals(first.start())) {
+        first = tick;
+      }
+    }
+    return first.from() >= head.base().to()
+        && (first.from() < head.revision() || first.start().equals(head.newest().end()));
+  }
+
   /// {@return when the last revision of each was seen}
   public synchronized NavigableMap<Long, Instant> times() {
     NavigableMap<Long, Instant> times = new TreeMap<>();

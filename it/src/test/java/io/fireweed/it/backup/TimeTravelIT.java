@@ -137,6 +137,19 @@ class TimeTravelIT {
     }
   }
 
+  /// An agent stores two writes after the first backup as ticks, and is killed.
+  private void leaveInTicks(String two) throws IOException {
+    saver.backupSettings = ", every: 1h";
+    Map<String, String> withIdentity = saver.environment;
+    saver.environment = Map.of();
+    try (LoggedProcess killed = saver.agentProcess()) {
+      killed.awaitLog("revision 3");
+      write(two);
+      killed.await(Member.PATIENCE, "ticks", () -> saver.current().lastRevision() == 5);
+    }
+    saver.environment = withIdentity;
+  }
+
   private void expire(String history) throws IOException {
     saver.read("expire", "", "--history", history, "--confirm").requireSuccess();
   }
@@ -500,15 +513,7 @@ class TimeTravelIT {
       next.backup();
     }
     Path disk = disk();
-    saver.backupSettings = ", every: 1h";
-    Map<String, String> withIdentity = saver.environment;
-    saver.environment = Map.of();
-    try (LoggedProcess killed = saver.agentProcess()) {
-      killed.awaitLog("revision 3");
-      write("ac");
-      killed.await(Member.PATIENCE, "ticks", () -> saver.current().lastRevision() == 5);
-    }
-    saver.environment = withIdentity;
+    leaveInTicks("ac");
     if (isSetBack) {
       run(disk);
     }
@@ -517,6 +522,44 @@ class TimeTravelIT {
     assertThat(told(next).contains("expected the cluster of history"))
         .isEqualTo(isSetBack && !isEncrypted);
     assertThat(next.restore("@latest").exitCode()).isEqualTo(isSetBack ? 4 : 0);
+  }
+
+  @Test
+  void aCopyThatEndsWithTheSameRowDoesNotReplaceTheTicks() throws IOException {
+    real = saver.backup().history();
+    Path disk = disk();
+    leaveInTicks("cd");
+    run(disk);
+    write("xd....");
+
+    assertThat(told(saver)).contains("expected the cluster of history " + real);
+    saver.read("get", "@rev:5", "c", "--history", real).requireSuccess();
+  }
+
+  @Test
+  void aWipedClusterIsNoticedAfterTheWorkDirectoryWasMoved() throws IOException {
+    real = saver.backup().history();
+    new LocalDisk().deleteTree(saver.workDir);
+    write("c");
+    requireQuiet(saver);
+    site.lose();
+    site.start();
+    write("xyz".repeat(4) + "!");
+
+    assertThat(told(saver)).contains("expected the cluster of history " + real);
+  }
+
+  @Test
+  void aReaderTellsAWipedClusterByTheKeysThatItHasCreated() throws IOException {
+    Saver next = machine("new");
+    encrypt(saver, next);
+    saver.backup();
+    site.lose();
+    site.start();
+    write("z".repeat(12) + "!");
+    requireQuiet(next);
+
+    assertThat(next.restore("@latest").exitCode()).isEqualTo(4);
   }
 
   @Test
