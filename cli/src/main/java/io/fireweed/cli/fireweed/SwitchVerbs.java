@@ -90,7 +90,9 @@ final class SwitchVerbs {
         OtherRepository other = OtherPlace.of(call, settings, access, machine.cluster().name())) {
       Optional<Plans> plans = NodeVerbs.findPlans(call, access, machine);
       Optional<Catalog> catalog = plans.flatMap(read -> findBackups(call, read));
-      StartCheck.requireData(machine, catalog.isPresent());
+      StartCheck.requireData(
+          machine,
+          catalog.filter(read -> !read.folders().isEmpty()).isPresent() || other.revision() > 0);
       if (catalog.isPresent()) {
         try (Scratch scratch = PointFlags.folders(call).newScratch();
             ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
@@ -114,8 +116,7 @@ final class SwitchVerbs {
   /// A store that fails keeps no member from starting.
   private static Optional<Catalog> findBackups(Invocation call, Plans plans) {
     try {
-      return Optional.of(Catalog.read(plans.repository(), plans.cluster() + "/"))
-          .filter(read -> !read.folders().isEmpty());
+      return Optional.of(Catalog.read(plans.repository(), plans.cluster() + "/"));
     } catch (Fault | IOException unread) {
       RemarkPrinter.note(
           call, "the directory is not compared with the cluster: " + Failures.message(unread));

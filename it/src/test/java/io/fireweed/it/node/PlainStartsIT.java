@@ -2,13 +2,18 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members that are started as they are, with `node start` or behind the guard, where a recovery or
 /// a join was due.
@@ -99,5 +104,75 @@ class PlainStartsIT extends Scenarios {
     site.all().forEach(Box::kill);
     site.awaitStaleBackup();
     assertThat(site.onEach(site.all(), "recover", 3)).contains("has reported revision 10");
+  }
+
+  @Test
+  void anOldLogIsNotStartedAmongMembersThatEtcdHasRestored() {
+    site.begin();
+    Path snapshot = site.folder.resolve("snapshot.db");
+    Site.run(
+        m1.kind.programs().etcdctl(), "snapshot", "save", snapshot, "--endpoints", m1.clientUrl);
+    site.all().forEach(Box::kill);
+    for (Box box : List.of(m1, m2)) {
+      box.wipe();
+      Site.run(
+          box.kind.programs().etcdctl(),
+          "snapshot",
+          "restore",
+          snapshot,
+          "--name=" + box.name,
+          "--data-dir=" + box.data,
+          "--initial-cluster=" + site.initialCluster(box),
+          "--initial-advertise-peer-urls=" + box.peerUrl);
+      box.start();
+    }
+    m1.put("new");
+
+    m3.node("start --timeout 5s").ends(4, "another raft log", "node join");
+    assertThat(m3.findPid()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"start", "join"})
+  void aMemberThatComesUpForcedIsNotCalledIn(String verb) {
+    site.begin();
+    m3.kill();
+    m1.header();
+    site.etcdFlags = "--force-new-cluster";
+
+    Call call = m3.node(verb + " --timeout 2m");
+    Eventually.within(
+        Site.PATIENCE, site::lastWords, () -> m3.findPid().isPresent() || call.hasEnded());
+    // They end by themselves, once it has told them that they were removed.
+    List.of(m1, m2).forEach(Box::kill);
+
+    call.ends(4, "found a cluster of one", "--force-new-cluster");
+  }
+
+  @Test
+  void theBackupsOfTheSecondRepositoryCountAgainstAnEmptyStart() throws IOException {
+    site.second = Optional.of("file:" + site.folder.resolve("second"));
+    leaveOneCopy();
+    new LocalDisk().deleteTree(site.store());
+
+    m2.node("start --timeout 5s").ends(4, "found no data");
+  }
+
+  @Test
+  void aDirectoryThatWasMovedAsideKeepsNoMemberFromRestarting() throws IOException {
+    site.begin();
+    m2.kill();
+    m1.put("given up");
+    m1.noteCommitted();
+    m3.header();
+    List.of(m1, m3).forEach(Box::kill);
+    m2.force();
+    Files.move(m1.data, m1.data.resolveSibling("data.left"));
+    m1.node("join --directory ignore --peer-urls " + m1.peerUrl).ends(0);
+    m3.node("join --directory ignore --peer-urls " + m3.peerUrl).ends(0);
+
+    m1.node("stop").ends(0);
+    m2.header();
+    m1.node("start").ends(0);
   }
 }

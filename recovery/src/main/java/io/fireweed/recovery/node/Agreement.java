@@ -10,6 +10,7 @@ import io.fireweed.format.schema.ClusterId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -90,6 +91,7 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
 
   private static Look compare(
       ClusterId cluster, SortedMap<String, RollCall.Voice> in, long revision) {
+    requireOneRevision(in);
     SortedMap<String, Long> hashes = new TreeMap<>();
     Set<Long> compactions = new HashSet<>();
     in.forEach(
@@ -110,6 +112,28 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
     }
     return new Look.Agreed(
         new Agreement(cluster, List.copyOf(in.keySet()), revision, hashes.firstEntry().getValue()));
+  }
+
+  /// A read gives every revision that any member has given before it. One that is ahead of the
+  /// others may have their hash at their revision.
+  private static void requireOneRevision(SortedMap<String, RollCall.Voice> in) {
+    SortedMap<String, Long> first = revisionsOf(in);
+    long highest = first.values().stream().max(Comparator.naturalOrder()).orElse(0L);
+    if (first.values().stream().anyMatch(revision -> revision < highest)) {
+      SortedMap<String, Long> again = revisionsOf(in);
+      if (again.values().stream().anyMatch(revision -> revision < highest)) {
+        throw new CorruptException(
+            "the revisions of the members expected equal, found " + again,
+            "keep clients out; stop the member that differs, and there: fireweed node join --directory ignore");
+      }
+    }
+  }
+
+  private static SortedMap<String, Long> revisionsOf(SortedMap<String, RollCall.Voice> in) {
+    SortedMap<String, Long> revisions = new TreeMap<>();
+    in.forEach(
+        (name, voice) -> voice.findRevision().ifPresent(found -> revisions.put(name, found)));
+    return revisions;
   }
 
   /// At a compacted revision, as after a bump, releases agree only when asked for "the newest".

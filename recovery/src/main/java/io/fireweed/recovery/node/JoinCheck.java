@@ -28,6 +28,25 @@ record JoinCheck(Node node, RollCall.Voice serving) {
       return;
     }
     Directories directories = node.directories();
+    if (directories
+            .findIdentity()
+            .filter(own -> own.clusterId() == serving.clusterId() && isListed(own.nodeId()))
+            .isPresent()
+        && directories.isInUse()) {
+      return;
+    }
+    requireOfDataDirectory();
+    requireNothingSpooled();
+    for (MemberDir other : isOfTheBackups() ? directories.neighbours() : List.<MemberDir>of()) {
+      if (isMovedAside(other)) {
+        requireContained(Optional.of(other));
+      }
+    }
+  }
+
+  /// The part that a plain start needs too, since that puts nothing else at risk.
+  void requireOfDataDirectory() throws IOException {
+    Directories directories = node.directories();
     Optional<WalMetadata> own = directories.findIdentity();
     Optional<Plan> maker = node.plans().findMaker(serving.clusterId());
     if (own.isEmpty()
@@ -40,9 +59,6 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     } else if (own.isPresent() && own.get().clusterId() != serving.clusterId()) {
       requireNothingOwn(own.get().clusterId());
     } else if (own.isPresent() && isListed(own.get().nodeId())) {
-      if (directories.isInUse()) {
-        return;
-      }
       requireNotForced(own.get());
       // A join leaves nothing but ids until its member has started.
       if (Files.exists(directories.place().db()) || directories.logEnd() > 0) {
@@ -50,12 +66,6 @@ record JoinCheck(Node node, RollCall.Voice serving) {
       }
     } else {
       requireContained(directories.findRemains());
-    }
-    requireNothingSpooled();
-    for (MemberDir other : isOfTheBackups() ? directories.neighbours() : List.<MemberDir>of()) {
-      if (isMovedAside(other)) {
-        requireContained(Optional.of(other));
-      }
     }
   }
 

@@ -243,6 +243,17 @@ final class Rebuilding {
                     install(workshop.stageEmpty(new WalMetadata(added, cluster)), "", tag, urls));
     directories.keep(new Directories.Note("", "", urls));
     Agreement agreement = startAndAwait(cluster, id);
+    if (agreement.names().size() == 1
+        && listed.stream()
+            .anyMatch(
+                member ->
+                    member.getID() != id
+                        && !member.getIsLearner()
+                        && !member.getName().equals(machine.name()))) {
+      try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
+        ForcedStart.requireNone(call, agreement);
+      }
+    }
     List<String> missing = missed.isPresent() ? missingAfter(missed.get()) : List.of();
     Optional<Aftermath> aftermath = Optional.empty();
     if (node.clients().isPresent() && node.clients().get().areStopped()) {

@@ -51,8 +51,8 @@ public final class StartCheck {
     }
   }
 
-  /// Refuses a directory with writes that its running cluster lacks: the leader would overwrite
-  /// them.
+  /// Refuses a directory that would overwrite its running cluster, or has writes that this lacks:
+  /// the leader would overwrite them.
   public void requireContained() throws IOException {
     Optional<Long> own = node.directories().findWholeIdentity().map(WalMetadata::clusterId);
     if (own.isEmpty() || node.directories().isInUse()) {
@@ -61,8 +61,21 @@ public final class StartCheck {
     try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
       Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get());
       if (serving.isPresent()) {
-        new JoinCheck(node, serving.get()).require();
+        new JoinCheck(node, serving.get()).requireOfDataDirectory();
+        requireSameLog(serving.get());
       }
+    }
+  }
+
+  private void requireSameLog(RollCall.Voice serving) throws IOException {
+    Optional<RaftPlace> here = node.directories().findRaftPlace();
+    if (here.isPresent()
+        && RaftPlace.find(serving).filter(there -> !here.get().mayLeadTo(there)).isPresent()) {
+      throw new Flaw(
+              "%s: expected a directory from which the cluster at %s has gone on, found another raft log, as after etcdutl snapshot restore; it could win an election, and undo the writes since"
+                  .formatted(node.machine().place().dataDir(), serving.endpoint()),
+              "replace this member: fireweed node join")
+          .refusal();
     }
   }
 }
