@@ -20,6 +20,7 @@ import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.it.served.Refusal;
 import io.fireweed.it.served.Release;
 import io.fireweed.it.served.Subject;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,17 @@ class ClusterIT extends OwnServer {
     return client.call(
         ClusterGrpc.getMemberListMethod(),
         MemberListRequest.newBuilder().setLinearizable(true).build());
+  }
+
+  /// Go's etcd answers a change of members before its raft knows it to be applied, and drops one
+  /// that comes in between. A write takes another round.
+  private void settle() {
+    client.put("settled", "1");
+  }
+
+  private <Q, A> void refuses(EtcdError error, MethodDescriptor<Q, A> method, Q request) {
+    settle();
+    client.refuses(error, method, request);
   }
 
   @Test
@@ -74,35 +86,35 @@ class ClusterIT extends OwnServer {
 
   @Test
   void wrongChangesOfMembersAreRefused() {
-    client.refuses(
+    refuses(
         EtcdError.MEMBER_BAD_URLS,
         ClusterGrpc.getMemberAddMethod(),
         MemberAddRequest.getDefaultInstance());
-    client.refuses(
+    refuses(
         EtcdError.MEMBER_BAD_URLS,
         ClusterGrpc.getMemberAddMethod(),
         MemberAddRequest.newBuilder().addPeerURLs("127.0.0.1").build());
-    client.refuses(
+    refuses(
         EtcdError.PEER_URL_EXISTS,
         ClusterGrpc.getMemberAddMethod(),
         MemberAddRequest.newBuilder().addPeerURLs(list().getMembers(0).getPeerURLs(0)).build());
-    client.refuses(
+    refuses(
         EtcdError.MEMBER_NOT_FOUND,
         ClusterGrpc.getMemberRemoveMethod(),
         MemberRemoveRequest.newBuilder().setID(5).build());
-    client.refuses(
+    refuses(
         EtcdError.MEMBER_NOT_FOUND,
         ClusterGrpc.getMemberUpdateMethod(),
         MemberUpdateRequest.newBuilder().setID(5).addPeerURLs("http://127.0.0.1:1").build());
-    client.refuses(
+    refuses(
         EtcdError.MEMBER_NOT_FOUND,
         ClusterGrpc.getMemberPromoteMethod(),
         MemberPromoteRequest.newBuilder().setID(5).build());
-    client.refuses(
+    refuses(
         EtcdError.MEMBER_NOT_LEARNER,
         ClusterGrpc.getMemberPromoteMethod(),
         MemberPromoteRequest.newBuilder().setID(list().getMembers(0).getID()).build());
-    client.refuses(
+    refuses(
         EtcdError.BAD_LEADER_TRANSFEREE,
         MaintenanceGrpc.getMoveLeaderMethod(),
         MoveLeaderRequest.newBuilder().setTargetID(5).build());
@@ -118,11 +130,11 @@ class ClusterIT extends OwnServer {
     assertThat(learner.getIsLearner()).isTrue();
     assertThat(learner.getName()).isEmpty();
     assertThat(learner.getClientURLsList()).isEmpty();
-    client.refuses(
+    refuses(
         EtcdError.TOO_MANY_LEARNERS,
         ClusterGrpc.getMemberAddMethod(),
         add.toBuilder().setPeerURLs(0, "http://127.0.0.1:2").build());
-    client.refuses(
+    refuses(
         EtcdError.LEARNER_NOT_READY,
         ClusterGrpc.getMemberPromoteMethod(),
         MemberPromoteRequest.newBuilder().setID(learner.getID()).build());
@@ -136,12 +148,13 @@ class ClusterIT extends OwnServer {
     assertThat(list().getMembersList())
         .anyMatch(member -> member.getPeerURLsList().contains("http://127.0.0.1:3"));
     MemberRemoveRequest remove = MemberRemoveRequest.newBuilder().setID(learner.getID()).build();
+    settle();
     assertThat(client.call(ClusterGrpc.getMemberRemoveMethod(), remove).getMembersList())
         .hasSize(1);
-    client.refuses(EtcdError.MEMBER_NOT_FOUND, ClusterGrpc.getMemberRemoveMethod(), remove);
+    refuses(EtcdError.MEMBER_NOT_FOUND, ClusterGrpc.getMemberRemoveMethod(), remove);
     restart();
     assertThat(list().getMembersList()).hasSize(1);
-    client.refuses(EtcdError.MEMBER_NOT_FOUND, ClusterGrpc.getMemberRemoveMethod(), remove);
+    refuses(EtcdError.MEMBER_NOT_FOUND, ClusterGrpc.getMemberRemoveMethod(), remove);
   }
 
   @Test
@@ -149,7 +162,7 @@ class ClusterIT extends OwnServer {
     if (isBefore(Release.V3_5)) {
       return; // there was none
     }
-    client.refuses(
+    refuses(
         EtcdError.INVALID_DOWNGRADE_TARGET_VERSION,
         MaintenanceGrpc.getDowngradeMethod(),
         downgrade(DowngradeAction.VALIDATE, "9.9.9"));
