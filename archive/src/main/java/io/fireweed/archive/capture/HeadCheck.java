@@ -32,7 +32,7 @@ public final class HeadCheck {
       }
       return plain.isPresent()
               || !(continuity.hashesDifferently(head)
-                  || readsDifferently(continuity, head.position()))
+                  || !watches(continuity, head.position()).orElse(true))
           ? plain
           : Optional.of("revision " + head.revision() + " reads differently");
     } catch (MemberFailure failure) {
@@ -55,16 +55,16 @@ public final class HeadCheck {
     }
   }
 
-  /// {@return whether its cluster has other rows at a revision; false if it cannot give them}
+  /// {@return whether its cluster has those rows; nothing if it cannot give them at a fair price}
   ///
   /// @throws Fault if the member does not answer
-  public static boolean contradicts(
+  public static Optional<Boolean> hasRowsOf(
       EtcdClient client, Endpoint endpoint, StatusResponse status, Position position, Keys keys)
       throws IOException {
     try {
       Reading now =
           Reading.take(new AnsweringMember(client, endpoint, status), InstantSource.system());
-      return readsDifferently(new Continuity(keys, now), position);
+      return watches(new Continuity(keys, now), position);
     } catch (MemberFailure failure) {
       throw failure.fault();
     }
@@ -78,14 +78,14 @@ public final class HeadCheck {
         .isPresent();
   }
 
-  private static boolean readsDifferently(Continuity continuity, Position saved)
+  private static Optional<Boolean> watches(Continuity continuity, Position saved)
       throws IOException {
     Reading now = continuity.now();
     if (now.compactRevision() > saved.revision()
         || now.revision() < saved.revision()
         || now.revision() - saved.revision() > Following.MAX_WATCHED_REVISIONS) {
-      return false;
+      return Optional.empty();
     }
-    return !continuity.watchesRowsOf(saved).orElse(true);
+    return continuity.watchesRowsOf(saved);
   }
 }

@@ -296,7 +296,11 @@ public final class Lines {
             .filter(
                 other ->
                     TickRun.findAfter(List.of(other), other.savedRevision())
-                        .filter(run -> isBefore(run.last().to(), own))
+                        .map(run -> run.last().to())
+                        .filter(end -> isBefore(end, own))
+                        .filter(
+                            end ->
+                                line.folders().stream().allMatch(one -> one.holders(end).isEmpty()))
                         .isPresent());
     Stream<Folder> parts =
         group(line.folders()).stream()

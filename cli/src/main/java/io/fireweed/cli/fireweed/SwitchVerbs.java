@@ -12,6 +12,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.node.Backups;
 import io.fireweed.recovery.node.Machine;
@@ -91,8 +92,7 @@ final class SwitchVerbs {
       Optional<Plans> plans = NodeVerbs.findPlans(call, access, machine);
       Optional<Catalog> catalog = plans.flatMap(read -> findBackups(call, read));
       StartCheck.requireData(
-          machine,
-          catalog.filter(read -> !read.folders().isEmpty()).isPresent() || other.revision() > 0);
+          machine, catalog.filter(read -> !read.folders().isEmpty()).isPresent(), other);
       if (catalog.isPresent()) {
         try (Scratch scratch = PointFlags.folders(call).newScratch();
             ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
@@ -102,6 +102,8 @@ final class SwitchVerbs {
                   new Backups(catalog.get(), machine.cluster().name(), scratch, progress),
                   NodeVerbs.patience(call))
               .requireContained();
+        } catch (UnavailableException | IOException unread) {
+          noteUncompared(call, unread);
         }
       }
       NodeVerbs.print(
@@ -118,9 +120,13 @@ final class SwitchVerbs {
     try {
       return Optional.of(Catalog.read(plans.repository(), plans.cluster() + "/"));
     } catch (Fault | IOException unread) {
-      RemarkPrinter.note(
-          call, "the directory is not compared with the cluster: " + Failures.message(unread));
+      noteUncompared(call, unread);
       return Optional.empty();
     }
+  }
+
+  private static void noteUncompared(Invocation call, Exception unread) {
+    RemarkPrinter.note(
+        call, "the directory is not compared with the cluster: " + Failures.message(unread));
   }
 }

@@ -2,10 +2,12 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
@@ -231,6 +233,14 @@ class MistakesIT extends Scenarios {
     site.backup();
     m3.node("join --peer-urls " + m3.peerUrl).ends(0);
     site.write("of-three");
+    // The voters are read from its db, which this call commits.
+    m1.ask(
+        client ->
+            client.askOnce(
+                m1.endpoint(),
+                Rpc.DEFRAGMENT,
+                DefragmentRequest.getDefaultInstance(),
+                Site.PATIENCE));
     m1.kill();
     site.write("unknown-to-m1");
     m3.kill();

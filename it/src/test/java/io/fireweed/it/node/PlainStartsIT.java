@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,12 +61,25 @@ class PlainStartsIT extends Scenarios {
   void aMemberIsRestartedBesideTheOthers() {
     site.begin();
     site.write("unsaved");
+    long before = snapshotCount();
+    assertThat(before).as("for the first base").isPositive();
     m1.node("stop").ends(0);
     site.write("meanwhile");
-    m2.compact();
 
     m1.node("start").ends(0);
+    assertThat(snapshotCount()).isEqualTo(before);
+    m1.node("stop").ends(0);
+    site.write("compacted");
+    m2.compact();
+    m1.node("start").ends(0);
     site.requireOneCluster(site.all());
+  }
+
+  private long snapshotCount() {
+    return site.all().stream()
+        .flatMap(box -> box.log().lines())
+        .filter(line -> line.contains("sending database snapshot"))
+        .count();
   }
 
   private void reportAndCancel() throws IOException {
@@ -82,6 +96,24 @@ class PlainStartsIT extends Scenarios {
     m3.node("guard").ends(0);
     site.repository = "file:" + Files.createFile(site.folder.resolve("away"));
     m2.node("guard").ends(4);
+
+    site.repository = "file:" + site.store();
+    List.of(m1, m3).forEach(Box::start);
+    m1.header();
+    site.backup(m2);
+    m2.node("guard").ends(0);
+  }
+
+  @Test
+  void aDamagedReportDoesNotBlindTheGuard() throws IOException {
+    leaveOneCopy();
+    reportAndCancel();
+    Files.writeString(site.store().resolve(site.plan().path(Step.REPORT, "m1")), "damaged");
+    Files.move(
+        site.store().resolve(site.plan().path(Step.CANCELLED, "")),
+        site.folder.resolve("cancelled"));
+
+    m3.node("guard").ends(4, "counts on its member being stopped");
   }
 
   @Test

@@ -191,7 +191,7 @@ record Descent(
         if (revision < one.revision()) {
           return Optional.of(one.told());
         }
-        if (end.isPresent() && serving.line().contradicts(end.get(), keys)) {
+        if (end.isPresent() && !serving.line().hasRowsOf(end.get(), keys).orElse(true)) {
           return Optional.of(one.told() + ", which reads differently there");
         }
       }
@@ -205,7 +205,7 @@ record Descent(
     boolean differs =
         last.kind() == ObjectKind.TICK
             ? serving.line().contradicts(new LastTick(last, Optional.empty()), keys)
-            : serving.line().contradicts(spooled.get().head().position(), keys);
+            : !serving.line().hasRowsOf(spooled.get().head().position(), keys).orElse(true);
     return Optional.of(
             "it reads differently than this machine's spool, up to revision " + last.to())
         .filter(_ -> differs);

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.point.BuiltPoint;
@@ -159,17 +160,21 @@ abstract sealed class DiskComparison implements Workshop.Later {
     }
   }
 
+  /// {@return the last revision of a db}
+  static Position endOf(ReadTx tx, Keys keys) throws IOException {
+    return Chain.tip(
+        keys,
+        new DbRows(tx),
+        HashKv.currentRevision(tx),
+        () -> Math.max(0, MetaRows.of(tx).compactMain()));
+  }
+
   /// {@return whether the folder that goes furthest has the same last revision; nothing if it has
   /// none}
   final Optional<Boolean> findSaved(ReadTx tx, Line line) throws IOException {
     long revision = HashKv.currentRevision(tx);
 
-    Position own =
-        Chain.tip(
-            backups.repository().keys(),
-            new DbRows(tx),
-            revision,
-            () -> Math.max(0, MetaRows.of(tx).compactMain()));
+    Position own = endOf(tx, backups.repository().keys());
     Folder folder =
         Collections.max(line.folders(), Comparator.comparingLong(Folder::savedRevision));
     for (ObjectName name : folder.holders(revision)) {

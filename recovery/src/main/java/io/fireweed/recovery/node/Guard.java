@@ -1,9 +1,9 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.object.Label;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wire.Bytes;
@@ -59,12 +59,31 @@ public final class Guard {
   /// {@return the plans, with all read that the guard will ask them}
   public static List<Plan> read(Plans plans) throws IOException {
     for (Plan plan : plans.all()) {
-      for (String name : plan.having(Step.BUILT)) {
-        Optional<Label> _ = plan.find(Step.BUILT, name);
+      boolean hasReplaced = plan.hasReplaced();
+      try {
+        Optional<Long> _ = plan.findClusterId();
+      } catch (CorruptException damaged) {
+        // The old members of a plan that has made a cluster are known without its id.
+        if (!hasReplaced) {
+          throw damaged;
+        }
       }
     }
-    List<UnusedReport> _ = UnusedReport.all(plans.all());
+    List<UnusedReport> _ = reported(plans.all());
     return plans.all();
+  }
+
+  /// {@return none once a plan has made a cluster, since that forbids an empty start too}
+  private static List<UnusedReport> reported(List<Plan> plans) throws IOException {
+    if (!Plans.replaced(plans).isEmpty()) {
+      return List.of();
+    }
+    try {
+      return UnusedReport.all(plans);
+    } catch (IOException | RuntimeException unread) {
+      // What else the plans forbid must not be lost with one report.
+      return List.of();
+    }
   }
 
   /// {@return the plans of several repositories, the oldest first} Within one, numbers give the
@@ -248,8 +267,10 @@ public final class Guard {
         bans.add(new Ban(plan.id(), Ban.Cause.STOPPED, old, empty));
       }
     }
-    for (UnusedReport unused : UnusedReport.all(plans)) {
-      if (unused.plan().opening().names().contains(name)) {
+    for (UnusedReport unused : reported(plans)) {
+      if (unused.plan().opening().names().contains(name)
+          && files.keptHeads().stream()
+              .noneMatch(kept -> kept.head().revision() >= unused.revision())) {
         bans.add(new Ban(unused.plan().id(), Ban.Cause.REPORTED, List.of(0L), Ban.Empty.BANNED));
       }
     }
@@ -267,12 +288,10 @@ public final class Guard {
             .map(WalMetadata::clusterId)
             .filter(id -> !plan.opening().oldClusters().contains(id));
     return cluster.isPresent()
-            && plan.find(Step.BUILT, machine.name())
-                .filter(label -> label.all("machine").contains(machine.id()))
-                .isEmpty()
+            && directories.logTimes().stream().anyMatch(plan.opening().time()::isAfter)
+            && directories.findKept(plan.id()).isEmpty()
             && Plans.findMaker(plans.subList(plans.indexOf(plan), plans.size()), cluster.get())
                 .isEmpty()
-            && directories.logTimes().stream().anyMatch(plan.opening().time()::isAfter)
         ? cluster
         : Optional.empty();
   }

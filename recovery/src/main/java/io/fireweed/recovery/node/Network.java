@@ -42,9 +42,9 @@ interface Network {
     /// {@return whether its cluster has other rows than the ticks}
     boolean contradicts(LastTick tick, Keys keys) throws IOException;
 
-    /// {@return whether its cluster has other rows at a revision}
-    default boolean contradicts(Position position, Keys keys) throws IOException {
-      return false;
+    /// {@return whether its cluster has those rows; nothing if it cannot give that revision}
+    default Optional<Boolean> hasRowsOf(Position position, Keys keys) throws IOException {
+      return Optional.empty();
     }
 
     /// Saves a snapshot of its db in a file that is not there yet, and refuses one that is damaged.

@@ -69,8 +69,8 @@ final class SocketNetwork implements Network {
     }
 
     @Override
-    public boolean contradicts(Position position, Keys keys) throws IOException {
-      return HeadCheck.contradicts(client, endpoint, status, position, keys);
+    public Optional<Boolean> hasRowsOf(Position position, Keys keys) throws IOException {
+      return HeadCheck.hasRowsOf(client, endpoint, status, position, keys);
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Position;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wal.WalMetadata;
@@ -13,7 +16,10 @@ import java.util.Optional;
 /// What `fireweed node start` asks beyond the guard, which must be quick, and lets a member start
 /// empty that was added by hand.
 public final class StartCheck {
+  private static final Disk DISK = new LocalDisk();
+
   private final Node node;
+  private final DiskWorkshop workshop;
 
   public StartCheck(Machine machine, Optional<String> history, Backups backups, Patience patience)
       throws IOException {
@@ -27,22 +33,24 @@ public final class StartCheck {
             List.of(),
             Orders.Access.SHARED,
             Orders.Kin.OF_THE_BACKUPS);
-    this.node =
-        Node.of(new LocalDisk(), machine, orders, backups, patience, InstantSource.system());
+    this.node = Node.of(DISK, machine, orders, backups, patience, InstantSource.system());
+    this.workshop =
+        new DiskWorkshop(node, backups, DISK, new DiskDirectories(DISK, machine.place()));
   }
 
   /// Refuses an empty member of a cluster that has been saved. Under its old id it would vote for
   /// any log, or found the cluster anew.
   ///
   /// @param isSaved whether the store has backups of the cluster
-  public static void requireData(Machine machine, boolean isSaved) throws IOException {
-    Disk disk = new LocalDisk();
-    Directories directories = new DiskDirectories(disk, machine.place());
+  public static void requireData(Machine machine, boolean isSaved, OtherRepository other)
+      throws IOException {
+    Directories directories = new DiskDirectories(DISK, machine.place());
     if (directories.findWholeIdentity().isEmpty()
         && !directories.isInUse()
         && (isSaved
             || KeptHead.all(machine.workDir()).stream()
-                .anyMatch(kept -> kept.isOf(machine.cluster().name(), machine.id())))) {
+                .anyMatch(kept -> kept.isOf(machine.cluster().name(), machine.id()))
+            || other.revision() > 0)) {
       throw new Flaw(
               "%s: expected the member %s of a cluster that has backups, found no data"
                   .formatted(machine.place().dataDir(), machine.name()),
@@ -61,10 +69,25 @@ public final class StartCheck {
     try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
       Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get());
       if (serving.isPresent()) {
-        new JoinCheck(node, serving.get()).requireOfDataDirectory();
+        if (!hasLastRevision(serving.get())) {
+          new JoinCheck(node, serving.get()).requireOfDataDirectory();
+        }
         requireSameLog(serving.get());
       }
     }
+  }
+
+  /// That spares an ordinary restart the snapshot.
+  private boolean hasLastRevision(RollCall.Voice serving) throws IOException {
+    MemberDir place = node.machine().place();
+    if (node.directories().findVoters(place).size() < 2
+        || Leftover.mayBeForced(node.directories(), place, serving.voters())) {
+      return false;
+    }
+    Keys keys = node.backups().repository().keys();
+    Optional<Position> end =
+        workshop.findIn(place, UncommittedTail.DROP, tx -> DiskComparison.endOf(tx, keys));
+    return end.isPresent() && serving.line().hasRowsOf(end.get(), keys).orElse(false);
   }
 
   private void requireSameLog(RollCall.Voice serving) throws IOException {
