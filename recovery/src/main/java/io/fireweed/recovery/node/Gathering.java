@@ -85,7 +85,7 @@ final class Gathering {
             "plan "
                 + plan.id()
                 + " expected to have its point, found that it waits for reports; this machine's is now in the copy",
-            "bring all new files of the copy into the repository; when the point is fixed there, bring a new copy and run this command again. "
+            "bring the new files of all folders of the copy into the repository; when the point is fixed there, bring a new copy and run this command again. "
                 + WITHOUT_STORE);
       }
       List<String> unreported = plan.unreported();
