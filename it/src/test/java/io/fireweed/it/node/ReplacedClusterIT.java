@@ -78,7 +78,7 @@ class ReplacedClusterIT extends Scenarios {
         site::lastWords,
         () -> {
           m1.fireweed("backup").ends(3);
-          return m2.fireweed("points --max-age 1h").exitCode() == 3;
+          return m2.fireweed("points --max-age 1h").ends(3).text().contains("to stay stopped");
         });
 
     m2.fireweed("verify " + site.repository).ends(3, "to stay stopped", "verdict    in doubt");
