@@ -8,6 +8,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.rows.LastWrites;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
@@ -44,7 +45,10 @@ record Ends(Catalog catalog, Workspace workspace) {
 
   /// {@return its last saved revision, if a head or an object that can be read tells of it}
   Optional<Position> findPosition(Folder folder) throws IOException {
-    Optional<Head> head = findHead(folder);
+    return findPosition(folder, findHead(folder));
+  }
+
+  private Optional<Position> findPosition(Folder folder, Optional<Head> head) throws IOException {
     Optional<ObjectName> last = Survivors.findLastRows(folder);
     return head.isPresent() || last.isEmpty()
         ? head.map(Head::position)
@@ -58,13 +62,22 @@ record Ends(Catalog catalog, Workspace workspace) {
     if (folder.findNewest().filter(name -> name.to() > taken.revision()).isPresent()) {
       return Survivors.Finding.UNSHOWN;
     }
-    Optional<Position> end = findEnd(folder).filter(one -> one.revision() <= taken.revision());
+    Optional<Head> head = findHead(folder);
+    // A head may lag behind its folder.
+    Optional<Position> end =
+        findPosition(folder, head.filter(one -> one.revision() == folder.savedRevision()))
+            .filter(one -> one.revision() <= taken.revision());
     Optional<Boolean> hasTip =
         end.isPresent()
             ? taken.tip(catalog.repository().keys(), end.get().revision()).hasRowsOf(end.get())
             : Optional.empty();
     if (hasTip.isPresent() && !(hasTip.get() && hasCompactedTicks(folder, taken))) {
       return hasTip.get() ? Survivors.Finding.HAS_END : Survivors.Finding.DIFFERS;
+    }
+    if (head.flatMap(LastWrites::find)
+        .filter(written -> taken.contradicts(catalog.repository().keys(), written))
+        .isPresent()) {
+      return Survivors.Finding.DIFFERS;
     }
     Survivors.Finding found =
         taken.survivorsOf(
@@ -73,15 +86,6 @@ record Ends(Catalog catalog, Workspace workspace) {
     return found == Survivors.Finding.UNSHOWN && hasTip.isPresent()
         ? Survivors.Finding.HAS_LAST_OBJECT
         : found;
-  }
-
-  /// A head may lag behind its folder.
-  private Optional<Position> findEnd(Folder folder) throws IOException {
-    Optional<Head> head = findHead(folder).filter(one -> one.revision() == folder.savedRevision());
-    Optional<ObjectName> last = Survivors.findLastRows(folder);
-    return head.isPresent() || last.isEmpty()
-        ? head.map(Head::position)
-        : catalog.findLabel(folder, last.get()).map(Position::of);
   }
 
   /// {@return whether a folder ends in ticks, of which a snapshot no longer has all rows}

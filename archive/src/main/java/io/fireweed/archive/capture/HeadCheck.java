@@ -22,22 +22,22 @@ public final class HeadCheck {
   public static Optional<String> findContradiction(
       EtcdClient client, Endpoint endpoint, StatusResponse status, Head head, Keys keys)
       throws IOException {
-    try {
-      Reading now =
-          Reading.take(new AnsweringMember(client, endpoint, status), InstantSource.system());
-      Continuity continuity = new Continuity(keys, now);
-      Optional<String> plain = continuity.findContradiction(head);
-      if (plain.isEmpty() && lacksUsers(now.member(), head)) {
-        return Optional.of("changes of users or roles are gone");
-      }
-      return plain.isPresent()
-              || !(continuity.hashesDifferently(head)
-                  || !watches(continuity, head.position()).orElse(true))
-          ? plain
-          : Optional.of("revision " + head.revision() + " reads differently");
-    } catch (MemberFailure failure) {
-      throw failure.fault();
-    }
+    return ask(
+        client,
+        endpoint,
+        status,
+        now -> {
+          Continuity continuity = new Continuity(keys, now);
+          Optional<String> plain = continuity.findContradiction(head);
+          if (plain.isEmpty() && lacksUsers(now.member(), head)) {
+            return Optional.of("changes of users or roles are gone");
+          }
+          return plain.isPresent()
+                  || !(continuity.hashesDifferently(head)
+                      || !watches(continuity, head.position()).orElse(true))
+              ? plain
+              : Optional.of("revision " + head.revision() + " reads differently");
+        });
   }
 
   /// {@return whether its cluster has other rows than the ticks}
@@ -46,13 +46,7 @@ public final class HeadCheck {
   public static boolean contradicts(
       EtcdClient client, Endpoint endpoint, StatusResponse status, LastTick tick, Keys keys)
       throws IOException {
-    try {
-      Reading now =
-          Reading.take(new AnsweringMember(client, endpoint, status), InstantSource.system());
-      return tick.isContradictedBy(now, keys);
-    } catch (MemberFailure failure) {
-      throw failure.fault();
-    }
+    return ask(client, endpoint, status, now -> tick.isContradictedBy(now, keys));
   }
 
   /// {@return whether its cluster has those rows; nothing if it cannot give them at a fair price}
@@ -61,10 +55,19 @@ public final class HeadCheck {
   public static Optional<Boolean> hasRowsOf(
       EtcdClient client, Endpoint endpoint, StatusResponse status, Position position, Keys keys)
       throws IOException {
+    return ask(client, endpoint, status, now -> watches(new Continuity(keys, now), position));
+  }
+
+  private interface Question<T> {
+    T of(Reading now) throws IOException;
+  }
+
+  private static <T> T ask(
+      EtcdClient client, Endpoint endpoint, StatusResponse status, Question<T> question)
+      throws IOException {
     try {
-      Reading now =
-          Reading.take(new AnsweringMember(client, endpoint, status), InstantSource.system());
-      return watches(new Continuity(keys, now), position);
+      return question.of(
+          Reading.take(new AnsweringMember(client, endpoint, status), InstantSource.system()));
     } catch (MemberFailure failure) {
       throw failure.fault();
     }

@@ -17,6 +17,7 @@ import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.archive.object.StoredObject;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.Chain;
+import io.fireweed.archive.rows.LastWrites;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
@@ -413,6 +414,10 @@ final class HistoryWriter {
                 last.after(name, label)
                     .withTips(chain.tips())
                     .withSurroundings(label.bytes("content")));
+        if (repository.keys().hasRecipient() && piece.rowCount() > 0) {
+          change(
+              LastWrites.of(repository.keys(), piece, before.revision(), after.revision())::into);
+        }
         if (held.isEmpty()) {
           ticks.cover(head().history(), name);
         }

@@ -4,6 +4,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.LastWrites;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.host.Room;
 import java.io.IOException;
@@ -247,6 +248,7 @@ final class Snapshotting {
     Position position = isLinked ? writer.head().position() : taken.start(run.keys());
 
     present.takeSurroundings(taken.surroundings());
+    LastWrites written = LastWrites.of(run.keys(), taken.ledger(), 0, taken.revision());
     FailedBases failed = new FailedBases(run.workspace());
     failed.tried(run.clock().instant());
     writer.saveBase(
@@ -259,7 +261,7 @@ final class Snapshotting {
             begun,
             head ->
                 present
-                    .seeing(head)
+                    .seeing(wantsWrites(head) ? written.into(head) : head)
                     .withSurroundings(present.surroundings().digest())
                     .withRivals(rivals)),
         slow);
@@ -270,5 +272,11 @@ final class Snapshotting {
     }
     run.workspace().keepLedger(taken.ledger(), position.link());
     witnessing.keep(hearing, writer.head().base(), position.link());
+  }
+
+  /// Those of segments are better: they have the deletions that a compaction has taken since.
+  private boolean wantsWrites(Head head) {
+    return run.keys().hasRecipient()
+        && LastWrites.find(head).filter(last -> last.revision() == head.revision()).isEmpty();
   }
 }

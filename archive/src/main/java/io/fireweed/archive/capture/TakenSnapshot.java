@@ -11,6 +11,7 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.DbRows;
+import io.fireweed.archive.rows.LastWrites;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.Surroundings;
@@ -66,6 +67,10 @@ final class TakenSnapshot implements AutoCloseable {
           || (saved.hasSurvivorsOf(ledger, head.revision())
               && saved.hadKeysOf(tx, head.revision()));
     }
+  }
+
+  boolean contradicts(Keys keys, LastWrites written) {
+    return written.revision() <= revision() && written.contradict(keys, ledger, tx);
   }
 
   Survivors.Finding survivorsOf(Survivors survivors, Folder folder) throws IOException {

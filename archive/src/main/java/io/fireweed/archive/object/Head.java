@@ -85,6 +85,15 @@ public final class Head {
     return new Head(label.withAll("tips", tips().plus(saved).lines()));
   }
 
+  /// {@return the lines that stand for the keys which its history wrote last}
+  public List<String> lastWrites() {
+    return label.all("written");
+  }
+
+  public Head withLastWrites(List<String> lines) {
+    return new Head(label.withAll("written", lines));
+  }
+
   /// {@return this head on a base from which its newest segments go on}
   public Head withBase(ObjectName name, Label stored) {
     return new Head(

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /// Forty bytes for each row, outside the heap: revision, lease, a hash of the user key, and the
@@ -276,21 +277,37 @@ public final class RowLedger implements AutoCloseable {
   public boolean hadKeysOf(ReadTx later, long from, long revision) {
     long[] lived = keysOf(living(revision).stream());
     long[] written = from == 0 ? lived : keysOf(IntStream.range(0, countUpTo(revision)));
-    for (Cursor rows = later.requireBucket(EtcdBucket.KEY.bytes()).cursor(); rows.next(); ) {
-      Row row = DbRows.current(rows);
-      if (row.main() > revision
-          && !row.isTombstone()
-          // The row that a bump leaves has no key.
-          && row.value().byteSize() > 0
-          && view.parse(row.value(), 0, row.value().byteSize())
-          && view.createRevision() <= revision
-          && Arrays.binarySearch(lived, Fnv1a64.of(view.key())) < 0
-          && (view.createRevision() > from
-              || Arrays.binarySearch(written, Fnv1a64.of(view.key())) >= 0)) {
-        return false;
-      }
+    return DbRows.allOlderKeysMatch(
+        later,
+        revision,
+        (keyHash, created) ->
+            Arrays.binarySearch(lived, keyHash) >= 0
+                || (created <= from && Arrays.binarySearch(written, keyHash) < 0));
+  }
+
+  /// What is kept of a row.
+  record Entry(long main, long keyHash, int crc, boolean isTombstone) {}
+
+  private Entry entry(int place) {
+    return new Entry(
+        longAt(place, MAIN), longAt(place, KEY_HASH), intAt(place, CRC), intAt(place, LENGTH) < 0);
+  }
+
+  /// {@return the last row of each of the keys that were written last}
+  List<Entry> lastOfKeys(int keyCount) {
+    Map<Long, Entry> last = new HashMap<>();
+    for (int i = count - 1; i >= 0 && last.size() < keyCount; i--) {
+      last.putIfAbsent(longAt(i, KEY_HASH), entry(i));
     }
-    return true;
+    return List.copyOf(last.values());
+  }
+
+  /// {@return the rows that lived at a revision, as far as no compaction took them}
+  Stream<Entry> survivors(long revision) {
+    int end = countUpTo(revision);
+    return living(Math.max(revision, compactRevision)).stream()
+        .takeWhile(i -> i < end)
+        .mapToObj(this::entry);
   }
 
   /// {@return whether that many keys live at a revision, these among them, each as it was last put}

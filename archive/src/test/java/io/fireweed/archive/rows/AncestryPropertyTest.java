@@ -2,6 +2,8 @@ package io.fireweed.archive.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.format.bbolt.BulkOptions;
 import io.fireweed.format.bbolt.BulkWriter;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,12 +121,77 @@ class AncestryPropertyTest {
         });
   }
 
+  /// The head is moved on in segments of any size, from a base that may be compacted.
+  @Test
+  void theLastWritesOfAHeadRefuteACopyWithAnOldRowAndNeverTheClusterThatWentOn() {
+    Set<Boolean> seen = new HashSet<>();
+    SeededRandom.check(
+        300,
+        random -> {
+          int keyCount = random.nextBoolean() ? 5 : 3 * LastWrites.MAX_COUNT;
+          List<Write> common = extended(List.of(), random, keyCount, keyCount);
+          List<Write> saved = extended(common, random, keyCount, keyCount);
+          boolean isCopy = random.nextBoolean();
+          List<Write> later = extended(isCopy ? common : saved, random, keyCount, keyCount);
+          while (later.size() < saved.size()) {
+            later = extended(later, random, keyCount, keyCount);
+          }
+          LastWrites written = lastWritesOf(saved, random);
+          try (SnapshotImage cluster = db("later", later, later.size());
+              ReadTx tx = cluster.db().read();
+              RowLedger left = new RowLedger()) {
+            left.addAll(tx);
+            boolean isRefuted = written.contradict(Keys.NONE, left, tx);
+            seen.add(isRefuted);
+            Collection<KeyValue> then = living(saved, saved.size()).values();
+            boolean hasOtherRow =
+                living(later, later.size()).values().stream()
+                    .filter(row -> row.modRevision() <= written.revision())
+                    .anyMatch(row -> row.modRevision() > written.after() && !then.contains(row));
+            assertThat(written.byKey()).hasSizeLessThanOrEqualTo(LastWrites.MAX_COUNT);
+            assertThat(isRefuted).isIn(isCopy, hasOtherRow);
+          }
+        });
+    assertThat(seen).hasSize(2);
+  }
+
+  private LastWrites lastWritesOf(List<Write> saved, Random random) throws IOException {
+    Head head = Head.begin("00000000000000aa", 1);
+    int count = 1 + random.nextInt(saved.size());
+    try (SnapshotImage base = db("base", saved.subList(0, count), random.nextInt(count + 1));
+        ReadTx tx = base.db().read();
+        RowLedger ledger = new RowLedger()) {
+      ledger.addAll(tx);
+      head = LastWrites.of(Keys.NONE, ledger, 0, count + 1).into(head);
+    }
+    try (SnapshotImage all = db("saved", saved, 0);
+        ReadTx tx = all.db().read()) {
+      RowSource rows = new DbRows(tx);
+      while (count < saved.size()) {
+        int from = count;
+        count += 1 + random.nextInt(saved.size() - count);
+        try (RowLedger piece = new RowLedger()) {
+          for (long revision = from + 2; revision <= count + 1; revision++) {
+            rows.read(revision, piece::add);
+          }
+          head = LastWrites.of(Keys.NONE, piece, from + 1, count + 1).into(head);
+        }
+      }
+    }
+    return LastWrites.find(head).orElseThrow();
+  }
+
   private static List<Write> extended(List<Write> past, Random random) {
+    return extended(past, random, 5, 8);
+  }
+
+  private static List<Write> extended(List<Write> past, Random random, int keyCount, int most) {
+    Map<Bytes, KeyValue> living = living(past, past.size());
     List<Write> writes = new ArrayList<>(past);
-    for (int left = 1 + random.nextInt(8); left > 0; left--) {
-      Bytes key = Bytes.ofUtf8("k" + random.nextInt(5));
+    for (int left = 1 + random.nextInt(most); left > 0; left--) {
+      Bytes key = Bytes.ofUtf8("k" + random.nextInt(keyCount));
       long revision = writes.size() + 2;
-      Optional<KeyValue> old = Optional.ofNullable(living(writes, writes.size()).get(key));
+      Optional<KeyValue> old = Optional.ofNullable(living.get(key));
       KeyValue put =
           new KeyValue(
               key,
@@ -134,6 +202,7 @@ class AncestryPropertyTest {
               0);
       writes.add(
           new Write(key, Optional.of(put).filter(_ -> old.isEmpty() || random.nextInt(3) > 0)));
+      living.compute(key, (_, _) -> writes.getLast().put().orElse(null));
     }
     return writes;
   }

@@ -150,6 +150,14 @@ class TimeTravelIT {
     saver.environment = withIdentity;
   }
 
+  /// As the head of an earlier release.
+  private void forgetLastWrites() throws IOException {
+    Head head = saver.head().withLastWrites(List.of());
+    Files.write(
+        folder.resolve("repo/prod").resolve(saver.id).resolve(Head.NAME),
+        head.label(head.written(), "").encode(saver.keys).toArray());
+  }
+
   private void expire(String history) throws IOException {
     saver.read("expire", "", "--history", history, "--confirm").requireSuccess();
   }
@@ -433,7 +441,7 @@ class TimeTravelIT {
       write("xd");
     }
     write("ddd!");
-    assertThat(told(late).contains(real)).isEqualTo(isForced && !isEncrypted);
+    assertThat(told(late).contains(real)).isEqualTo(isForced);
     assertThat(late.restore("@latest").exitCode()).isEqualTo(isForced ? 4 : 0);
     if (!isForced) {
       late.restore("@rev:3").requireSuccess();
@@ -458,7 +466,7 @@ class TimeTravelIT {
       write("xy");
     }
     write("efg....!");
-    assertThat(saver.backup().problems().isEmpty()).isEqualTo(!isSetBack || isEncrypted);
+    assertThat(saver.backup().problems().isEmpty()).isEqualTo(!isSetBack);
     assertThat(saver.restore("@latest").exitCode()).isEqualTo(isSetBack ? 4 : 0);
   }
 
@@ -479,8 +487,12 @@ class TimeTravelIT {
     run(disk);
     write(beat.repeat(4) + "!");
 
-    assertThat(told(late).contains(real)).isEqualTo(!isEncrypted);
+    assertThat(told(late)).contains(real);
+    write("ab!");
+    late.backup();
     assertThat(late.restore("@latest").exitCode()).isEqualTo(4);
+    late.environment = Map.of();
+    assertThat(late.read("points", "", "--max-age", "1h").exitCode()).isEqualTo(3);
   }
 
   @Test
@@ -550,10 +562,23 @@ class TimeTravelIT {
   }
 
   @Test
+  void aNewMachineWithoutTheIdentityTellsAWipedCluster() throws IOException {
+    Saver next = machine("new");
+    encrypt(saver, next);
+    real = saver.backup().history();
+    site.lose();
+    site.start();
+    write("z".repeat(12) + "!");
+
+    assertThat(told(next)).contains("expected the cluster of history " + real);
+  }
+
+  @Test
   void aReaderTellsAWipedClusterByTheKeysThatItHasCreated() throws IOException {
     Saver next = machine("new");
     encrypt(saver, next);
     saver.backup();
+    forgetLastWrites();
     site.lose();
     site.start();
     write("z".repeat(12) + "!");
