@@ -230,7 +230,11 @@ final class CaptureLoop {
       if (now.isPresent()) {
         now.get().capture().tick();
       }
-      boolean _ = ticking.succeeded();
+      boolean _ =
+          ticking.succeeded(
+              now.filter(one -> one.capture().isSpooling()).isPresent()
+                  ? ", but only into the spool"
+                  : "");
     } catch (IOException | RuntimeException failure) {
       if (now.equals(open)) {
         ticking.failed(failure);

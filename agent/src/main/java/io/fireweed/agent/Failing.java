@@ -48,11 +48,16 @@ final class Failing {
   }
 
   /// {@return whether it had failed before}
-  synchronized boolean succeeded() {
+  boolean succeeded() {
+    return succeeded("");
+  }
+
+  /// @param reservation what the log hears besides
+  synchronized boolean succeeded(String reservation) {
     boolean hadFailed = last.isPresent();
     last = Optional.empty();
     if (hadFailed) {
-      log.accept(what + " works again");
+      log.accept(what + " works again" + reservation);
     }
     return hadFailed;
   }

@@ -281,6 +281,10 @@ public final class LastingCapture implements AutoCloseable {
     }
   }
 
+  public boolean isSpooling() {
+    return store == Store.SPOOLING;
+  }
+
   private boolean isWatching() {
     return lasting.findJoined().filter(joined -> joined.feed().isAlive()).isPresent();
   }

@@ -1,5 +1,7 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -8,6 +10,7 @@ import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.node.EmptyStart;
 import io.fireweed.recovery.node.Guard;
 import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.node.PodGuard;
@@ -15,9 +18,11 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// `fireweed node guard`, which a systemd unit runs before etcd, or before the kubelet.
@@ -26,9 +31,10 @@ final class GuardVerb {
   private static final String DETAILS =
       """
       Ends with 4 if etcd must not start here: a recovery has replaced its cluster or counts on its
-      being stopped, or its directory is a copy of another member's. In every other case it ends with
-      0: without a configuration, without member: in it, and if the store does not answer within 5 s, unless this machine remembers a
-      recovery that forbids the start.
+      being stopped, or its directory is a copy of another member's, or is empty although a backup has
+      seen the member there and the cluster does not list it as new. In every other case it ends with
+      0: without a configuration, without member: in it, and if the store does not answer within 5 s,
+      unless this machine remembers a reason against the start.
       With kubeadm: a blank directory is refused too, unless the store has no backups of the cluster.
       --hold then acts on the answer: it moves the manifests out of the kubelet's folder, or back, and
       adds --initial-cluster-state=existing to etcd's, which restarts that pod once.
@@ -102,6 +108,11 @@ final class GuardVerb {
           new PodGuard(machine, _ -> {})
               .findObjection(() -> PlanReading.lacksBackups(settings, machine.cluster().name()));
     }
+    if (objection.isEmpty()) {
+      objection =
+          new EmptyStart(machine)
+              .findObjection(() -> heads(call, settings, byPlace.keySet(), machine));
+    }
     try {
       if (objection.isEmpty()) {
         guard.tidy(plans, Instant.now());
@@ -129,6 +140,28 @@ final class GuardVerb {
           "a plan under another cluster.name cannot be compared: " + Failures.message(failure));
       return Optional.empty();
     }
+  }
+
+  private static List<Head> heads(
+      Invocation call, Settings settings, Set<String> locations, Machine machine) {
+    List<Head> heads = new ArrayList<>();
+    for (String location : locations) {
+      try {
+        PlanReading.ask(
+                settings,
+                location,
+                machine.cluster().name(),
+                plans -> Catalog.read(plans.repository(), plans.cluster() + "/"))
+            .await()
+            .folders()
+            .forEach(folder -> folder.head().ifPresent(heads::add));
+      } catch (IOException | RuntimeException failure) {
+        RemarkPrinter.note(
+            call,
+            "the backups cannot tell whether this member had data: " + Failures.message(failure));
+      }
+    }
+    return heads;
   }
 
   /// {@return those of each repository that tells}

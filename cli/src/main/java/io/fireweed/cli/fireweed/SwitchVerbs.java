@@ -15,6 +15,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.node.Backups;
+import io.fireweed.recovery.node.EmptyStart;
 import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.node.MemberSwitch;
 import io.fireweed.recovery.node.OtherRepository;
@@ -91,8 +92,8 @@ final class SwitchVerbs {
         OtherRepository other = OtherPlace.of(call, settings, access, machine.cluster().name())) {
       Optional<Plans> plans = NodeVerbs.findPlans(call, access, machine);
       Optional<Catalog> catalog = plans.flatMap(read -> findBackups(call, read));
-      StartCheck.requireData(
-          machine, catalog.filter(read -> !read.folders().isEmpty()).isPresent(), other);
+      new EmptyStart(machine)
+          .requireNone(catalog.filter(read -> !read.folders().isEmpty()).isPresent(), other);
       if (catalog.isPresent()) {
         try (Scratch scratch = PointFlags.folders(call).newScratch();
             ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {

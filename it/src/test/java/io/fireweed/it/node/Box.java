@@ -66,6 +66,9 @@ final class Box {
   /// More settings of this machine alone, each a line.
   String settings = "";
 
+  /// More of `member.start`, which its script passes over.
+  String startWords = "";
+
   /// The words before etcd's.
   String launcher = "";
 
@@ -159,7 +162,7 @@ final class Box {
         machine-id: %s
         cluster: {name: %s, endpoints: [%s]%s}
         backup: {every: %s, work-dir: work}
-        member: {name: %s, data-dir: '%s', start: 'sh "%s/start"', stop: 'sh "%<s/stop"'%s%s}
+        member: {name: %s, data-dir: '%s', stop: 'sh "%s/stop"', start: 'sh "%<s/start"%s'%s%s}
         %s
         """
             .formatted(
@@ -174,6 +177,7 @@ final class Box {
                 configuredName,
                 configuredData.orElse(data),
                 home,
+                startWords,
                 wal.map(path -> ", wal-dir: '" + path + "'").orElse(""),
                 memberSettings,
                 site.settings + "\n" + settings));

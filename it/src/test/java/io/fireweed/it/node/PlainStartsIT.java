@@ -2,6 +2,8 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.api.rpc.MemberAddRequest;
+import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
@@ -37,6 +39,67 @@ class PlainStartsIT extends Scenarios {
 
     m2.node("start --timeout 5s").ends(4, "node join", "node recover");
     assertThat(m2.findPid()).isEmpty();
+  }
+
+  @Test
+  void theGuardRefusesAnEmptyMemberThatWasBackedUpUntilItIsAddedAnew() throws IOException {
+    site.begin();
+    site.backup(m2);
+    long id = m2.header().getMemberId();
+    m2.wipe();
+    m2.node("guard").ends(4, "found no data", "node join");
+
+    site.repository = "file:" + Files.createFile(site.folder.resolve("away"));
+    m2.node("guard").ends(4, "found no data");
+    site.repository = "file:" + site.store();
+    new LocalDisk().deleteTree(m2.home.resolve("work"));
+    m2.id = "reinstalled";
+    m2.node("guard").ends(4, "found no data");
+
+    m1.removeMember(id);
+    m2.node("guard").ends(4, "found no data");
+    m1.ask(
+        client ->
+            client.ask(
+                Rpc.MEMBER_ADD,
+                MemberAddRequest.newBuilder().addPeerURLs(m2.peerUrl).setIsLearner(true).build()));
+    m2.node("guard").ends(0);
+  }
+
+  @Test
+  void aMistypedDataDirectoryKeepsNoMemberDown() {
+    site.begin();
+    m1.kill();
+    m1.configuredData = Optional.of(m1.home.resolve("typo"));
+    m1.node("guard").ends(0);
+  }
+
+  @Test
+  void aDirectoryIsNotStartedInAClusterThatLacksItsUsers() throws IOException {
+    site.begin();
+    List<Path> images = copiesOfTheOthers();
+    m1.addUser("hired");
+    m1.noteCommitted();
+    startOldCopies(images);
+    IntStream.range(0, 30).forEach(_ -> m2.noteCommitted());
+
+    m1.node("start --timeout 5s").ends(4, "lacks changes of users");
+    assertThat(m1.findPid()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"start", "join", "join --directory ignore"})
+  void aMemberIsNotStartedWithTheForceFlagBesideAQuorum(String verb) {
+    site.begin();
+    m3.kill();
+    m1.header();
+    m3.startWords = " --force-new-cluster";
+
+    m3.node(verb).ends(4, "found --force-new-cluster in member.start");
+    assertThat(m3.findPid()).isEmpty();
+    m3.startWords = "";
+    m3.node(verb).ends(0);
+    site.requireOneCluster(site.all());
   }
 
   @Test
@@ -109,6 +172,7 @@ class PlainStartsIT extends Scenarios {
     leaveOneCopy();
     reportAndCancel();
     Files.writeString(site.store().resolve(site.plan().path(Step.REPORT, "m1")), "damaged");
+    m2.node("guard").ends(4, "has reported");
     Files.move(
         site.store().resolve(site.plan().path(Step.CANCELLED, "")),
         site.folder.resolve("cancelled"));

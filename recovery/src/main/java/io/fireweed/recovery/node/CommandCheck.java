@@ -48,10 +48,7 @@ record CommandCheck(Machine machine, Optional<RunningMember> process) {
                   clients.map(Settings.Clients::start),
                   clients.map(Settings.Clients::stop)));
     }
-    if (process
-        .flatMap(one -> one.findFlag("force-new-cluster"))
-        .filter(value -> value.matches("(?i)true|t|1"))
-        .isPresent()) {
+    if (process.filter(one -> one.flags().isForced()).isPresent()) {
       flaws.add(
           new Flaw(
               "member.start expected to start a member of its cluster, found that etcd runs with --force-new-cluster, and would leave the cluster at each start",
@@ -100,17 +97,7 @@ record CommandCheck(Machine machine, Optional<RunningMember> process) {
     if (!succeeds("-n", "-c", command.orElseThrow())) {
       return flaw(setting, "a command for /bin/sh", "a mistake in its syntax");
     }
-    List<String> words =
-        WORD.matcher(command.get().strip())
-            .results()
-            .map(
-                found ->
-                    IntStream.of(1, 2, 3)
-                        .mapToObj(found::group)
-                        .filter(Objects::nonNull)
-                        .findFirst()
-                        .orElse(""))
-            .toList();
+    List<String> words = plainWords(command.get());
     if (words.isEmpty()) {
       return Optional.empty();
     }
@@ -130,6 +117,20 @@ record CommandCheck(Machine machine, Optional<RunningMember> process) {
     return name.equals("systemctl") && operands.size() > 1
         ? findInUnit(setting, operands, opposite)
         : Optional.empty();
+  }
+
+  /// {@return those with which a command begins}
+  static List<String> plainWords(String command) {
+    return WORD.matcher(command.strip())
+        .results()
+        .map(
+            found ->
+                IntStream.of(1, 2, 3)
+                    .mapToObj(found::group)
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(""))
+        .toList();
   }
 
   private Optional<Flaw> findInUnit(String setting, List<String> operands, Set<String> opposite)

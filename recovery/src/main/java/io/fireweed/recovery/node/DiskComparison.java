@@ -136,7 +136,7 @@ abstract sealed class DiskComparison implements Workshop.Later {
             file,
             serving.status().getDbSize(),
             "a snapshot, with which this machine's directory is compared",
-            "free some; TMPDIR names the disk for temporary files. To join without that comparison, add --directory ignore");
+            "free some; TMPDIR names the disk for temporary files. To give up what only this directory has: fireweed node join --directory ignore");
         snapshot = Optional.of(file);
         serving.line().save(backups.scratch().disk(), file, backups.progress());
       }

@@ -1,11 +1,25 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.format.fault.RefusedException;
+import java.io.IOException;
+import java.util.Optional;
 
-/// Notices a member that was started beside a quorum, and has come up as a cluster of one. Its
-/// settings may still have the flag of an earlier outage, and nothing shows that before the start.
+/// Keeps a member from coming up as a cluster of one beside others. Its settings may still have the
+/// flag of an earlier outage; in a script, that shows only after the start.
 final class ForcedStart {
   private ForcedStart() {}
+
+  static void requireNotSet(MemberProcess process) throws IOException {
+    Optional<String> settings = process.findForcing();
+    if (settings.isPresent()) {
+      throw new Flaw(
+              "member.start expected to start a member of its cluster, found --force-new-cluster in "
+                  + settings.get()
+                  + "; it would remove the other members",
+              "take the flag out, and run the command again")
+          .refusal();
+    }
+  }
 
   /// @param agreement of the member that was started
   static void requireNone(RollCall call, Agreement agreement) {

@@ -19,7 +19,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -69,21 +71,24 @@ public final class Guard {
         }
       }
     }
-    List<UnusedReport> _ = reported(plans.all());
+    Map<String, Long> _ = reported(plans.all());
     return plans.all();
   }
 
-  /// {@return none once a plan has made a cluster, since that forbids an empty start too}
-  private static List<UnusedReport> reported(List<Plan> plans) throws IOException {
-    if (!Plans.replaced(plans).isEmpty()) {
-      return List.of();
+  /// {@return how far disks have reported to each plan; none once a plan has made a cluster, since
+  /// that forbids an empty start too}
+  private static Map<String, Long> reported(List<Plan> plans) throws IOException {
+    Map<String, Long> revisions = new HashMap<>();
+    for (Plan plan : Plans.replaced(plans).isEmpty() ? plans : List.<Plan>of()) {
+      try {
+        UnusedReport.all(List.of(plan))
+            .forEach(unused -> revisions.merge(plan.id(), unused.revision(), Math::max));
+      } catch (IOException | RuntimeException unread) {
+        // It may hold any revision, and what else the plans forbid must not be lost with it.
+        revisions.put(plan.id(), Long.MAX_VALUE);
+      }
     }
-    try {
-      return UnusedReport.all(plans);
-    } catch (IOException | RuntimeException unread) {
-      // What else the plans forbid must not be lost with one report.
-      return List.of();
-    }
+    return revisions;
   }
 
   /// {@return the plans of several repositories, the oldest first} Within one, numbers give the
@@ -267,11 +272,13 @@ public final class Guard {
         bans.add(new Ban(plan.id(), Ban.Cause.STOPPED, old, empty));
       }
     }
-    for (UnusedReport unused : reported(plans)) {
-      if (unused.plan().opening().names().contains(name)
-          && files.keptHeads().stream()
-              .noneMatch(kept -> kept.head().revision() >= unused.revision())) {
-        bans.add(new Ban(unused.plan().id(), Ban.Cause.REPORTED, List.of(0L), Ban.Empty.BANNED));
+    Map<String, Long> reported = reported(plans);
+    for (Plan plan : plans.reversed()) {
+      Long revision = reported.get(plan.id());
+      if (revision != null
+          && plan.opening().names().contains(name)
+          && files.keptHeads().stream().noneMatch(kept -> kept.head().revision() >= revision)) {
+        bans.add(new Ban(plan.id(), Ban.Cause.REPORTED, List.of(0L), Ban.Empty.BANNED));
       }
     }
     remembered().stream().filter(ban -> find(plans, ban).isEmpty()).forEach(bans::add);

@@ -73,8 +73,7 @@ final class Joining {
           call.find(cluster, own).isEmpty()
               && call.findServing(id -> id == cluster)
                   .filter(serving -> serving.members().stream().anyMatch(one -> one.getID() == own))
-                  .flatMap(RaftPlace::find)
-                  .filter(there -> !here.get().mayLeadTo(there))
+                  .filter(here.get()::isForeignTo)
                   .isPresent();
       if (isOther) {
         patience.say(
@@ -242,6 +241,12 @@ final class Joining {
                                 Rpc.MEMBER_PROMOTE,
                                 MemberPromoteRequest.newBuilder().setID(id).build()))
                 .isPresent();
-    return isPromoted ? Optional.empty() : Optional.of("for the learner to catch up");
+    return isPromoted
+        ? Optional.empty()
+        : Optional.of(
+            "for the learner to catch up"
+                + (learner.get().getName().isEmpty()
+                    ? "; it has not called in yet, and never will if etcd's settings have --force-new-cluster"
+                    : ""));
   }
 }

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.format.disk.Disk;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /// This machine's member as a process.
 interface MemberProcess {
@@ -18,6 +19,10 @@ interface MemberProcess {
 
   /// Starts it unless it runs, and does not wait for it.
   void start() throws IOException;
+
+  /// {@return the settings that would start it with `--force-new-cluster`, as far as they show
+  // that}
+  Optional<String> findForcing() throws IOException;
 
   /// Fails if the member that is waited for does not run.
   void requireAlive() throws IOException;

@@ -33,6 +33,9 @@ public record MemberSwitch(Machine machine, Patience patience) {
     try (Closeable _ = new WorkFiles.OnDisk(DISK, machine).lock()) {
       Directories directories = new DiskDirectories(DISK, machine.place());
       boolean hadQuorum = !directories.isInUse() && hasQuorum(directories);
+      if (hadQuorum) {
+        ForcedStart.requireNotSet(process());
+      }
       process().start();
       boolean isRecovering = plans.flatMap(all -> all.findOpen(Instant.now())).isPresent();
       Agreement agreement =

@@ -80,6 +80,9 @@ public final class NodeRecovery {
     if (machine.findKubeadm().isPresent()) {
       new Certificates(machine.findKubeadm().get()).requireValid(node.now());
     }
+    if (orders.role() == Orders.Role.JOIN) {
+      ForcedStart.requireNotSet(node.process());
+    }
     Optional<Plan> plan = findPlan();
     while (plan.isEmpty() && orders.role() == Orders.Role.JOIN) {
       Optional<Outcome> joined = new Entering(node).findJoined();
@@ -266,6 +269,9 @@ public final class NodeRecovery {
     requireHistory(plan.opening());
     new ForgottenPlan(node, plan).requireNone();
     requireCertificates(plan.opening());
+    if (orders.role() == Orders.Role.RECOVER && plan.opening().members().size() > 1) {
+      ForcedStart.requireNotSet(node.process());
+    }
     Keys keys = node.backups().repository().keys();
     if (keys.hasLinkKey() && !keys.hasRecipient()) {
       throw new RefusedException(

@@ -1,6 +1,5 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.kubernetes.kubeadm.Component;
@@ -38,7 +37,7 @@ public record PodGuard(Machine machine, Consumer<String> say) {
   public Optional<RefusedException> findObjection(Store store) throws IOException {
     if (machine.findKubeadm().isEmpty()
         || directories().findWholeIdentity().isPresent()
-        || (!hasSavedUnderItsName() && store.lacksBackups())) {
+        || (new EmptyStart(machine).keptHeads().isEmpty() && store.lacksBackups())) {
       return Optional.empty();
     }
     return Optional.of(
@@ -50,11 +49,6 @@ public record PodGuard(Machine machine, Consumer<String> say) {
                 + machine.cluster().name()
                 + ", found no data, on which etcd would found an empty cluster",
             "mount its disk, and restart the kubelet. If the data is lost and other members have a quorum: fireweed node join. If they have none: fireweed node recover. For a new cluster, change cluster.name"));
-  }
-
-  private boolean hasSavedUnderItsName() {
-    return KeptHead.all(machine.workDir()).stream()
-        .anyMatch(kept -> kept.isOf(machine.cluster().name(), machine.id()));
   }
 
   /// Takes the pods from the kubelet, if it has etcd's. Without that, `kubeadm join` may be at

@@ -10,6 +10,7 @@ import io.fireweed.recovery.kubeadm.StaticPods;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// Stops and starts this machine's member as a static pod.
 final class PodProcess implements MemberProcess {
@@ -18,6 +19,7 @@ final class PodProcess implements MemberProcess {
   private static final int STEADY_LOOKS = 3;
   private static final Duration UNLOCK_LIMIT = Duration.ofMinutes(3);
 
+  private final KubeadmFolder folder;
   private final StaticPods pods;
   private final Directories directories;
   private final Patience patience;
@@ -26,6 +28,7 @@ final class PodProcess implements MemberProcess {
   private boolean hasWarned;
 
   PodProcess(KubeadmFolder folder, Directories directories, Patience patience) {
+    this.folder = folder;
     this.pods = new StaticPods(folder, patience::say);
     this.directories = directories;
     this.patience = patience;
@@ -54,6 +57,14 @@ final class PodProcess implements MemberProcess {
     }
     pods.startEtcd();
     lastSeen = patience.elapsed();
+  }
+
+  @Override
+  public Optional<String> findForcing() throws IOException {
+    return folder
+        .find(Component.ETCD)
+        .filter(pod -> pod.findFlag(EtcdFlags.FORCE).filter(EtcdFlags::isTrue).isPresent())
+        .map(pod -> pod.file().toString());
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.util.Optional;
 ///     lowers it.
 record RaftPlace(long term, long committed, long surplus) {
   /// {@return where a cluster is now; nothing if the member has stopped serving}
-  static Optional<RaftPlace> find(RollCall.Voice serving) {
+  private static Optional<RaftPlace> find(RollCall.Voice serving) {
     return serving
         .findRevision()
         .flatMap(
@@ -29,8 +29,13 @@ record RaftPlace(long term, long committed, long surplus) {
                                 status.getRaftIndex() - revision)));
   }
 
+  /// {@return whether a cluster has certainly not gone on from here}
+  boolean isForeignTo(RollCall.Voice serving) {
+    return find(serving).filter(there -> !mayLeadTo(there)).isPresent();
+  }
+
   /// {@return false if a place that was read later is certainly in another log}
-  boolean mayLeadTo(RaftPlace later) {
+  private boolean mayLeadTo(RaftPlace later) {
     return term <= later.term && committed <= later.committed && surplus <= later.surplus;
   }
 }

@@ -2,13 +2,10 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.format.datadir.MemberDir;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,7 +22,6 @@ record RunningMember(long pid, MemberDir place, Path openDb, boolean isDeleted) 
   private static final Path PROC = Path.of("/proc");
   private static final String DELETED = " (deleted)";
   private static final int MAX_OPEN_FILES = 2000;
-  private static final int MAX_TEXT_BYTES = 1 << 18;
   private static final Pattern UNIT =
       Pattern.compile("(?m)/system\\.slice/(?:[^/\\n]+\\.slice/)?([^/\\n]+\\.service)$");
 
@@ -33,7 +29,7 @@ record RunningMember(long pid, MemberDir place, Path openDb, boolean isDeleted) 
   static List<RunningMember> all() {
     return entries(PROC, Long.MAX_VALUE).stream()
         .filter(process -> String.valueOf(process.getFileName()).matches("\\d{1,9}"))
-        .filter(process -> text(process.resolve("comm")).matches("(?s)(etcd|java).*"))
+        .filter(process -> EtcdFlags.text(process.resolve("comm")).matches("(?s)(etcd|java).*"))
         .flatMap(process -> find(process).stream())
         .toList();
   }
@@ -90,7 +86,7 @@ record RunningMember(long pid, MemberDir place, Path openDb, boolean isDeleted) 
 
   /// {@return the service of systemd that it belongs to}
   Optional<String> findUnit() {
-    return findUnit(text(file("cgroup")));
+    return findUnit(EtcdFlags.text(file("cgroup")));
   }
 
   /// A container belongs to its runtime, whichever unit has asked for it.
@@ -104,41 +100,15 @@ record RunningMember(long pid, MemberDir place, Path openDb, boolean isDeleted) 
                 !unit.matches("(docker|containerd|cri-?o|podman|kubelet|snap\\.|k3s|k0s|rke2).*"));
   }
 
-  /// {@return the value of one of etcd's flags: from its file, its words or its variables}
-  Optional<String> findFlag(String name) {
-    Optional<String> file = findGiven("config-file");
-    if (file.isEmpty()) {
-      return findGiven(name);
-    }
-    Path inside =
-        file.get().startsWith("/")
-            ? file("root").resolve(file.get().replaceFirst("^/+", ""))
-            : file("cwd").resolve(file.get());
-    return Pattern.compile(
-            "(?m)^[\"']?" + Pattern.quote(name) + "[\"']?\\s*:[ \\t]*[\"']?([^\"'#\\s]*)")
-        .matcher(text(inside))
-        .results()
-        .map(found -> found.group(1))
-        .findFirst();
-  }
-
-  private Optional<String> findGiven(String name) {
-    List<String> words = List.of(text(file("cmdline")).split("\0"));
-    for (int i = words.size() - 1; i > 0; i--) {
-      String word = words.get(i).replaceFirst("^--?", "-");
-      if (word.startsWith("-" + name + "=")) {
-        return Optional.of(word.substring(name.length() + 2));
-      }
-      if (word.equals("-" + name)) {
-        return Optional.of(
-            i + 1 < words.size() && !words.get(i + 1).startsWith("-") ? words.get(i + 1) : "true");
-      }
-    }
-    String variable = "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_') + "=";
-    return Stream.of(text(file("environ")).split("\0"))
-        .filter(one -> one.startsWith(variable))
-        .map(one -> one.substring(variable.length()))
-        .findFirst();
+  EtcdFlags flags() {
+    return new EtcdFlags(
+        List.of(EtcdFlags.text(file("cmdline")).split("\0")),
+        List.of(EtcdFlags.text(file("environ")).split("\0")),
+        name ->
+            EtcdFlags.text(
+                name.startsWith("/")
+                    ? file("root").resolve(name.replaceFirst("^/+", ""))
+                    : file("cwd").resolve(name)));
   }
 
   private Path file(String name) {
@@ -150,14 +120,6 @@ record RunningMember(long pid, MemberDir place, Path openDb, boolean isDeleted) 
       return entries.limit(limit).toList();
     } catch (IOException | UncheckedIOException hidden) {
       return List.of();
-    }
-  }
-
-  private static String text(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      return new String(in.readNBytes(MAX_TEXT_BYTES), StandardCharsets.UTF_8);
-    } catch (IOException hidden) {
-      return "";
     }
   }
 }

@@ -1,8 +1,10 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.api.rpc.AuthStatusRequest;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.rows.Ancestry;
+import io.fireweed.client.Rpc;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -13,8 +15,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/// What `fireweed node start` asks beyond the guard, which must be quick, and lets a member start
-/// empty that was added by hand.
+/// How `fireweed node start` holds a directory against its cluster. The guard has no time for that.
 public final class StartCheck {
   private static final Disk DISK = new LocalDisk();
 
@@ -36,27 +37,6 @@ public final class StartCheck {
     this.node = Node.of(DISK, machine, orders, backups, patience, InstantSource.system());
     this.workshop =
         new DiskWorkshop(node, backups, DISK, new DiskDirectories(DISK, machine.place()));
-  }
-
-  /// Refuses an empty member of a cluster that has been saved. Under its old id it would vote for
-  /// any log, or found the cluster anew.
-  ///
-  /// @param isSaved whether the store has backups of the cluster
-  public static void requireData(Machine machine, boolean isSaved, OtherRepository other)
-      throws IOException {
-    Directories directories = new DiskDirectories(DISK, machine.place());
-    if (directories.findWholeIdentity().isEmpty()
-        && !directories.isInUse()
-        && (isSaved
-            || KeptHead.all(machine.workDir()).stream()
-                .anyMatch(kept -> kept.isOf(machine.cluster().name(), machine.id()))
-            || other.revision() > 0)) {
-      throw new Flaw(
-              "%s: expected the member %s of a cluster that has backups, found no data"
-                  .formatted(machine.place().dataDir(), machine.name()),
-              "mount its disk. If the data is lost and other members have a quorum: fireweed node join. If they have none, on each machine: fireweed node recover. For a new cluster, change cluster.name")
-          .refusal();
-    }
   }
 
   /// Refuses a directory that would overwrite its running cluster, or has writes that this lacks:
@@ -85,15 +65,29 @@ public final class StartCheck {
       return false;
     }
     Keys keys = node.backups().repository().keys();
-    Optional<Position> end =
-        workshop.findIn(place, UncommittedTail.DROP, tx -> DiskComparison.endOf(tx, keys));
-    return end.isPresent() && serving.line().hasRowsOf(end.get(), keys).orElse(false);
+    Optional<End> end =
+        workshop.findIn(
+            place,
+            UncommittedTail.DROP,
+            tx -> new End(DiskComparison.endOf(tx, keys), Ancestry.authRevisionOf(tx)));
+    return end.isPresent()
+        && hasUsers(serving, end.get().authRevision())
+        && serving.line().hasRowsOf(end.get().position(), keys).orElse(false);
+  }
+
+  private record End(Position position, long authRevision) {}
+
+  /// Before 3.5, etcd does not tell its auth revision.
+  private static boolean hasUsers(RollCall.Voice serving, long authRevision) {
+    return authRevision <= 1
+        || RollCall.tried(
+                () -> serving.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()))
+            .filter(status -> status.getAuthRevision() >= authRevision)
+            .isPresent();
   }
 
   private void requireSameLog(RollCall.Voice serving) throws IOException {
-    Optional<RaftPlace> here = node.directories().findRaftPlace();
-    if (here.isPresent()
-        && RaftPlace.find(serving).filter(there -> !here.get().mayLeadTo(there)).isPresent()) {
+    if (node.directories().findRaftPlace().filter(here -> here.isForeignTo(serving)).isPresent()) {
       throw new Flaw(
               "%s: expected a directory from which the cluster at %s has gone on, found another raft log, as after etcdutl snapshot restore; it could win an election, and undo the writes since"
                   .formatted(node.machine().place().dataDir(), serving.endpoint()),

@@ -3,7 +3,7 @@
 /// [NodeRecovery] goes through a plan on a [Machine], as its [Orders] say. [Drafting] makes the
 /// plan. [Gathering] is the half before the point is fixed, [Rebuilding] the half after. [Entering]
 /// and [Joining] enter a cluster that runs, [MemberWait] waits until all are in and in [Agreement],
-/// and [Guard] keeps an old member from starting.
+/// and [Guard] keeps an old member from starting, [EmptyStart] an empty one.
 ///
 /// | question | answered by |
 /// |---|---|

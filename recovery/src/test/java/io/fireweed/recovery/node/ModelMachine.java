@@ -187,6 +187,11 @@ final class ModelMachine {
       }
 
       @Override
+      public Optional<String> findForcing() {
+        return Optional.empty();
+      }
+
+      @Override
       public void requireAlive() throws IOException {
         if (!directories().isInUse()) {
           throw new UnavailableException("member.start expected to start a member");

@@ -1,0 +1,88 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.object.Head;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Keeps etcd from starting without data in a cluster that has backups. Under its old id such a
+/// member would vote for any log, or found the cluster anew.
+public record EmptyStart(Machine machine) {
+  /// {@return whether etcd would start without data}
+  public boolean isAhead() throws IOException {
+    Directories directories = new DiskDirectories(new LocalDisk(), machine.place());
+    return directories.findWholeIdentity().isEmpty() && !directories.isInUse();
+  }
+
+  /// {@return the heads that this machine wrote under its `cluster.name`}
+  List<Head> keptHeads() {
+    return KeptHead.all(machine.workDir()).stream()
+        .filter(kept -> kept.isOf(machine.cluster().name(), machine.id()))
+        .map(KeptHead::head)
+        .toList();
+  }
+
+  /// For `fireweed node start`, which takes any backup as a reason.
+  ///
+  /// @param isSaved whether the store has backups of the cluster
+  public void requireNone(boolean isSaved, OtherRepository other) throws IOException {
+    if (isAhead() && (isSaved || !keptHeads().isEmpty() || other.revision() > 0)) {
+      throw refusal("a cluster that has backups", "");
+    }
+  }
+
+  /// For the guard, which must not keep etcd down for a mistyped `member.data-dir`, or a member
+  /// that was added by hand. So it takes only a backup that has seen this member in this directory.
+  ///
+  /// @param stored gives the heads in the repositories, if the work directory has none that tells
+  public Optional<RefusedException> findObjection(Supplier<List<Head>> stored) throws IOException {
+    if (!isAhead()) {
+      return Optional.empty();
+    }
+    return findSeen(keptHeads())
+        .or(() -> findSeen(stored.get()))
+        .filter(seen -> !isListedAsNew(seen))
+        .map(
+            _ ->
+                refusal(
+                    "a cluster whose backups have seen it there",
+                    "; if you have moved it, correct member.data-dir"));
+  }
+
+  private Optional<Whereabouts> findSeen(List<Head> heads) {
+    return heads.stream()
+        .flatMap(head -> Whereabouts.find(head).stream())
+        .filter(seen -> seen.name().equals(machine.name()) && seen.place().equals(machine.place()))
+        .findFirst();
+  }
+
+  /// After `etcdctl member add`, a member has no name until it has started.
+  private boolean isListedAsNew(Whereabouts seen) {
+    Network network = new SocketNetwork();
+    try (RollCall call =
+        new RollCall(network, machine.cluster().client(), List.of(), RollCall.Haste.QUICK)) {
+      return call.voices().stream()
+          .flatMap(voice -> voice.members().stream())
+          .filter(member -> member.getName().isEmpty())
+          .map(RollCall::peerOf)
+          .anyMatch(added -> added.peerUrls().equals(seen.peerUrls()) || network.isLocal(added));
+    } catch (Fault | IOException unasked) {
+      return false;
+    }
+  }
+
+  private RefusedException refusal(String cluster, String more) {
+    return new Flaw(
+            "%s: expected the member %s of %s, found no data"
+                .formatted(machine.place().dataDir(), machine.name(), cluster),
+            "mount its disk"
+                + more
+                + ". If the data is lost and other members have a quorum: fireweed node join. If they have none, on each machine: fireweed node recover. For a new cluster, change cluster.name")
+        .refusal();
+  }
+}

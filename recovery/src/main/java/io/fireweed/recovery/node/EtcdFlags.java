@@ -1,0 +1,70 @@
+package io.fireweed.recovery.node;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+/// The flags that an etcd has got, or will get: from its file, its words or its variables.
+///
+/// @param words with the program first
+/// @param variables each `NAME=value`; of two with one name the first counts
+/// @param files gives the text of a file that a flag names; none if it cannot be read
+record EtcdFlags(List<String> words, List<String> variables, UnaryOperator<String> files) {
+  static final String FORCE = "force-new-cluster";
+  private static final int MAX_TEXT_BYTES = 1 << 18;
+
+  boolean isForced() {
+    return find(FORCE).filter(EtcdFlags::isTrue).isPresent();
+  }
+
+  static boolean isTrue(String value) {
+    return value.matches("(?i)true|t|1");
+  }
+
+  Optional<String> find(String name) {
+    Optional<String> file = findGiven("config-file");
+    if (file.isEmpty()) {
+      return findGiven(name);
+    }
+    return Pattern.compile(
+            "(?m)^[\"']?" + Pattern.quote(name) + "[\"']?\\s*:[ \\t]*[\"']?([^\"'#\\s]*)")
+        .matcher(files.apply(file.get()))
+        .results()
+        .map(found -> found.group(1))
+        .findFirst();
+  }
+
+  private Optional<String> findGiven(String name) {
+    for (int i = words.size() - 1; i > 0; i--) {
+      String word = words.get(i).replaceFirst("^--?", "-");
+      if (word.startsWith("-" + name + "=")) {
+        return Optional.of(word.substring(name.length() + 2));
+      }
+      if (word.equals("-" + name)) {
+        return Optional.of(
+            i + 1 < words.size() && !words.get(i + 1).startsWith("-") ? words.get(i + 1) : "true");
+      }
+    }
+    String variable = "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_') + "=";
+    return variables.stream()
+        .filter(one -> one.startsWith(variable))
+        .map(one -> one.substring(variable.length()))
+        .findFirst();
+  }
+
+  /// {@return the start of a file; nothing of one that cannot be read}
+  static String text(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      return new String(in.readNBytes(MAX_TEXT_BYTES), StandardCharsets.UTF_8);
+    } catch (IOException hidden) {
+      return "";
+    }
+  }
+}
