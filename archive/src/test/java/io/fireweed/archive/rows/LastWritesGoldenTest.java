@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 /// would take every cluster for another one after a hole.
 class LastWritesGoldenTest {
   private static final Head EMPTY = Head.begin("00000000000000aa", 1);
-  private static final List<String> RECORDED = List.of("1 4", "4 e8dda436f983e203 -", "3 c75d589c3192eb49 61ac7b3c");
+  private static final List<String> RECORDED =
+      List.of("1 4", "4 e8dda436f983e203 -", "3 c75d589c3192eb49 61ac7b3c");
 
   @Test
   void rowsGiveTheRecordedLines() {

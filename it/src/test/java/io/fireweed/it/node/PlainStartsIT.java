@@ -48,6 +48,7 @@ class PlainStartsIT extends Scenarios {
     long id = m2.header().getMemberId();
     m2.wipe();
     m2.node("guard").ends(4, "found no data", "node join");
+    m2.fireweed("doctor").ends(3, "FAILED   guard");
 
     site.repository = "file:" + Files.createFile(site.folder.resolve("away"));
     m2.node("guard").ends(4, "found no data");
@@ -64,6 +65,37 @@ class PlainStartsIT extends Scenarios {
                 Rpc.MEMBER_ADD,
                 MemberAddRequest.newBuilder().addPeerURLs(m2.peerUrl).setIsLearner(true).build()));
     m2.node("guard").ends(0);
+  }
+
+  @Test
+  void onlyTheNewestBackupTellsWhereAMemberHasItsData() throws IOException {
+    site.begin();
+    Path old = m1.data;
+    m1.kill();
+    m1.data = Files.move(old, old.resolveSibling("moved"));
+    m1.configuredData = Optional.of(old);
+    m1.node("guard").ends(4, "correct member.data-dir");
+    m1.start();
+    m1.header();
+    m1.id = "renewed";
+    m1.fireweed("backup").ends(0, "member.data-dir");
+    m1.kill();
+    new LocalDisk().deleteTree(m1.home.resolve("work"));
+
+    m1.node("guard").ends(0);
+  }
+
+  @Test
+  void theForceFlagIsRefusedWithoutAQuorumTooAndLeavesNoPlan() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    m1.startWords = " --force-new-cluster";
+
+    m1.node("start").ends(4, "found --force-new-cluster");
+    m1.node("recover").ends(4, "found --force-new-cluster");
+    assertThat(m1.findPid()).isEmpty();
+    assertThat(site.plans().all()).isEmpty();
   }
 
   @Test

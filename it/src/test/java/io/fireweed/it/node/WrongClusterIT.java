@@ -302,6 +302,8 @@ class WrongClusterIT extends Scenarios {
     site.size = 1;
     site.begin();
     m1.wipe();
+    assertThat(m1.fireweed("node guard").ends(4, "fireweed node recover").text())
+        .doesNotContain("node join");
     m1.node("join").ends(4, "only member", "fireweed node recover");
     m1.node("recover").ends(0);
     m1.wipe();

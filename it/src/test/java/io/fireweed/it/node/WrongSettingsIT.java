@@ -2,6 +2,7 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
 import java.io.IOException;
@@ -231,5 +232,22 @@ class WrongSettingsIT extends Scenarios {
         .ends(0);
 
     m1.fireweed("doctor").says("the clock of machine box2 is at least");
+  }
+
+  @Test
+  void doctorNamesAStoreAndKeysThatWouldFailARecovery() throws IOException {
+    Keys.Pair pair = Keys.newPair();
+    String link = Keys.newLinkKey();
+    site.settings = "encryption: {recipients: [" + pair.recipient() + "], link-key: " + link + "}";
+    site.begin();
+    Path kit = Files.writeString(site.folder.resolve("kit"), pair.identity());
+    Path other = Files.writeString(site.folder.resolve("other"), Keys.newPair().identity());
+
+    m1.fireweed("doctor --identity " + kit).says("the identity opens the newest point");
+    m1.fireweed("doctor --identity " + other).ends(3, "FAILED   backups", "one of its recipients");
+    site.settings = "encryption: {link-key: " + link + "}";
+    m1.fireweed("doctor --identity " + kit).ends(3, "FAILED   keys");
+    site.repository = "file:" + Files.createFile(site.folder.resolve("away"));
+    m1.fireweed("doctor --identity " + kit).ends(3, "FAILED   store");
   }
 }

@@ -97,7 +97,17 @@ record CommandCheck(Machine machine, Optional<RunningMember> process) {
     if (!succeeds("-n", "-c", command.orElseThrow())) {
       return flaw(setting, "a command for /bin/sh", "a mistake in its syntax");
     }
-    List<String> words = plainWords(command.get());
+    List<String> words =
+        WORD.matcher(command.get().strip())
+            .results()
+            .map(
+                found ->
+                    IntStream.of(1, 2, 3)
+                        .mapToObj(found::group)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(""))
+            .toList();
     if (words.isEmpty()) {
       return Optional.empty();
     }
@@ -117,20 +127,6 @@ record CommandCheck(Machine machine, Optional<RunningMember> process) {
     return name.equals("systemctl") && operands.size() > 1
         ? findInUnit(setting, operands, opposite)
         : Optional.empty();
-  }
-
-  /// {@return those with which a command begins}
-  static List<String> plainWords(String command) {
-    return WORD.matcher(command.strip())
-        .results()
-        .map(
-            found ->
-                IntStream.of(1, 2, 3)
-                    .mapToObj(found::group)
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(""))
-        .toList();
   }
 
   private Optional<Flaw> findInUnit(String setting, List<String> operands, Set<String> opposite)

@@ -6,6 +6,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -13,8 +14,10 @@ import java.util.function.Supplier;
 /// Keeps etcd from starting without data in a cluster that has backups. Under its old id such a
 /// member would vote for any log, or found the cluster anew.
 public record EmptyStart(Machine machine) {
-  /// {@return whether etcd would start without data}
-  public boolean isAhead() throws IOException {
+  private static final String JOIN_OR_RECOVER =
+      "If the data is lost and other members have a quorum: fireweed node join. If they have none, on each machine: fireweed node recover";
+
+  private boolean isEmpty() throws IOException {
     Directories directories = new DiskDirectories(new LocalDisk(), machine.place());
     return directories.findWholeIdentity().isEmpty() && !directories.isInUse();
   }
@@ -31,8 +34,8 @@ public record EmptyStart(Machine machine) {
   ///
   /// @param isSaved whether the store has backups of the cluster
   public void requireNone(boolean isSaved, OtherRepository other) throws IOException {
-    if (isAhead() && (isSaved || !keptHeads().isEmpty() || other.revision() > 0)) {
-      throw refusal("a cluster that has backups", "");
+    if (isEmpty() && (isSaved || !keptHeads().isEmpty() || other.revision() > 0)) {
+      throw refusal("a cluster that has backups", "no data", "mount its disk. " + JOIN_OR_RECOVER);
     }
   }
 
@@ -41,24 +44,37 @@ public record EmptyStart(Machine machine) {
   ///
   /// @param stored gives the heads in the repositories, if the work directory has none that tells
   public Optional<RefusedException> findObjection(Supplier<List<Head>> stored) throws IOException {
-    if (!isAhead()) {
+    if (!isEmpty()) {
       return Optional.empty();
     }
-    return findSeen(keptHeads())
-        .or(() -> findSeen(stored.get()))
-        .filter(seen -> !isListedAsNew(seen))
-        .map(
-            _ ->
-                refusal(
-                    "a cluster whose backups have seen it there",
-                    "; if you have moved it, correct member.data-dir"));
+    Optional<Head> last = findLast(keptHeads()).or(() -> findLast(stored.get()));
+    Optional<Whereabouts> seen =
+        last.flatMap(Whereabouts::find).filter(one -> one.place().equals(machine.place()));
+    if (seen.isEmpty() || isListedAsNew(seen.get())) {
+      return Optional.empty();
+    }
+    boolean wasAlone =
+        last.orElseThrow().notes(Checkup.VOTERS).equals(List.of(machine.name()))
+            && machine.cluster().client().endpoints().size() == 1;
+    return Optional.of(
+        refusal(
+            "a cluster whose backups have seen it there",
+            wasAlone
+                ? "no data"
+                : "no data, and nobody at cluster.endpoints who lists it as a new member",
+            "mount its disk; if you have moved it, correct member.data-dir. "
+                + (wasAlone ? "If the data is lost: fireweed node recover" : JOIN_OR_RECOVER)));
   }
 
-  private Optional<Whereabouts> findSeen(List<Head> heads) {
+  /// {@return the newest that has seen a member of this name}
+  private Optional<Head> findLast(List<Head> heads) {
     return heads.stream()
-        .flatMap(head -> Whereabouts.find(head).stream())
-        .filter(seen -> seen.name().equals(machine.name()) && seen.place().equals(machine.place()))
-        .findFirst();
+        .filter(
+            head ->
+                Whereabouts.find(head)
+                    .filter(seen -> seen.name().equals(machine.name()))
+                    .isPresent())
+        .max(Comparator.comparing(Head::reached));
   }
 
   /// After `etcdctl member add`, a member has no name until it has started.
@@ -76,13 +92,11 @@ public record EmptyStart(Machine machine) {
     }
   }
 
-  private RefusedException refusal(String cluster, String more) {
+  private RefusedException refusal(String cluster, String found, String hint) {
     return new Flaw(
-            "%s: expected the member %s of %s, found no data"
-                .formatted(machine.place().dataDir(), machine.name(), cluster),
-            "mount its disk"
-                + more
-                + ". If the data is lost and other members have a quorum: fireweed node join. If they have none, on each machine: fireweed node recover. For a new cluster, change cluster.name")
+            "%s: expected the member %s of %s, found %s"
+                .formatted(machine.place().dataDir(), machine.name(), cluster, found),
+            hint + ". For a new cluster, change cluster.name")
         .refusal();
   }
 }

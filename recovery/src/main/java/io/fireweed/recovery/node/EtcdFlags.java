@@ -20,6 +20,12 @@ record EtcdFlags(List<String> words, List<String> variables, UnaryOperator<Strin
   static final String FORCE = "force-new-cluster";
   private static final int MAX_TEXT_BYTES = 1 << 18;
 
+  /// {@return those that stand in a command for the shell, wherever its etcd begins}
+  static EtcdFlags ofCommand(String command, UnaryOperator<String> files) {
+    List<String> words = List.of(("sh " + command.replaceAll("['\"]", "")).split("[\\s;&|<>()]+"));
+    return new EtcdFlags(words, words, files);
+  }
+
   boolean isForced() {
     return find(FORCE).filter(EtcdFlags::isTrue).isPresent();
   }
@@ -28,7 +34,7 @@ record EtcdFlags(List<String> words, List<String> variables, UnaryOperator<Strin
     return value.matches("(?i)true|t|1");
   }
 
-  Optional<String> find(String name) {
+  private Optional<String> find(String name) {
     Optional<String> file = findGiven("config-file");
     if (file.isEmpty()) {
       return findGiven(name);
@@ -48,8 +54,8 @@ record EtcdFlags(List<String> words, List<String> variables, UnaryOperator<Strin
         return Optional.of(word.substring(name.length() + 2));
       }
       if (word.equals("-" + name)) {
-        return Optional.of(
-            i + 1 < words.size() && !words.get(i + 1).startsWith("-") ? words.get(i + 1) : "true");
+        boolean hasValue = !name.equals(FORCE) && i + 1 < words.size();
+        return Optional.of(hasValue ? words.get(i + 1) : "true");
       }
     }
     String variable = "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_') + "=";

@@ -16,7 +16,7 @@ final class ForcedStart {
               "member.start expected to start a member of its cluster, found --force-new-cluster in "
                   + settings.get()
                   + "; it would remove the other members",
-              "take the flag out, and run the command again")
+              "take the flag out, and run the command again. If the quorum is lost, then on each machine: fireweed node recover")
           .refusal();
     }
   }

@@ -1,6 +1,8 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Head;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.CorruptException;
@@ -19,9 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -71,24 +71,36 @@ public final class Guard {
         }
       }
     }
-    Map<String, Long> _ = reported(plans.all());
+    List<Reported> _ = reported(plans.all());
     return plans.all();
   }
 
-  /// {@return how far disks have reported to each plan; none once a plan has made a cluster, since
-  /// that forbids an empty start too}
-  private static Map<String, Long> reported(List<Plan> plans) throws IOException {
-    Map<String, Long> revisions = new HashMap<>();
-    for (Plan plan : Plans.replaced(plans).isEmpty() ? plans : List.<Plan>of()) {
+  /// How far disks have reported to a plan.
+  ///
+  /// @param revision nothing if a report cannot be read
+  private record Reported(Plan plan, Optional<Long> revision) {
+    /// A bucket's rule may take a report long after the old cluster has gone on.
+    boolean isSavedBy(Head head) {
+      return revision
+          .map(last -> head.revision() >= last)
+          .orElseGet(() -> head.reached().isAfter(plan.opening().time()));
+    }
+  }
+
+  /// {@return none once a plan has made a cluster, since that forbids an empty start too}
+  private static List<Reported> reported(List<Plan> plans) throws IOException {
+    List<Reported> all = new ArrayList<>();
+    for (Plan plan : Plans.replaced(plans).isEmpty() ? plans.reversed() : List.<Plan>of()) {
       try {
-        UnusedReport.all(List.of(plan))
-            .forEach(unused -> revisions.merge(plan.id(), unused.revision(), Math::max));
+        UnusedReport.all(List.of(plan)).stream()
+            .findFirst()
+            .ifPresent(furthest -> all.add(new Reported(plan, Optional.of(furthest.revision()))));
       } catch (IOException | RuntimeException unread) {
-        // It may hold any revision, and what else the plans forbid must not be lost with it.
-        revisions.put(plan.id(), Long.MAX_VALUE);
+        // What else the plans forbid must not be lost with one report.
+        all.add(new Reported(plan, Optional.empty()));
       }
     }
-    return revisions;
+    return all;
   }
 
   /// {@return the plans of several repositories, the oldest first} Within one, numbers give the
@@ -272,13 +284,10 @@ public final class Guard {
         bans.add(new Ban(plan.id(), Ban.Cause.STOPPED, old, empty));
       }
     }
-    Map<String, Long> reported = reported(plans);
-    for (Plan plan : plans.reversed()) {
-      Long revision = reported.get(plan.id());
-      if (revision != null
-          && plan.opening().names().contains(name)
-          && files.keptHeads().stream().noneMatch(kept -> kept.head().revision() >= revision)) {
-        bans.add(new Ban(plan.id(), Ban.Cause.REPORTED, List.of(0L), Ban.Empty.BANNED));
+    for (Reported reported : reported(plans)) {
+      if (reported.plan().opening().names().contains(name)
+          && files.keptHeads().stream().map(KeptHead::head).noneMatch(reported::isSavedBy)) {
+        bans.add(new Ban(reported.plan().id(), Ban.Cause.REPORTED, List.of(0L), Ban.Empty.BANNED));
       }
     }
     remembered().stream().filter(ban -> find(plans, ban).isEmpty()).forEach(bans::add);
@@ -355,7 +364,7 @@ public final class Guard {
           objection("a member of the cluster of plan " + ban.plan() + ", which was given up", JOIN);
       case REPORTED ->
           objection(
-              "no data, and a disk has reported writes to plan %s that an empty member could outvote"
+              "no data, and a disk has reported writes to plan %s that an empty member could outvote, or its report cannot be read"
                   .formatted(ban.plan()),
               "if the cluster has a quorum: fireweed node join; if not, on each machine: fireweed node recover");
       case STOPPED ->

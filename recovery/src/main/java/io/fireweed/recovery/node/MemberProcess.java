@@ -20,8 +20,7 @@ interface MemberProcess {
   /// Starts it unless it runs, and does not wait for it.
   void start() throws IOException;
 
-  /// {@return the settings that would start it with `--force-new-cluster`, as far as they show
-  // that}
+  /// {@return which of its settings is seen to have `--force-new-cluster`}
   Optional<String> findForcing() throws IOException;
 
   /// Fails if the member that is waited for does not run.

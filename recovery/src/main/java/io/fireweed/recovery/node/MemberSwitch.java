@@ -33,7 +33,8 @@ public record MemberSwitch(Machine machine, Patience patience) {
     try (Closeable _ = new WorkFiles.OnDisk(DISK, machine).lock()) {
       Directories directories = new DiskDirectories(DISK, machine.place());
       boolean hadQuorum = !directories.isInUse() && hasQuorum(directories);
-      if (hadQuorum) {
+      if (hadQuorum
+          || (!directories.isInUse() && directories.findVoters(machine.place()).size() > 1)) {
         ForcedStart.requireNotSet(process());
       }
       process().start();

@@ -222,7 +222,14 @@ public final class NodeRecovery {
         Gathering.requirePlace(node, subject);
       }
       orders.decisions().requireFit(opening, first.names());
+      requireNotForced(opening);
       new OldQuorum(node, call).requireNotAlive(opening.oldVoters());
+    }
+  }
+
+  private void requireNotForced(Opening opening) throws IOException {
+    if (opening.members().size() > 1 && opening.findMember(machine.name()).isPresent()) {
+      ForcedStart.requireNotSet(node.process());
     }
   }
 
@@ -269,9 +276,7 @@ public final class NodeRecovery {
     requireHistory(plan.opening());
     new ForgottenPlan(node, plan).requireNone();
     requireCertificates(plan.opening());
-    if (orders.role() == Orders.Role.RECOVER && plan.opening().members().size() > 1) {
-      ForcedStart.requireNotSet(node.process());
-    }
+    requireNotForced(plan.opening());
     Keys keys = node.backups().repository().keys();
     if (keys.hasLinkKey() && !keys.hasRecipient()) {
       throw new RefusedException(

@@ -527,6 +527,16 @@ public final class Readiness {
     if (objection.isEmpty() && plans.isPresent() && guard.mayBeRenamed(plans.get())) {
       objection = guard.findUnderOtherName(plans.get(), now);
     }
+    if (objection.isEmpty()) {
+      objection =
+          new EmptyStart(machine)
+              .findObjection(
+                  () ->
+                      catalog.stream()
+                          .flatMap(read -> read.folders().stream())
+                          .flatMap(folder -> folder.head().stream())
+                          .toList());
+    }
     if (objection.isPresent()) {
       throw objection.get();
     }

@@ -76,21 +76,13 @@ final class ShellProcess implements MemberProcess {
   @Override
   public Optional<String> findForcing() throws IOException {
     String command = machine.member().start().orElse("");
-    List<String> words =
-        CommandCheck.plainWords(command).stream().filter(word -> !word.startsWith("-")).toList();
-    if (words.size() > 2 && words.getFirst().matches("(.*/)?systemctl")) {
-      for (String unit : words.subList(2, words.size())) {
-        if (UnitSettings.ask(machine, start.disk(), unit).isForced()) {
-          return Optional.of("the unit " + unit + " or a file that it names");
-        }
+    for (String unit : UnitSettings.startedBy(command)) {
+      if (UnitSettings.ask(machine, start.disk(), unit).isForced()) {
+        return Optional.of("the unit " + unit + " or a file that it names");
       }
     }
     return Optional.of("member.start")
-        .filter(
-            _ ->
-                new EtcdFlags(
-                        List.of(command.strip().split("[\\s;&]+")), List.of(), UnitSettings::text)
-                    .isForced());
+        .filter(_ -> EtcdFlags.ofCommand(command, UnitSettings::text).isForced());
   }
 
   @Override

@@ -31,7 +31,18 @@ final class UnitSettings {
       Pattern.compile("(?m)^[ \\t]*(\\w+)[ \\t]*=[ \\t]*(?:\"([^\"]*)\"|'([^']*)'|(.*))");
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{?(\\w+)}?");
 
+  private static final Pattern START =
+      Pattern.compile("\\bsystemctl(?: +-\\S+)* +(?:start|restart|enable)\\b([^;&|<>)\\n]*)");
+
   private UnitSettings() {}
+
+  /// {@return the units that a command for the shell starts}
+  static List<String> startedBy(String command) {
+    return all(START, command.replaceAll("['\"]", ""))
+        .flatMap(words -> Stream.of(words.split("\\s+")))
+        .filter(word -> word.matches("[a-zA-Z][\\w@.:-]*"))
+        .toList();
+  }
 
   /// {@return those of no flag if systemd does not tell}
   static EtcdFlags ask(Machine machine, Disk disk, String unit) throws IOException {

@@ -2,12 +2,21 @@ package io.fireweed.recovery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class UnitSettingsTest {
+/// Where `--force-new-cluster` is found before etcd starts.
+class ForceFlagTest {
   /// As systemd 252 shows Debian's unit.
   private static final String SHOWN =
       """
@@ -58,5 +67,43 @@ class UnitSettingsTest {
     assertThat(isForced("", "ETCD_FORCE_NEW_CLUSTER=true", "")).isTrue();
     assertThat(isForced("", "ETCD_FORCE_NEW_CLUSTER=true", "ETCD_FORCE_NEW_CLUSTER=false"))
         .isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "systemctl start etcd",
+        "sudo /bin/systemctl --no-block restart 'etcd' 2>/dev/null",
+        "systemctl daemon-reload && systemctl enable --now etcd; echo done"
+      })
+  void theUnitIsFoundInACommand(String command) {
+    assertThat(UnitSettings.startedBy(command)).containsExactly("etcd");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "etcd --force-new-cluster >/var/log/etcd.log 2>&1 &",
+        "ETCD_FORCE_NEW_CLUSTER=\"true\" etcd",
+        "sh -c 'etcd --force-new-cluster'"
+      })
+  void theFlagIsFoundInACommand(String command) {
+    assertThat(EtcdFlags.ofCommand(command, _ -> "").isForced()).isTrue();
+  }
+
+  @Test
+  void theFlagIsFoundInAManifestThatIsStopped(@TempDir Path root) throws IOException {
+    KubeadmFolder folder = new KubeadmFolder(root);
+    Path manifest = Files.createDirectories(folder.stopped()).resolve("etcd.yaml");
+    MemberProcess pod =
+        new PodProcess(
+            folder,
+            new DiskDirectories(new LocalDisk(), MemberDir.of(root)),
+            new Patience(Duration.ofMinutes(1), _ -> {}));
+
+    Files.writeString(manifest, "spec: {containers: [{command: [etcd, --force-new-cluster]}]}");
+    assertThat(pod.findForcing()).contains(manifest.toString());
+    Files.writeString(manifest, "spec: {containers: [{command: [etcd, --name=m1]}]}");
+    assertThat(pod.findForcing()).isEmpty();
   }
 }
