@@ -245,9 +245,10 @@ class WrongSettingsIT extends Scenarios {
 
     m1.fireweed("doctor --identity " + kit).says("the identity opens the newest point");
     m1.fireweed("doctor --identity " + other).ends(3, "FAILED   backups", "one of its recipients");
-    site.settings = "encryption: {link-key: " + link + "}";
+    site.settings = "";
+    Files.writeString(kit, pair.identity() + "\n" + link + "\n");
     m1.fireweed("doctor --identity " + kit).ends(3, "FAILED   keys");
-    site.repository = "file:" + Files.createFile(site.folder.resolve("away"));
+    site.repository = "file:" + site.folder.resolve("unmounted/repo");
     m1.fireweed("doctor --identity " + kit).ends(3, "FAILED   store");
   }
 }
