@@ -104,6 +104,10 @@ public record ClientOptions(
     return new ClientOptions(endpoints, callLimit, dialLimit, tls, Optional.of(user), token, wires);
   }
 
+  public ClientOptions withoutLogin() {
+    return new ClientOptions(endpoints, callLimit, dialLimit, tls, Optional.empty(), "", wires);
+  }
+
   /// {@return the same with a token got elsewhere}
   public ClientOptions withToken(String bearer) {
     return new ClientOptions(endpoints, callLimit, dialLimit, tls, login, bearer, wires);

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// One step's look for other clusters that have come under its name since its history began.
@@ -50,7 +51,6 @@ final class Namesakes {
 
   private boolean isDue() {
     Head head = run.writer().head();
-    Duration pause = run.job().schedule().every().multipliedBy(PAUSE_RUNS);
     return !owed.isEmpty()
         || earlier
             .filter(last -> last.history().equals(head.history()))
@@ -58,8 +58,12 @@ final class Namesakes {
             .filter(last -> last.rivals().equals(head.rivals()))
             .filter(
                 last ->
-                    Duration.between(last.reached(), head.reached()).abs().compareTo(pause) <= 0)
+                    Duration.between(last.reached(), head.reached()).abs().compareTo(pause()) <= 0)
             .isEmpty();
+  }
+
+  private Duration pause() {
+    return run.job().schedule().every().multipliedBy(PAUSE_RUNS);
   }
 
   private Catalog catalog() throws IOException {
@@ -77,7 +81,8 @@ final class Namesakes {
   /// A linearizable read gives every revision that was saved of this cluster before it. Without a
   /// record, readers would take a clone, or the other side of a split, for the newer part of this
   /// one.
-  Optional<String> findUnrecorded(AnsweringMember member) throws IOException {
+  Optional<String> findUnrecorded(Present present) throws IOException {
+    AnsweringMember member = present.now().member();
     Head head = run.writer().head();
     listed = Optional.empty();
     if (head.isSplit() || earlier.filter(Head::isSplit).isPresent()) {
@@ -85,8 +90,9 @@ final class Namesakes {
     }
     Optional<Head> last = earlier.filter(one -> one.history().equals(head.history()));
     try {
-      return last.isPresent() && (isDue() || isClaimedBeyond(last.get()))
-          ? findBeyond(member, "a clone saves under this name: this cluster")
+      return last.isPresent()
+              && (isDue() || present.hasLostMembers() || isClaimedBeyond(last.get()))
+          ? findBeyond(member, "a clone or another side has saved under this name: this cluster")
           : Optional.empty();
     } catch (MemberFailure | Fault | IOException unread) {
       failed(unread);
@@ -113,15 +119,42 @@ final class Namesakes {
     Catalog catalog = catalog();
     long revision = member.revision();
     Optional<Long> users = Accounts.findRevision(head.accountsSeen(), member);
-    List<Folder> ahead =
+    Set<String> recorded = recorded(catalog, revision);
+    List<Folder> others =
         catalog.folders().stream()
+            .filter(folder -> folder.head().isPresent() || folder.findNewest().isPresent())
+            .filter(folder -> !recorded.contains(folder.id()))
+            .toList();
+    List<Folder> ahead =
+        others.stream()
             .filter(
                 folder -> folder.lastRevision() > revision || Rivals.hasNewerUsers(folder, users))
             .toList();
-    if (ahead.isEmpty()) {
+    if (ahead.isEmpty() && !run.keys().hasRecipient()) {
       return Optional.empty();
     }
-    Lines lines = new Lines(catalog);
+    Predicate<Folder> isCurrent = Predicate.not(new Lines(catalog)::isReplaced);
+    Optional<Folder> found = ahead.stream().filter(isCurrent).findFirst();
+    if (found.isPresent()) {
+      return found.map(
+          folder ->
+              folder.lastRevision() > revision
+                  ? "%s stood at revision %d after history %s had saved %d"
+                      .formatted(cause, revision, folder.id(), folder.lastRevision())
+                  : "%s lacked changes of users or roles that history %s had saved"
+                      .formatted(cause, folder.id()));
+    }
+    return new SilentHeads(run)
+        .findContradicted(others.stream().filter(isCurrent).toList(), pause())
+        .map(
+            folder ->
+                "%s lacked the last writes that history %s had saved"
+                    .formatted(cause, folder.id()));
+  }
+
+  /// {@return the histories of which no further record need tell}
+  private Set<String> recorded(Catalog catalog, long revision) {
+    Head head = run.writer().head();
     Set<String> recorded = new HashSet<>(head.rivals());
     for (Folder folder : catalog.folders()) {
       Set<String> denied =
@@ -136,17 +169,7 @@ final class Namesakes {
         recorded.add(folder.id());
       }
     }
-    return ahead.stream()
-        .filter(folder -> folder.head().isPresent() || folder.findNewest().isPresent())
-        .filter(folder -> !recorded.contains(folder.id()) && !lines.isReplaced(folder))
-        .findFirst()
-        .map(
-            folder ->
-                folder.lastRevision() > revision
-                    ? "%s stood at revision %d after history %s had saved %d"
-                        .formatted(cause, revision, folder.id(), folder.lastRevision())
-                    : "%s lacked changes of users or roles that history %s had saved"
-                        .formatted(cause, folder.id()));
+    return recorded;
   }
 
   /// Tells of a cluster beside this one, unless [Rivals] do. Then each run looks, until it is gone.

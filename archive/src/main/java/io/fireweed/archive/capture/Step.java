@@ -188,8 +188,9 @@ final class Step implements SlowWork {
                 run.voters(cluster), Comparator.comparing(one -> tries.getOrDefault(one.id(), 0)));
         tries.merge(member.id(), 1, Integer::sum);
         hasUntried = cluster.voters().stream().anyMatch(one -> !tries.containsKey(one.id()));
-        save(new Present(run, cluster, member), earlier);
-        recordOtherCluster(namesakes.findUnrecorded(member));
+        Present present = new Present(run, cluster, member);
+        save(present, earlier);
+        recordOtherCluster(namesakes.findUnrecorded(present));
         return;
       } catch (MemberFailure failure) {
         dialer.retireAll();

@@ -3,14 +3,18 @@ package io.fireweed.archive.rows;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.checksum.Fnv1a64;
 import io.fireweed.format.wire.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -117,14 +121,32 @@ public record LastWrites(long after, long revision, Map<Long, Write> byKey) {
   /// @param later has all rows of `db`
   public boolean contradict(Keys keys, RowLedger later, ReadTx db) {
     Mac mac = keys.mac();
-    return later.survivors(revision).anyMatch(entry -> !allowsSurvivor(mac, entry))
+    return contradict(keys, later)
         || !DbRows.allOlderKeysMatch(
             db, revision, (keyHash, created) -> allowsKey(keyOf(mac, keyHash), created));
   }
 
-  private boolean allowsSurvivor(Mac mac, RowLedger.Entry entry) {
-    Write last = byKey.get(keyOf(mac, entry.keyHash()));
-    return last == null ? entry.main() <= after : last.equals(writeOf(mac, entry));
+  /// {@return the same by a ledger alone, which does not know when a key was created}
+  public boolean contradict(Keys keys, RowLedger later) {
+    Mac mac = keys.mac();
+    Set<Long> unseen = new HashSet<>();
+    if (later.knowsAllKeysAt(revision)) {
+      newestFirst()
+          .filter(one -> !one.getValue().row().equals(DELETED))
+          .forEach(one -> unseen.add(one.getKey()));
+    }
+    // The row that a bump leaves has no key, and a compaction may take it.
+    unseen.remove(keyOf(mac, Fnv1a64.of(Bytes.EMPTY.segment())));
+    for (Iterator<RowLedger.Entry> rows = later.survivors(revision).iterator(); rows.hasNext(); ) {
+      RowLedger.Entry row = rows.next();
+      long key = keyOf(mac, row.keyHash());
+      Write last = byKey.get(key);
+      if (last == null ? row.main() > after : !last.equals(writeOf(mac, row))) {
+        return true;
+      }
+      unseen.remove(key);
+    }
+    return !unseen.isEmpty();
   }
 
   /// {@return whether a key may have lived from its creation until `revision`}

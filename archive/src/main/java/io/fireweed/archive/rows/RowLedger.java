@@ -302,6 +302,10 @@ public final class RowLedger implements AutoCloseable {
     return List.copyOf(last.values());
   }
 
+  boolean knowsAllKeysAt(long revision) {
+    return compactRevision <= revision;
+  }
+
   /// {@return the rows that lived at a revision, as far as no compaction took them}
   Stream<Entry> survivors(long revision) {
     int end = countUpTo(revision);

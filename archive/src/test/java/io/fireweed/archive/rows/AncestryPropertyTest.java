@@ -137,7 +137,8 @@ class AncestryPropertyTest {
             later = extended(later, random, keyCount, keyCount);
           }
           LastWrites written = lastWritesOf(saved, random);
-          try (SnapshotImage cluster = db("later", later, later.size());
+          int compacted = random.nextBoolean() ? later.size() : random.nextInt(later.size());
+          try (SnapshotImage cluster = db("later", later, compacted);
               ReadTx tx = cluster.db().read();
               RowLedger left = new RowLedger()) {
             left.addAll(tx);
@@ -145,7 +146,7 @@ class AncestryPropertyTest {
             seen.add(isRefuted);
             Collection<KeyValue> then = living(saved, saved.size()).values();
             boolean hasOtherRow =
-                living(later, later.size()).values().stream()
+                living(later, Math.max(compacted, saved.size())).values().stream()
                     .filter(row -> row.modRevision() <= written.revision())
                     .anyMatch(row -> row.modRevision() > written.after() && !then.contains(row));
             assertThat(written.byKey()).hasSizeLessThanOrEqualTo(LastWrites.MAX_COUNT);

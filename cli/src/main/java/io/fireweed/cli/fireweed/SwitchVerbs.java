@@ -38,8 +38,8 @@ final class SwitchVerbs {
       """
       Starts this machine's member unless the guard refuses, and its clients when the member has a
       quorum. Run it on every machine after fireweed node stop, or after a recovery was cancelled.
-      It refuses an empty directory if the cluster has backups, and one with writes that the running
-      cluster lacks.
+      It refuses an empty directory if the cluster has backups, one with writes that the running
+      cluster lacks, and a start that would make a second cluster.
       Exit codes: 0 they run; 4 the start is refused; 6 --timeout is over, or a client did not start.
       """;
 

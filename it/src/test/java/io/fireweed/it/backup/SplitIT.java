@@ -86,9 +86,10 @@ class SplitIT {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   @Slow
-  void forcedMemberThatHasCompactedWhatAnotherMachineSavedIsNotKnownToBeItsCluster()
+  void forcedMemberThatLacksWhatAnotherMachineSavedIsToldAtItsNextRun(boolean hasCompacted)
       throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
       site.client().put("a", "1");
@@ -103,6 +104,10 @@ class SplitIT {
       }
       old.backup();
       force(site);
+      if (!hasCompacted) {
+        assertThat(forced.backup().problems().toString()).contains(old.head().history());
+        return;
+      }
       try (Client alone = site.member(0).connect()) {
         IntStream.range(0, 9).forEach(i -> alone.patientFor(Member.PATIENCE).put("a", "v" + i));
         alone.compact(alone.revision());

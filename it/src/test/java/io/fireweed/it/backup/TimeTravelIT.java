@@ -8,6 +8,7 @@ import io.fireweed.archive.catalog.Overview;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.Tips;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.fixtures.Eventually;
@@ -493,6 +494,29 @@ class TimeTravelIT {
     assertThat(late.restore("@latest").exitCode()).isEqualTo(4);
     late.environment = Map.of();
     assertThat(late.read("points", "", "--max-age", "1h").exitCode()).isEqualTo(3);
+  }
+
+  /// No compaction makes a hole, and the tips of the two heads are too far apart.
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void theEndOfAMachineThatIsGoneIsComparedWithoutTheIdentity(boolean isSetBack)
+      throws IOException {
+    Saver gone = machine("gone");
+    encrypt(saver, gone);
+    saver.backup();
+    Path disk = disk();
+    write("cd");
+    real = gone.backup().history();
+    if (isSetBack) {
+      run(disk);
+    }
+    write("x".repeat(Tips.MAX_COUNT + 9));
+    saver.environment = Map.of();
+
+    assertThat(told(saver.whenWitnessIsDue()).contains(real)).isEqualTo(isSetBack);
+    assertThat(told(saver.whenWitnessIsDue()).contains(real)).isEqualTo(isSetBack);
+    assertThat(saver.read("points", "", "--max-age", "1h").out().contains("conflict"))
+        .isEqualTo(isSetBack);
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +97,86 @@ class PlainStartsIT extends Scenarios {
     m1.node("recover").ends(4, "found --force-new-cluster");
     assertThat(m1.findPid()).isEmpty();
     assertThat(site.plans().all()).isEmpty();
+  }
+
+  @Test
+  void aMemberThatIsAddedToAForcedOneStartsAlthoughNobodyCanLogIn() throws IOException {
+    site.begin();
+    site.backup(m2);
+    for (String words : List.of("user add root:x", "user grant-role root root", "auth enable")) {
+      etcdctl(words);
+    }
+    site.clusterSettings = ", user: 'root:x'";
+    m2.wipe();
+    m2.node("guard").ends(4, "found no data");
+    site.all().forEach(Box::kill);
+    site.etcdFlags = "--force-new-cluster";
+    m1.start();
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () ->
+            Site.succeeds(
+                m1.kind.programs().etcdctl()
+                    + " --endpoints "
+                    + m1.clientUrl
+                    + " --user root:x member add m2 --peer-urls "
+                    + m2.peerUrl));
+
+    m2.node("guard").ends(0);
+  }
+
+  private void etcdctl(String words) {
+    Site.run(
+        Stream.concat(
+                Stream.of(m1.kind.programs().etcdctl(), "--endpoints", m1.clientUrl),
+                Stream.of(words.split(" ")))
+            .toArray());
+  }
+
+  @Test
+  void theOldMembersAreNotStartedBesideAClusterThatWasRestoredByHand() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    Path restored = site.folder.resolve("restored");
+    m3.fireweed(
+            "restore "
+                + site.repository
+                + "@latest --format 3.4 --members m3="
+                + m3.peerUrl
+                + " --output-dir "
+                + restored)
+        .ends(0);
+    m3.putBack(restored.resolve("m3"));
+    m3.node("start").ends(0);
+    m3.put("new");
+
+    m1.node("start --timeout 5s").ends(4, "which is in cluster.endpoints", "node join");
+    site.backup(m3);
+    m3.kill();
+    m1.node("start --timeout 5s").ends(4, "a restored cluster has taken", "--history");
+    assertThat(m1.findPid()).isEmpty();
+  }
+
+  @Test
+  void aWaitWarnsOfAnotherClusterAtAnEndpoint() throws IOException {
+    site.begin();
+    m3.wipe();
+    site.etcdFlags = "--initial-cluster m3=" + m3.peerUrl;
+    m3.start();
+    m3.header();
+
+    m1.node("wait").ends(0, "warning: expected one cluster, found also");
+  }
+
+  @Test
+  void theDirectoryOfAnotherMemberIsNotStarted() {
+    site.begin();
+    List.of(m2, m3).forEach(Box::kill);
+    m3.putBack(m2.image("copy"));
+
+    m3.node("start --timeout 5s").ends(4, "found that of m2");
+    assertThat(m3.findPid()).isEmpty();
   }
 
   @Test

@@ -20,7 +20,6 @@ import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
-import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.UnusedReport;
 import java.io.IOException;
 import java.time.Duration;
@@ -322,7 +321,7 @@ record Descent(
         line = own;
       }
     }
-    if (!isOf(line, id) && isGivenBack(id)) {
+    if (!isOf(line, id) && Plans.isGivenBack(plans, id)) {
       line = lines.lineOf(catalog.folders().stream().filter(folder -> isOf(folder, id)).toList());
     }
     Optional<Head> head =
@@ -396,12 +395,5 @@ record Descent(
     return catalog.restores().values().stream()
         .filter(record -> record.clusterId() == cluster && record.startRevision() <= revision)
         .toList();
-  }
-
-  /// {@return whether the operator has given up the cluster that was to replace it}
-  private boolean isGivenBack(long cluster) {
-    return plans.stream()
-        .anyMatch(
-            plan -> plan.has(Step.ABANDONED, "") && plan.opening().oldClusters().contains(cluster));
   }
 }

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.object.Head;
+import io.fireweed.client.ClientOptions;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
@@ -50,7 +51,7 @@ public record EmptyStart(Machine machine) {
     Optional<Head> last = findLast(keptHeads()).or(() -> findLast(stored.get()));
     Optional<Whereabouts> seen =
         last.flatMap(Whereabouts::find).filter(one -> one.place().equals(machine.place()));
-    if (seen.isEmpty() || isListedAsNew(seen.get())) {
+    if (seen.isEmpty() || mayBeNew(seen.get())) {
       return Optional.empty();
     }
     boolean wasAlone =
@@ -78,17 +79,37 @@ public record EmptyStart(Machine machine) {
   }
 
   /// After `etcdctl member add`, a member has no name until it has started.
-  private boolean isListedAsNew(Whereabouts seen) {
-    Network network = new SocketNetwork();
-    try (RollCall call =
-        new RollCall(network, machine.cluster().client(), List.of(), RollCall.Haste.QUICK)) {
-      return call.voices().stream()
-          .flatMap(voice -> voice.members().stream())
-          .filter(member -> member.getName().isEmpty())
-          .map(RollCall::peerOf)
-          .anyMatch(added -> added.peerUrls().equals(seen.peerUrls()) || network.isLocal(added));
+  ///
+  /// A cluster of one has no quorum until then, and so lets nobody log in. If it lists its members
+  /// to nobody else either, the guard must not keep it down.
+  private boolean mayBeNew(Whereabouts seen) {
+    ClientOptions options = machine.cluster().client();
+    try {
+      return listsAsNew(options.withoutLogin(), seen).orElse(false);
+    } catch (RefusedException wantsLogin) {
+      try {
+        return listsAsNew(options, seen).orElse(true);
+      } catch (Fault | IOException unasked) {
+        return false;
+      }
     } catch (Fault | IOException unasked) {
       return false;
+    }
+  }
+
+  /// {@return nothing if no member gives its list}
+  private static Optional<Boolean> listsAsNew(ClientOptions options, Whereabouts seen)
+      throws IOException {
+    Network network = new SocketNetwork();
+    try (RollCall call = new RollCall(network, options, List.of(), RollCall.Haste.QUICK)) {
+      return call.voices().stream()
+          .flatMap(voice -> voice.members().stream())
+          .map(
+              member ->
+                  member.getName().isEmpty()
+                      && (member.getPeerURLsList().equals(seen.peerUrls())
+                          || network.isLocal(RollCall.peerOf(member))))
+          .reduce(Boolean::logicalOr);
     }
   }
 

@@ -119,6 +119,7 @@ record Entering(Node node) {
       }
     }
     new JoinCheck(node, serving).require();
+    MemberWait.warnOfOther(call, serving.clusterId(), node.machine(), node.patience());
     return true;
   }
 

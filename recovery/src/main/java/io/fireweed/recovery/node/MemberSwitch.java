@@ -2,7 +2,9 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plans;
 import java.io.Closeable;
 import java.io.IOException;
@@ -32,11 +34,7 @@ public record MemberSwitch(Machine machine, Patience patience) {
       throws IOException {
     try (Closeable _ = new WorkFiles.OnDisk(DISK, machine).lock()) {
       Directories directories = new DiskDirectories(DISK, machine.place());
-      boolean hadQuorum = !directories.isInUse() && hasQuorum(directories);
-      if (hadQuorum
-          || (!directories.isInUse() && directories.findVoters(machine.place()).size() > 1)) {
-        ForcedStart.requireNotSet(process());
-      }
+      boolean hadQuorum = !directories.isInUse() && requireStartable(directories);
       process().start();
       boolean isRecovering = plans.flatMap(all -> all.findOpen(Instant.now())).isPresent();
       Agreement agreement =
@@ -70,16 +68,51 @@ public record MemberSwitch(Machine machine, Patience patience) {
     }
   }
 
-  /// {@return whether the cluster of the directory serves, and has other members}
-  private boolean hasQuorum(Directories directories) throws IOException {
+  /// Refuses what would make a second cluster. {@return whether the cluster of the directory
+  // serves,
+  /// and has other members}
+  private boolean requireStartable(Directories directories) throws IOException {
     Optional<WalMetadata> own = directories.findWholeIdentity();
     if (own.isEmpty()) {
       return false;
     }
+    List<Peer> voters = directories.findVoters(machine.place());
+    requireOwn(own.get(), voters);
     try (RollCall call = rollCall()) {
-      return call.findServing(id -> id == own.get().clusterId())
-          .filter(voice -> voice.id() != own.get().nodeId())
-          .isPresent();
+      Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get().clusterId());
+      Optional<String> other =
+          serving.isPresent()
+              ? Optional.empty()
+              : call.findOther(own.get().clusterId(), machine.cluster().client().endpoints());
+      if (other.isPresent()) {
+        throw new Flaw(
+                "%s: expected no other cluster than that of this directory, %s, found %s"
+                    .formatted(
+                        machine.place().dataDir(),
+                        new ClusterId(own.get().clusterId()),
+                        other.get()),
+                "if that one counts: fireweed node join. If not, stop it and keep its data directories, or correct the endpoints; then run the command again")
+            .refusal();
+      }
+      boolean hasQuorum = serving.filter(voice -> voice.id() != own.get().nodeId()).isPresent();
+      if (hasQuorum || voters.size() > 1) {
+        ForcedStart.requireNotSet(process());
+      }
+      return hasQuorum;
+    }
+  }
+
+  /// Two members with one id would vote twice.
+  private void requireOwn(WalMetadata identity, List<Peer> voters) {
+    Optional<Peer> held =
+        voters.stream().filter(voter -> voter.id() == identity.nodeId()).findFirst();
+    if (held.filter(voter -> !voter.name().equals(machine.name())).isPresent()
+        && Peer.names(voters).contains(machine.name())) {
+      throw new Flaw(
+              "member.data-dir expected the directory of %s, found that of %s in %s"
+                  .formatted(machine.name(), held.get().name(), machine.place().dataDir()),
+              "correct member.name or member.data-dir; if it is a copy, replace it: fireweed node join")
+          .refusal();
     }
   }
 

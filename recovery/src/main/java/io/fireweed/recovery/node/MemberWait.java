@@ -229,11 +229,26 @@ public final class MemberWait {
       if (split.isPresent()) {
         return Agreement.awaitingOne(split.get());
       }
-      if (wish.scope() == Scope.ALL && look instanceof Agreement.Look.Agreed(Agreement agreed)) {
-        warnOfDirectory(call, agreed);
+      if (look instanceof Agreement.Look.Agreed(Agreement agreed)) {
+        if (wish.scope() == Scope.ALL) {
+          warnOfDirectory(call, agreed);
+        } else {
+          warnOfOther(call, agreed.cluster().value(), machine, patience);
+        }
       }
       return look;
     }
+  }
+
+  static void warnOfOther(RollCall call, long cluster, Machine machine, Patience patience) {
+    call.findOther(cluster, machine.cluster().client().endpoints())
+        .ifPresent(
+            other ->
+                patience.say(
+                    "warning: expected one cluster, found also "
+                        + other
+                        + ". "
+                        + RollCall.STOP_ONE));
   }
 
   /// The cluster is whole, but its next recovery would stumble.

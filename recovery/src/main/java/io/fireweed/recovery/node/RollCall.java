@@ -35,6 +35,8 @@ final class RollCall implements AutoCloseable {
   static final String AFTER_SPLIT =
       "one side was forced or has started empty: stop the one that you do not want, and keep its data directories";
 
+  static final String STOP_ONE =
+      "Stop the one that you do not want, and keep its data directories; or correct the endpoints";
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final Network.Session session;
@@ -242,15 +244,23 @@ final class RollCall implements AutoCloseable {
             "a member at %s that the cluster does not list, as after --force-new-cluster, and that may have writes which it lacks. On that machine, stop it, then: fireweed node join"
                 .formatted(voice.endpoint()));
       }
-      if (voice.clusterId() != cluster
-          && endpoints.contains(voice.endpoint())
-          && voice.findRevision().isPresent()) {
-        return Optional.of(
-            "also cluster %s at %s, which is in cluster.endpoints. Stop the one that you do not want, and keep its data directories; or correct the endpoints"
-                .formatted(new ClusterId(voice.clusterId()), voice.endpoint()));
-      }
     }
-    return Optional.empty();
+    return findOther(cluster, endpoints).map(other -> "also " + other + ". " + STOP_ONE);
+  }
+
+  /// {@return another cluster that serves at an endpoint which clients know}
+  Optional<String> findOther(long cluster, List<Endpoint> endpoints) {
+    return answers.stream()
+        .filter(
+            voice ->
+                voice.clusterId() != cluster
+                    && endpoints.contains(voice.endpoint())
+                    && voice.findRevision().isPresent())
+        .findFirst()
+        .map(
+            voice ->
+                "cluster %s at %s, which is in cluster.endpoints"
+                    .formatted(new ClusterId(voice.clusterId()), voice.endpoint()));
   }
 
   private Optional<String> findSides(long cluster) {

@@ -1,6 +1,9 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.AuthStatusRequest;
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.rows.Ancestry;
@@ -8,10 +11,14 @@ import io.fireweed.client.Rpc;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,6 +53,7 @@ public final class StartCheck {
     if (own.isEmpty() || node.directories().isInUse()) {
       return;
     }
+    requireNotReplaced(own.get());
     try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
       Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get());
       if (serving.isPresent()) {
@@ -54,6 +62,27 @@ public final class StartCheck {
         }
         requireSameLog(serving.get());
       }
+    }
+  }
+
+  /// The guard goes by plans, and `fireweed restore` writes none.
+  private void requireNotReplaced(long cluster) throws IOException {
+    Catalog catalog = node.backups().catalog();
+    Lines lines = new Lines(catalog);
+    List<Folder> own =
+        catalog.folders().stream()
+            .filter(folder -> folder.findClusterId().equals(Optional.of(cluster)))
+            .toList();
+    if (!own.isEmpty()
+        && own.stream().allMatch(lines::isReplaced)
+        && node.orders().history().isEmpty()
+        && !Plans.isGivenBack(node.plans().all(), cluster)) {
+      throw new Flaw(
+              "%s: expected a member of the cluster that is backed up, found one of %s, whose place a restored cluster has taken"
+                  .formatted(node.machine().place().dataDir(), new ClusterId(cluster)),
+              "bring this machine in with: fireweed node join. If the restored one was a rehearsal: fireweed node start --history "
+                  + Collections.max(own, Comparator.comparingLong(Folder::lastRevision)).id())
+          .refusal();
     }
   }
 

@@ -395,4 +395,11 @@ public final class Plans {
       repository.store().delete(path);
     }
   }
+
+  /// {@return whether the operator has given up the cluster that was to replace one}
+  public static boolean isGivenBack(List<Plan> plans, long cluster) {
+    return plans.stream()
+        .anyMatch(
+            plan -> plan.has(Step.ABANDONED, "") && plan.opening().oldClusters().contains(cluster));
+  }
 }
