@@ -37,6 +37,11 @@ public interface Elsewhere {
     return Set.of();
   }
 
+  /// {@return whether the cluster is saved to two repositories}
+  default boolean hasOtherRepository() {
+    return false;
+  }
+
   /// {@return the restore that made a cluster, if there is another repository and it tells of one}
   Optional<Restored> findRestore(long clusterId);
 

@@ -3,6 +3,7 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Position;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// The histories that the saved cluster contradicts, and that no restore has left behind.
 ///
@@ -96,7 +98,12 @@ final class Rivals {
         long highest = standing.stream().mapToLong(Folder::knownRevision).max().orElseThrow();
         long reach = standing.stream().mapToLong(Folder::lastRevision).max().orElseThrow();
         run.problem(
-            problem(run, left, reach, mayBeBack(run, catalog, highest), ownAmong(run, standing)));
+            problem(
+                run,
+                left,
+                reach,
+                mayBeBack(run, catalog, highest),
+                removal(withReplaced(catalog, standing), ownAmong(run, standing))));
       }
     } catch (Fault | IOException unread) {
       run.note("the other histories could not be read: " + unread.getMessage());
@@ -105,6 +112,38 @@ final class Rivals {
               "expected the cluster of history %s, found another at revision %d; both are kept"
                   .formatted(String.join(", ", noted), run.writer().head().revision()),
               "see what there is with: fireweed points REPO"));
+    }
+  }
+
+  /// Raises an alarm for those that only the other repository has. This one may be all that is left
+  /// when it is read.
+  static void checkOther(Run run) {
+    Head head = run.writer().head();
+    List<String> there =
+        !run.job().elsewhere().hasOtherRepository() || !head.rivals().isEmpty()
+            ? List.of()
+            : KeptHead.all(run.job().workDir()).stream()
+                .filter(kept -> kept.isOf(run.job().cluster().name(), run.job().machine()))
+                .filter(kept -> !run.job().workspace().endsWith(kept.job()))
+                .max(KeptHead.ORDER)
+                .filter(kept -> kept.head().clusterId() == head.clusterId())
+                .map(kept -> kept.head().rivals())
+                .orElse(List.of());
+    List<String> alarms =
+        there.isEmpty() || isRestored(run)
+            ? List.of()
+            : List.of(
+                "expected the cluster of history %s of the other repository, found another; it may have been wiped, or put back from old copies"
+                    .formatted(String.join(", ", there)));
+    run.writer().change(last -> last.withAlarms(Alarm.Kind.RIVAL, alarms));
+  }
+
+  /// The other repository may only have missed the record of that.
+  private static boolean isRestored(Run run) {
+    try {
+      return findRecord(run, run.readCatalog()).flatMap(HistoryRecord::restore).isPresent();
+    } catch (Fault | IOException unread) {
+      return false;
     }
   }
 
@@ -172,18 +211,29 @@ final class Rivals {
             + removal(histories, ownAmong(run, standing)));
   }
 
-  /// @param own those that this machine has written, or may have
+  /// {@return their histories, and those that would count again without them}
+  private static List<String> withReplaced(Catalog catalog, List<Folder> standing) {
+    Set<String> all = new TreeSet<>();
+    for (Folder folder : standing) {
+      all.add(folder.history());
+      folder.record().ifPresent(record -> all.addAll(record.replaces().keySet()));
+    }
+    all.retainAll(catalog.folders().stream().map(Folder::history).toList());
+    return List.copyOf(all);
+  }
+
   private static Problem problem(
-      Run run, List<String> histories, long reach, String also, List<String> own) {
+      Run run, List<String> histories, long reach, String also, String removal) {
     return new Problem(
         "expected the cluster of history %s, saved up to revision %d, found another at revision %d, which no recorded restore has made; both are kept"
             .formatted(String.join(", ", histories), reach, run.writer().head().revision()),
         "if it was wiped, stop its members and restore, which leaves out what it has written since; see what there is with: fireweed points REPO\n"
             + also
             + "hint: if you want the new cluster, give it another cluster.name; or delete the old backups for good: "
-            + removal(histories, own));
+            + removal);
   }
 
+  /// @param own those that this machine has written, or may have
   private static String removal(List<String> histories, List<String> own) {
     return "fireweed expire REPO --history "
         + String.join(",", histories)

@@ -87,6 +87,7 @@ final class Step implements SlowWork {
     }
     new FileSaving(run).carryOut();
     Rivals.check(run);
+    Rivals.checkOther(run);
     namesakes.check();
     run.writer()
         .publish(

@@ -219,7 +219,7 @@ public final class Lines {
                       && ancestor.folders().stream()
                           .anyMatch(one -> record.contradicts().containsKey(one.history())))
           .isPresent()) {
-        throw contradiction(List.of(ancestor, around(folder)));
+        throw contradiction(List.of(around(folder), ancestor));
       }
     }
   }
@@ -261,6 +261,7 @@ public final class Lines {
                 + ", so its rows were not compared with these");
       }
     }
+    doubts.addAll(Predecessor.news(catalog, this, chosen, chosen.reached()));
     return List.copyOf(doubts);
   }
 

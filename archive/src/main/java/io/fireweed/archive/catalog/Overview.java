@@ -94,7 +94,7 @@ public record Overview(
                 switch (told.alarm().kind()) {
                   case SETTING, UNSHARED, FILES -> true;
                   case STALE -> isAtWork(told.folder().head().orElseThrow(), now);
-                  case SPLIT, OTHER -> false;
+                  case SPLIT, RIVAL, OTHER -> false;
                 })
         .forEach(told -> faults.remove(told.text()));
     for (Line line : overview.lines()) {

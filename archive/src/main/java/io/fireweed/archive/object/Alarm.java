@@ -16,6 +16,8 @@ public record Alarm(Kind kind, String text) {
     UNSHARED,
     /// Members that should be one cluster are not.
     SPLIT,
+    /// The cluster contradicts backups that only the other repository has.
+    RIVAL,
     /// The newest base lacks a change that no watch gives.
     STALE,
     /// Files that are to be saved beside the data were not.

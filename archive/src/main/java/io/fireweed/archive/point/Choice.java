@@ -16,6 +16,7 @@ import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.catalog.Undoing;
 import io.fireweed.archive.catalog.Windows;
+import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -669,11 +670,24 @@ final class Choice {
             .map(Choice::told);
     return isNewest
         ? Stream.concat(seen, Alarms.unheard(catalog, line).stream()).toList()
-        : List.of();
+        : moment instanceof Moment.AtTime && revision > lastConfirmed() ? seen.toList() : List.of();
+  }
+
+  /// {@return the last revision at which a second member agreed} A split may have begun there.
+  private long lastConfirmed() {
+    return line.folders().stream()
+        .flatMap(folder -> folder.all(ObjectKind.WITNESS).stream())
+        .filter(name -> name.has(Witness.Verdict.EQUAL))
+        .mapToLong(ObjectName::to)
+        .max()
+        .orElse(0);
   }
 
   static String told(Alarms.Told split) {
-    return "the cluster was split, and what its other part wrote is not here: " + split.text();
+    return (split.alarm().kind() == Alarm.Kind.SPLIT
+            ? "the cluster was split, and what its other part wrote is not here: "
+            : "this may be the wrong cluster: ")
+        + split.text();
   }
 
   /// {@return the first object after a time, if segments or ticks lead there from a revision}

@@ -19,6 +19,7 @@ import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Client;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -83,6 +84,27 @@ class SplitIT {
       old.command().requireSuccess();
       all.command().requireSuccess();
       assertThat(old.contents("@latest").pairs()).containsExactly("a=1");
+    }
+  }
+
+  @Test
+  @Slow
+  void aTimeOnTheForcedSideIsNotCalledWhole() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+      site.client().put("a", "1");
+      Saver forced = machine("forced", site.urls().subList(0, 1));
+      forced.backup();
+      Instant before = Instant.now();
+      split(site);
+      forced.backup();
+      Instant during = Instant.now();
+      try (Client alone = site.member(0).connect()) {
+        alone.patientFor(Member.PATIENCE).put("a", "later");
+      }
+      forced.backup();
+
+      assertThat(forced.read("ls", "@" + during).exitCode()).isEqualTo(3);
+      assertThat(forced.read("ls", "@" + before).exitCode()).isZero();
     }
   }
 

@@ -32,6 +32,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -405,6 +407,7 @@ class TimeTravelIT {
     ProgramRun points = saver.read("points", "", "--max-age", "1h");
     assertThat(points.exitCode()).isEqualTo(3);
     assertThat(points.err()).contains("went on after that restore", "@rev:4");
+    assertThat(saver.read("ls", "@latest").err()).contains("went on after that restore");
     saver.read("verify", "").requireSuccess();
     saver.read("get", "@rev:4", "c", "--history", real).requireSuccess();
     try (ObjectStore store = Stores.open(saver.location, Map.of())) {
@@ -412,6 +415,21 @@ class TimeTravelIT {
       assertThat(Overview.ofAnyAge(catalog, Instant.now().plus(Duration.ofHours(25))).problems())
           .isEmpty();
     }
+  }
+
+  @Test
+  void theHintToKeepAWipedClusterAlsoNamesWhatEarlierRestoresReplaced() throws IOException {
+    saver.backup();
+    restore("@latest");
+    requireQuiet(saver);
+    site.lose();
+    site.start();
+    Matcher hint = Pattern.compile("--history (\\S+) --confirm").matcher(told(saver));
+
+    assertThat(hint.find()).isTrue();
+    expire(hint.group(1));
+    requireQuiet(saver);
+    requireQuiet(saver.whenWitnessIsDue());
   }
 
   @Test

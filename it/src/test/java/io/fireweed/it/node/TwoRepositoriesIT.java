@@ -60,6 +60,25 @@ class TwoRepositoriesIT extends Scenarios {
   }
 
   @Test
+  void aContradictionInOneRepositoryShowsInTheOther() throws IOException {
+    begin();
+    String far = site.second.orElseThrow();
+    String lost = site.catalog().folders().getFirst().history();
+    m1.wipe();
+    Site.run("rm", "-r", site.folder.resolve("far"));
+    m1.fireweed("init " + far).ends(0);
+    m1.start();
+    m1.put("wiped");
+    m1.fireweed("backup").ends(3);
+
+    assertThat(m1.fireweed("points --max-age 1h " + far).ends(3).text()).contains(lost);
+    m1.fireweed("ls " + far + "@latest").ends(3, "may be the wrong cluster");
+    m1.fireweed("expire --history " + lost + " --confirm").ends(0);
+    m1.fireweed("backup").ends(0);
+    m1.fireweed("ls " + far + "@latest").ends(0);
+  }
+
+  @Test
   void aClusterThatTheOtherRepositoryHasMadeIsNotMadeAgain() throws IOException {
     begin();
     replaceByTheSecond();

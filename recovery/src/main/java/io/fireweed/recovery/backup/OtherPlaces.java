@@ -30,6 +30,11 @@ record OtherPlaces(Settings settings, String cluster, Repository own, Optional<S
         || inOther(patience, repository -> hasPoint(repository, clusterId)).orElse(false);
   }
 
+  @Override
+  public boolean hasOtherRepository() {
+    return other.isPresent();
+  }
+
   private boolean hasPoint(Repository repository, long clusterId) throws IOException {
     for (Plan plan : new Plans(repository, cluster).all()) {
       if (plan.opening().oldClusters().contains(clusterId)
