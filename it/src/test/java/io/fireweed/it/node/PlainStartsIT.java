@@ -180,6 +180,30 @@ class PlainStartsIT extends Scenarios {
   }
 
   @Test
+  void aLoneMemberOfARecoveredClusterIsNotTakenForTheWholeCluster() throws IOException {
+    site.begin();
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    site.recover();
+    m1.node("wait --all").ends(0);
+    m1.kill();
+    m2.put("paid");
+    m2.noteCommitted();
+    site.all().forEach(Box::kill);
+    m1.force();
+    m1.header();
+
+    m1.node("wait --all --timeout 1s").ends(6, "as the only voter", "node recover");
+    m1.node("wait").ends(0, "warning: the cluster has one member");
+    m1.kill();
+    m1.node("start --timeout 5s").ends(4, "as the only voter");
+    assertThat(m1.findPid()).isEmpty();
+    site.finish(
+        List.of(m1.node("recover --directory ignore"), m2.node("recover"), m3.node("recover")), 0);
+    assertThat(m1.keys()).containsKey("paid");
+  }
+
+  @Test
   void aMistypedDataDirectoryKeepsNoMemberDown() {
     site.begin();
     m1.kill();

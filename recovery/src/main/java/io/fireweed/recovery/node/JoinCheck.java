@@ -274,8 +274,8 @@ record JoinCheck(Node node, RollCall.Voice serving) {
           node.machine().place().dataDir()
               + ": expected a member of the cluster at "
               + serving.endpoint()
-              + ", found a cluster of one, as after --force-new-cluster",
-          "to join, and lose the writes that it took alone: fireweed node join --directory ignore. To keep those instead, stop the others, start this one, and replace them");
+              + ", found a cluster of one, as after --force-new-cluster or in an old copy",
+          "to join, and lose any writes that it took alone: fireweed node join --directory ignore. To keep those instead, and lose those of the others, stop the others, start this one, and replace them");
     }
   }
 

@@ -155,6 +155,17 @@ public final class MemberWait {
         if (finding instanceof Descent.Finding.Breaks(String found, String hint)) {
           return forTheBackups(found, hint);
         }
+        Optional<Flaw> lone =
+            serving.isPresent() && open.isEmpty() && wish.scope() == Scope.ALL
+                ? LoneVoter.find(
+                    serving.get().clusterId(),
+                    serving.get().voters(),
+                    plans.get().all(),
+                    descent.catalog())
+                : Optional.empty();
+        if (lone.isPresent()) {
+          return forTheBackups(lone.get().message(), lone.get().hint());
+        }
         if (finding instanceof Descent.Finding.Continues(Optional<String> doubt)
             && doubt.isPresent()
             && !hasWarned) {
@@ -230,6 +241,8 @@ public final class MemberWait {
         return Agreement.awaitingOne(split.get());
       }
       if (look instanceof Agreement.Look.Agreed(Agreement agreed)) {
+        LoneVoter.findDoubt(call, agreed.cluster().value(), machine.cluster().client().endpoints())
+            .ifPresent(doubt -> patience.say("warning: " + doubt));
         if (wish.scope() == Scope.ALL) {
           warnOfDirectory(call, agreed);
         } else {

@@ -54,6 +54,7 @@ public final class StartCheck {
       return;
     }
     requireNotReplaced(own.get());
+    requireNotAlone(own.get());
     try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
       Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get());
       if (serving.isPresent()) {
@@ -82,6 +83,24 @@ public final class StartCheck {
                   .formatted(node.machine().place().dataDir(), new ClusterId(cluster)),
               "bring this machine in with: fireweed node join. If the restored one was a rehearsal: fireweed node start --history "
                   + Collections.max(own, Comparator.comparingLong(Folder::lastRevision)).id())
+          .refusal();
+    }
+  }
+
+  private void requireNotAlone(long cluster) throws IOException {
+    MemberDir place = node.machine().place();
+    Optional<Flaw> lone =
+        LoneVoter.find(
+            cluster,
+            node.directories().findVoters(place),
+            node.plans().all(),
+            node.backups().catalog());
+    if (lone.isPresent()) {
+      throw new Flaw(
+              place.dataDir() + ": expected a member of several, found " + lone.get().message(),
+              "if the others have a quorum: fireweed node join --directory ignore. If not, "
+                  + lone.get().hint()
+                  + ". To go on alone, start etcd without this command")
           .refusal();
     }
   }

@@ -1,0 +1,62 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.client.Endpoint;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// A cluster of one where others are expected. An old copy of a founder is its own quorum, and so
+/// is a forced member; neither hears of the writes that the others have.
+final class LoneVoter {
+  /// After so long in the backups, the operator is taken to have made the cluster smaller.
+  private static final Duration SETTLED = Duration.ofDays(1);
+
+  private LoneVoter() {}
+
+  /// {@return what speaks against these voters, by the plan that has made their cluster}
+  static Optional<Flaw> find(long cluster, List<Peer> voters, List<Plan> plans, Catalog catalog)
+      throws IOException {
+    Optional<Plan> maker = voters.size() == 1 ? Plans.findMaker(plans, cluster) : Optional.empty();
+    return maker
+        .filter(plan -> plan.having(Step.IN).size() > 1)
+        .filter(
+            plan ->
+                catalog.folders().stream()
+                    .flatMap(folder -> folder.head().stream())
+                    .noneMatch(
+                        head ->
+                            head.clusterId() == cluster
+                                && head.reached().isAfter(plan.opening().time().plus(SETTLED))))
+        .map(
+            plan ->
+                new Flaw(
+                    "%s as the only voter, although %s came in with plan %s: it is an old copy or was forced, and may lack their writes"
+                        .formatted(voters.getFirst().name(), plan.having(Step.IN), plan.id()),
+                    "stop etcd on every machine, then on each: fireweed node recover"));
+  }
+
+  /// {@return a warning, if endpoints are silent beside a cluster of one}
+  static Optional<String> findDoubt(RollCall call, long cluster, List<Endpoint> endpoints) {
+    List<Endpoint> silent =
+        endpoints.stream()
+            .filter(
+                endpoint ->
+                    call.answers().stream().noneMatch(voice -> voice.endpoint().equals(endpoint)))
+            .toList();
+    return call.voices().stream()
+        .filter(voice -> !silent.isEmpty() && voice.clusterId() == cluster)
+        .findFirst()
+        .filter(voice -> voice.members().size() == 1)
+        .map(
+            _ ->
+                "the cluster has one member, and "
+                    + silent
+                    + " of cluster.endpoints do not answer; if it is an old copy or was forced, those may have writes that it lacks");
+  }
+}
