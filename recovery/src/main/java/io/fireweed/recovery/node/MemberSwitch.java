@@ -68,9 +68,9 @@ public record MemberSwitch(Machine machine, Patience patience) {
     }
   }
 
-  /// Refuses what would make a second cluster. {@return whether the cluster of the directory
-  // serves,
-  /// and has other members}
+  /// Refuses what would make a second cluster.
+  ///
+  /// @return whether the cluster of the directory serves, and has other members
   private boolean requireStartable(Directories directories) throws IOException {
     Optional<WalMetadata> own = directories.findWholeIdentity();
     if (own.isEmpty()) {
