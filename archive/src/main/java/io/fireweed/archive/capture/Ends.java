@@ -74,9 +74,7 @@ record Ends(Catalog catalog, Workspace workspace) {
     if (hasTip.isPresent() && !(hasTip.get() && hasCompactedTicks(folder, taken))) {
       return hasTip.get() ? Survivors.Finding.HAS_END : Survivors.Finding.DIFFERS;
     }
-    if (head.flatMap(LastWrites::find)
-        .filter(written -> taken.contradicts(catalog.repository().keys(), written))
-        .isPresent()) {
+    if (lacksLastWrites(folder, taken)) {
       return Survivors.Finding.DIFFERS;
     }
     Survivors.Finding found =
@@ -86,6 +84,13 @@ record Ends(Catalog catalog, Workspace workspace) {
     return found == Survivors.Finding.UNSHOWN && hasTip.isPresent()
         ? Survivors.Finding.HAS_LAST_OBJECT
         : found;
+  }
+
+  boolean lacksLastWrites(Folder folder, TakenSnapshot taken) throws IOException {
+    return findHead(folder)
+        .flatMap(LastWrites::find)
+        .filter(written -> taken.contradicts(catalog.repository().keys(), written))
+        .isPresent();
   }
 
   /// {@return whether a folder ends in ticks, of which a snapshot no longer has all rows}

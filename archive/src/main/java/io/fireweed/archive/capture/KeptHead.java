@@ -39,6 +39,11 @@ public record KeptHead(String job, Head head, Optional<ObjectName> spooled) {
     }
   }
 
+  /// {@return those that one machine wrote for one cluster}
+  public static List<KeptHead> allOf(Path workDir, String cluster, String machine) {
+    return all(workDir).stream().filter(kept -> kept.isOf(cluster, machine)).toList();
+  }
+
   private static List<KeptHead> of(Path job) {
     List<Path> spooled = spooled(job);
     return Stream.concat(

@@ -142,6 +142,7 @@ final class Lineage {
             || Rivals.hasNewerUsers(folder, authRevision)
             || folder.findClusterId().filter(id -> id != now.member().clusterId()).isPresent()
             || (tick.isPresent() && tick.get().isContradictedBy(now, continuity.keys(), taken))
+            || ends.lacksLastWrites(folder, taken)
             || (Ends.hasCompactedTicks(folder, taken)
                 && ends.compare(folder, taken) == Survivors.Finding.DIFFERS);
     Optional<Head> head = ends.findHead(folder).filter(last -> last.findPassedBy().isEmpty());

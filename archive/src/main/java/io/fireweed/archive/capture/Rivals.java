@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /// The histories that the saved cluster contradicts, and that no restore has left behind.
 ///
@@ -98,12 +97,7 @@ final class Rivals {
         long highest = standing.stream().mapToLong(Folder::knownRevision).max().orElseThrow();
         long reach = standing.stream().mapToLong(Folder::lastRevision).max().orElseThrow();
         run.problem(
-            problem(
-                run,
-                left,
-                reach,
-                mayBeBack(run, catalog, highest),
-                removal(withReplaced(catalog, standing), ownAmong(run, standing))));
+            problem(run, left, reach, mayBeBack(run, catalog, highest), ownAmong(run, standing)));
       }
     } catch (Fault | IOException unread) {
       run.note("the other histories could not be read: " + unread.getMessage());
@@ -122,8 +116,8 @@ final class Rivals {
     List<String> there =
         !run.job().elsewhere().hasOtherRepository() || !head.rivals().isEmpty()
             ? List.of()
-            : KeptHead.all(run.job().workDir()).stream()
-                .filter(kept -> kept.isOf(run.job().cluster().name(), run.job().machine()))
+            : KeptHead.allOf(run.job().workDir(), run.job().cluster().name(), run.job().machine())
+                .stream()
                 .filter(kept -> !run.job().workspace().endsWith(kept.job()))
                 .max(KeptHead.ORDER)
                 .filter(kept -> kept.head().clusterId() == head.clusterId())
@@ -133,7 +127,7 @@ final class Rivals {
         there.isEmpty() || isRestored(run)
             ? List.of()
             : List.of(
-                "expected the cluster of history %s of the other repository, found another; it may have been wiped, or put back from old copies"
+                "expected the cluster of history %s of the other repository, found another; it may have been wiped, or put back from old copies. This ends with the run after those backups are deleted, or that repository is taken out of the configuration"
                     .formatted(String.join(", ", there)));
     run.writer().change(last -> last.withAlarms(Alarm.Kind.RIVAL, alarms));
   }
@@ -211,29 +205,18 @@ final class Rivals {
             + removal(histories, ownAmong(run, standing)));
   }
 
-  /// {@return their histories, and those that would count again without them}
-  private static List<String> withReplaced(Catalog catalog, List<Folder> standing) {
-    Set<String> all = new TreeSet<>();
-    for (Folder folder : standing) {
-      all.add(folder.history());
-      folder.record().ifPresent(record -> all.addAll(record.replaces().keySet()));
-    }
-    all.retainAll(catalog.folders().stream().map(Folder::history).toList());
-    return List.copyOf(all);
-  }
-
+  /// @param own those that this machine has written, or may have
   private static Problem problem(
-      Run run, List<String> histories, long reach, String also, String removal) {
+      Run run, List<String> histories, long reach, String also, List<String> own) {
     return new Problem(
         "expected the cluster of history %s, saved up to revision %d, found another at revision %d, which no recorded restore has made; both are kept"
             .formatted(String.join(", ", histories), reach, run.writer().head().revision()),
         "if it was wiped, stop its members and restore, which leaves out what it has written since; see what there is with: fireweed points REPO\n"
             + also
             + "hint: if you want the new cluster, give it another cluster.name; or delete the old backups for good: "
-            + removal);
+            + removal(histories, own));
   }
 
-  /// @param own those that this machine has written, or may have
   private static String removal(List<String> histories, List<String> own) {
     return "fireweed expire REPO --history "
         + String.join(",", histories)

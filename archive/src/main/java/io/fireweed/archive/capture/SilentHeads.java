@@ -41,10 +41,14 @@ record SilentHeads(Run run) {
               .filter(last -> last.revision() <= own.revision());
       if (written.isPresent()) {
         String line = own.history() + " " + folder.id() + " " + written.get().revision();
-        if (kept.toUtf8().lines().noneMatch(line::equals) && contradict(written.get(), own)) {
+        Optional<Boolean> differs =
+            kept.toUtf8().lines().anyMatch(line::equals)
+                ? Optional.of(false)
+                : contradict(written.get(), own);
+        if (differs.orElse(false)) {
           return Optional.of(folder);
         }
-        compared.add(line);
+        differs.ifPresent(_ -> compared.add(line));
       }
     }
     Bytes lines = Bytes.ofUtf8(String.join("\n", compared));
@@ -54,10 +58,12 @@ record SilentHeads(Run run) {
     return Optional.empty();
   }
 
-  private boolean contradict(LastWrites written, Head own) throws IOException {
+  /// {@return nothing without a ledger}
+  private Optional<Boolean> contradict(LastWrites written, Head own) throws IOException {
     try (RowLedger saved = new RowLedger()) {
       return run.workspace().loadLedger(saved, own.position().link())
-          && written.contradict(run.keys(), saved);
+          ? Optional.of(written.contradict(run.keys(), saved))
+          : Optional.empty();
     }
   }
 }

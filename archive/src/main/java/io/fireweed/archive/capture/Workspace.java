@@ -31,6 +31,7 @@ import java.util.Optional;
 /// | `last-row` | a [LastRow] |
 /// | `ledger/` | a [RowLedger]: `start`, then a piece a segment, named by the link before it |
 /// | `look-again` | empty, unless the next run must look for [Namesakes] |
+/// | `compared` | the [SilentHeads] that need no further look |
 /// | `ticked` | empty, unless ticks of this machine may be in the store |
 /// | `spool/` | the [Spool], which alone is forced |
 /// | `ticks/` | the tick that is on its way |

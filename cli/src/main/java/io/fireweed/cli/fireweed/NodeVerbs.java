@@ -161,13 +161,13 @@ final class NodeVerbs {
         new Command.Body.Leaf(ArgumentCount.exactly(0), call -> run(call, role)));
   }
 
-  private static Flag otherHistoryFlag() {
+  static Flag otherHistoryFlag() {
     return Flag.onOff(
         OTHER_HISTORY,
         "take a cluster that the backups do not continue, such as one that started empty");
   }
 
-  private static Orders.Kin kin(Invocation call) {
+  static Orders.Kin kin(Invocation call) {
     return call.isOn(OTHER_HISTORY) ? Orders.Kin.ANY : Orders.Kin.OF_THE_BACKUPS;
   }
 

@@ -8,6 +8,7 @@ import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Failures;
+import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.format.fault.Fault;
@@ -24,6 +25,7 @@ import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// `fireweed node stop` and `fireweed node start`.
 final class SwitchVerbs {
@@ -51,16 +53,23 @@ final class SwitchVerbs {
 
   static Command startCommand() {
     return command(
-        "start", "Starts this machine's member and clients again", START, SwitchVerbs::start);
+        "start",
+        "Starts this machine's member and clients again",
+        START,
+        SwitchVerbs::start,
+        NodeVerbs.otherHistoryFlag());
   }
 
-  private static Command command(String name, String summary, String details, Action action) {
+  private static Command command(
+      String name, String summary, String details, Action action, Flag... more) {
     return new Command(
         name,
         "[-c FILE]",
         summary,
         details,
-        PointFlags.flags(NodeVerbs.timeoutFlag(), MachineFlag.flag()),
+        PointFlags.flags(
+            Stream.concat(Stream.of(NodeVerbs.timeoutFlag(), MachineFlag.flag()), Stream.of(more))
+                .toArray(Flag[]::new)),
         new Command.Body.Leaf(ArgumentCount.exactly(0), action));
   }
 
@@ -100,6 +109,7 @@ final class SwitchVerbs {
           new StartCheck(
                   machine,
                   RecoverVerb.given(call, "history"),
+                  NodeVerbs.kin(call),
                   new Backups(catalog.get(), machine.cluster().name(), scratch, progress),
                   NodeVerbs.patience(call))
               .requireContained();
@@ -109,7 +119,7 @@ final class SwitchVerbs {
       }
       NodeVerbs.print(
           new MemberSwitch(machine, NodeVerbs.patience(call))
-              .start(plans, other, RecoverVerb.given(call, "history")),
+              .start(plans, other, RecoverVerb.given(call, "history"), NodeVerbs.kin(call)),
           format,
           call.terminal().out());
     }

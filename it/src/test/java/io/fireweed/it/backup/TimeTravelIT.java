@@ -32,8 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -415,21 +413,6 @@ class TimeTravelIT {
       assertThat(Overview.ofAnyAge(catalog, Instant.now().plus(Duration.ofHours(25))).problems())
           .isEmpty();
     }
-  }
-
-  @Test
-  void theHintToKeepAWipedClusterAlsoNamesWhatEarlierRestoresReplaced() throws IOException {
-    saver.backup();
-    restore("@latest");
-    requireQuiet(saver);
-    site.lose();
-    site.start();
-    Matcher hint = Pattern.compile("--history (\\S+) --confirm").matcher(told(saver));
-
-    assertThat(hint.find()).isTrue();
-    expire(hint.group(1));
-    requireQuiet(saver);
-    requireQuiet(saver.whenWitnessIsDue());
   }
 
   @Test

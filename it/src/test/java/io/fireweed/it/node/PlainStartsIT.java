@@ -155,6 +155,7 @@ class PlainStartsIT extends Scenarios {
     site.backup(m3);
     m3.kill();
     m1.node("start --timeout 5s").ends(4, "a restored cluster has taken", "--history");
+    m1.node("start --timeout 5s --history typo").ends(4, "a restored cluster has taken");
     assertThat(m1.findPid()).isEmpty();
   }
 
@@ -198,6 +199,8 @@ class PlainStartsIT extends Scenarios {
     m1.kill();
     m1.node("start --timeout 5s").ends(4, "as the only voter");
     assertThat(m1.findPid()).isEmpty();
+    m1.node("start --accept-other-history").ends(0);
+    m1.kill();
     site.finish(
         List.of(m1.node("recover --directory ignore"), m2.node("recover"), m3.node("recover")), 0);
     assertThat(m1.keys()).containsKey("paid");

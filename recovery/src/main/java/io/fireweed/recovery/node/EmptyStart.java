@@ -25,8 +25,7 @@ public record EmptyStart(Machine machine) {
 
   /// {@return the heads that this machine wrote under its `cluster.name`}
   List<Head> keptHeads() {
-    return KeptHead.all(machine.workDir()).stream()
-        .filter(kept -> kept.isOf(machine.cluster().name(), machine.id()))
+    return KeptHead.allOf(machine.workDir(), machine.cluster().name(), machine.id()).stream()
         .map(KeptHead::head)
         .toList();
   }

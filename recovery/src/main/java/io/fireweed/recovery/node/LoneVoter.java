@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
@@ -22,7 +23,13 @@ final class LoneVoter {
   /// {@return what speaks against these voters, by the plan that has made their cluster}
   static Optional<Flaw> find(long cluster, List<Peer> voters, List<Plan> plans, Catalog catalog)
       throws IOException {
-    Optional<Plan> maker = voters.size() == 1 ? Plans.findMaker(plans, cluster) : Optional.empty();
+    Optional<Plan> maker;
+    try {
+      maker = voters.size() == 1 ? Plans.findMaker(plans, cluster) : Optional.empty();
+    } catch (CorruptException damaged) {
+      // That keeps no member down, and `doctor` tells of it.
+      return Optional.empty();
+    }
     return maker
         .filter(plan -> plan.having(Step.IN).size() > 1)
         .filter(

@@ -30,7 +30,8 @@ public record MemberSwitch(Machine machine, Patience patience) {
   /// Starts the member, and its clients when it serves. The caller has asked the guard.
   ///
   /// @param plans nothing if the store is out of reach
-  public Agreement start(Optional<Plans> plans, OtherRepository other, Optional<String> history)
+  public Agreement start(
+      Optional<Plans> plans, OtherRepository other, Optional<String> history, Orders.Kin kin)
       throws IOException {
     try (Closeable _ = new WorkFiles.OnDisk(DISK, machine).lock()) {
       Directories directories = new DiskDirectories(DISK, machine.place());
@@ -42,7 +43,7 @@ public record MemberSwitch(Machine machine, Patience patience) {
                   machine,
                   new MemberWait.Wish(
                       isRecovering ? MemberWait.Scope.ALL : MemberWait.Scope.THIS_MEMBER,
-                      Orders.Kin.OF_THE_BACKUPS,
+                      kin,
                       history),
                   patience)
               .await(plans, other, InstantSource.system());

@@ -20,6 +20,7 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /// How `fireweed node start` holds a directory against its cluster. The guard has no time for that.
@@ -29,7 +30,8 @@ public final class StartCheck {
   private final Node node;
   private final DiskWorkshop workshop;
 
-  public StartCheck(Machine machine, Optional<String> history, Backups backups, Patience patience)
+  public StartCheck(
+      Machine machine, Optional<String> history, Orders.Kin kin, Backups backups, Patience patience)
       throws IOException {
     Orders orders =
         new Orders(
@@ -40,7 +42,7 @@ public final class StartCheck {
             Orders.Directory.ASK,
             List.of(),
             Orders.Access.SHARED,
-            Orders.Kin.OF_THE_BACKUPS);
+            kin);
     this.node = Node.of(DISK, machine, orders, backups, patience, InstantSource.system());
     this.workshop =
         new DiskWorkshop(node, backups, DISK, new DiskDirectories(DISK, machine.place()));
@@ -53,8 +55,10 @@ public final class StartCheck {
     if (own.isEmpty() || node.directories().isInUse()) {
       return;
     }
-    requireNotReplaced(own.get());
-    requireNotAlone(own.get());
+    if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
+      requireNotReplaced(own.get());
+      requireNotAlone(own.get());
+    }
     try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
       Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get());
       if (serving.isPresent()) {
@@ -76,7 +80,14 @@ public final class StartCheck {
             .toList();
     if (!own.isEmpty()
         && own.stream().allMatch(lines::isReplaced)
-        && node.orders().history().isEmpty()
+        && node.orders()
+            .history()
+            .filter(
+                id ->
+                    own.stream()
+                        .anyMatch(
+                            folder -> folder.id().startsWith(id.strip().toLowerCase(Locale.ROOT))))
+            .isEmpty()
         && !Plans.isGivenBack(node.plans().all(), cluster)) {
       throw new Flaw(
               "%s: expected a member of the cluster that is backed up, found one of %s, whose place a restored cluster has taken"
@@ -100,7 +111,7 @@ public final class StartCheck {
               place.dataDir() + ": expected a member of several, found " + lone.get().message(),
               "if the others have a quorum: fireweed node join --directory ignore. If not, "
                   + lone.get().hint()
-                  + ". To go on alone, start etcd without this command")
+                  + ". To go on alone: fireweed node start --accept-other-history")
           .refusal();
     }
   }

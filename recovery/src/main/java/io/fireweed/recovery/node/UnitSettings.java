@@ -32,7 +32,7 @@ final class UnitSettings {
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{?(\\w+)}?");
 
   private static final Pattern START =
-      Pattern.compile("\\bsystemctl(?: +-\\S+)* +(?:start|restart|enable)\\b([^;&|<>)\\n]*)");
+      Pattern.compile("\\bsystemctl [^;&|\\n]*?\\b(?:start|restart|enable)\\b([^;&|<>)\\n]*)");
 
   private UnitSettings() {}
 

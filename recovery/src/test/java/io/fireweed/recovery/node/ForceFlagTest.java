@@ -73,6 +73,7 @@ class ForceFlagTest {
   @ValueSource(
       strings = {
         "systemctl start etcd",
+        "systemctl --job-mode replace reload-or-restart etcd",
         "sudo /bin/systemctl --no-block restart 'etcd' 2>/dev/null",
         "systemctl daemon-reload && systemctl enable --now etcd; echo done"
       })
