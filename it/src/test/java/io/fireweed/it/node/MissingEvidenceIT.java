@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// What cannot be read, or is not in the backups yet, is not taken for agreement.
@@ -33,6 +34,25 @@ class MissingEvidenceIT extends Scenarios {
     site.call("doctor", Call.inside(List.of("doctor", m3.data.toString()), Map.of())).ends(3);
     m3.node("join --directory ignore").ends(0);
     site.requireOneCluster(site.all());
+  }
+
+  @Test
+  void oldCopiesDoNotExcuseADamagedDiskThatHadCommittedMore() throws IOException {
+    site.begin();
+    List<Path> images = copiesOfTheOthers();
+    m1.put("paid");
+    IntStream.range(0, 9).forEach(_ -> m1.put("later"));
+    m1.noteCommitted();
+    site.all().forEach(Box::kill);
+    m2.putBack(images.getFirst());
+    m3.putBack(images.getLast());
+    Site.run(
+        "sh",
+        "-c",
+        "truncate -s 0 %s; sed -i s/paid/maid/ %s/*.wal".formatted(m1.db(), m1.walDir()));
+    site.awaitStaleBackup();
+
+    assertThat(site.onEach(site.all(), "recover", 3)).contains("m1: entries");
   }
 
   @Test

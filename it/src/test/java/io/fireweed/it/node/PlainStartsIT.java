@@ -206,6 +206,22 @@ class PlainStartsIT extends Scenarios {
     assertThat(m1.keys()).containsKey("paid");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theCopyOfAClusterOfOneIsNotTakenWhileTheOriginalRuns(boolean hasWritten) {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    m2.putBack(m1.image("copy"));
+    m1.start();
+    m1.put(hasWritten ? new String[] {"paid"} : new String[0]);
+    m1.header();
+    m2.start();
+    m2.header();
+
+    m2.node("wait --timeout 1s").ends(6, "two clusters with one id");
+  }
+
   @Test
   void aMistypedDataDirectoryKeepsNoMemberDown() {
     site.begin();

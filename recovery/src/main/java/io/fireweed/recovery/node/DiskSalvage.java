@@ -192,7 +192,11 @@ final class DiskSalvage {
     whole = most.offer().revision() >= committed.revision() ? most.offer() : committed;
     traits =
         new Traits(
-            findForce(most.losses(), all).isPresent(), sure.authRevision(), most.authRevision(), 0);
+            findForce(most.losses(), all).isPresent(),
+            sure.authRevision(),
+            most.authRevision(),
+            0,
+            evidence.certain());
     told =
         "its directory is at revision "
             + sure.revision()

@@ -265,7 +265,7 @@ final class RollCall implements AutoCloseable {
 
   private Optional<String> findSides(long cluster) {
     Map<List<String>, Endpoint> sides = new LinkedHashMap<>();
-    for (Voice voice : voices) {
+    for (Voice voice : answers) {
       if (voice.clusterId() == cluster && voice.findRevision().isPresent()) {
         sides.putIfAbsent(Peer.names(voice.voters()).stream().sorted().toList(), voice.endpoint());
       }
@@ -276,7 +276,40 @@ final class RollCall implements AutoCloseable {
                 + sides.entrySet().stream()
                     .map(side -> side.getKey() + " at " + side.getValue())
                     .collect(Collectors.joining(", and ")))
-        .filter(_ -> sides.size() > 1);
+        .filter(_ -> sides.size() > 1)
+        .or(() -> findTwins(cluster));
+  }
+
+  /// A member may have several addresses, but so has the copy of a cluster of one.
+  private Optional<String> findTwins(long cluster) {
+    for (Voice voice : answers) {
+      Optional<Voice> first =
+          find(cluster, voice.id())
+              .filter(
+                  one -> voice.clusterId() == cluster && !one.endpoint().equals(voice.endpoint()));
+      if (first.isPresent() && areApart(first.get(), voice)) {
+        return Optional.of(
+            "two clusters with one id: one member serves at %s, and a copy of it at %s"
+                .formatted(first.get().endpoint(), voice.endpoint()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Reads of one cluster, one after the other, never go back.
+  private static boolean areApart(Voice one, Voice other) {
+    List<Long> read =
+        Stream.of(one, other, one).flatMap(voice -> voice.findRevision().stream()).toList();
+    return read.size() == 3
+        && (read.get(0) > read.get(1)
+            || read.get(1) > read.get(2)
+            || Stream.of(one, other)
+                    .map(Voice::members)
+                    .filter(listed -> !listed.isEmpty())
+                    .map(Set::copyOf)
+                    .distinct()
+                    .count()
+                > 1);
   }
 
   @Override

@@ -115,7 +115,12 @@ public record Report(
                 trace.cluster(),
                 trace.voters(),
                 trace.digests(),
-                new Traits(own.isForced(), own.authRevision(), own.loggedAuthRevision(), revision)))
+                new Traits(
+                    own.isForced(),
+                    own.authRevision(),
+                    own.loggedAuthRevision(),
+                    revision,
+                    own.certainIndex())))
         .told(disk, List.of(doubt));
   }
 
@@ -123,7 +128,8 @@ public record Report(
   ///
   /// @param logged the highest revision in those logs. A disk that has committed more, or was
   ///     forced, shows that they have not seen all
-  List<String> doubtsBeyondLogs(long revision, long logged) {
+  /// @param loggedIndex the same for their entries
+  List<String> doubtsBeyondLogs(long revision, long logged, long loggedIndex) {
     return doubts.stream()
         .filter(
             doubt ->
@@ -132,6 +138,7 @@ public record Report(
                     || doubt.contains(UNUSED)
                     || trace.traits().isForced()
                     || committed.revision() > logged
+                    || trace.traits().certainIndex() > loggedIndex
                     || trace.traits().backedUpRevision() > revision)
         .toList();
   }

@@ -8,16 +8,22 @@ import io.fireweed.archive.object.Label;
 /// @param authRevision of what is certainly committed; 0 if the disk is behind the backups
 /// @param loggedAuthRevision the same with every entry of its log
 /// @param backedUpRevision how far the machine has backed up, where the repository lacks that
+/// @param certainIndex the last entry that its disk shows to be committed, readable or not
 public record Traits(
-    boolean isForced, long authRevision, long loggedAuthRevision, long backedUpRevision) {
-  public static final Traits NONE = new Traits(false, 0, 0, 0);
+    boolean isForced,
+    long authRevision,
+    long loggedAuthRevision,
+    long backedUpRevision,
+    long certainIndex) {
+  public static final Traits NONE = new Traits(false, 0, 0, 0, 0);
 
   static Traits of(Label label) {
     return new Traits(
         number(label, "forced") != 0,
         number(label, "committed-auth"),
         number(label, "auth"),
-        number(label, "backed-up"));
+        number(label, "backed-up"),
+        number(label, "certain"));
   }
 
   private static long number(Label label, String field) {
@@ -29,6 +35,7 @@ public record Traits(
         .with("forced", isForced ? 1 : 0)
         .with("committed-auth", authRevision)
         .with("auth", loggedAuthRevision)
-        .with("backed-up", backedUpRevision);
+        .with("backed-up", backedUpRevision)
+        .with("certain", certainIndex);
   }
 }

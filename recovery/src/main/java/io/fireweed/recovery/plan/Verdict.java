@@ -55,15 +55,15 @@ public record Verdict(
     Map.Entry<String, Offer> taken = drops ? best(reports, Report::committed, committed) : whole;
     Offer offer = taken.getValue();
     List<String> losses = new ArrayList<>();
-    long logged =
-        all.stream()
-            .filter(report -> report.witness().isPresent())
-            .mapToLong(report -> report.whole().revision())
-            .max()
-            .orElse(0);
+    List<Offer> logs =
+        all.stream().filter(report -> report.witness().isPresent()).map(Report::whole).toList();
+    long logged = logs.stream().mapToLong(Offer::revision).max().orElse(0);
+    long loggedIndex = logs.stream().mapToLong(log -> log.end().index()).max().orElse(0);
     reports.forEach(
         (name, report) ->
-            (hasQuorum ? report.doubtsBeyondLogs(offer.revision(), logged) : report.doubts())
+            (hasQuorum
+                    ? report.doubtsBeyondLogs(offer.revision(), logged, loggedIndex)
+                    : report.doubts())
                 .forEach(doubt -> losses.add(name + ": " + doubt)));
     Report source = Objects.requireNonNull(reports.get(taken.getKey()));
     reports.forEach(
