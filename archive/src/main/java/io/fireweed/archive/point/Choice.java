@@ -673,14 +673,14 @@ final class Choice {
         : moment instanceof Moment.AtTime && revision > lastConfirmed() ? seen.toList() : List.of();
   }
 
-  /// {@return the last revision at which a second member agreed} A split may have begun there.
+  /// {@return the last revision at which a second member agreed, if any did} A split may follow it.
   private long lastConfirmed() {
     return line.folders().stream()
         .flatMap(folder -> folder.all(ObjectKind.WITNESS).stream())
         .filter(name -> name.has(Witness.Verdict.EQUAL))
         .mapToLong(ObjectName::to)
         .max()
-        .orElse(0);
+        .orElse(Long.MAX_VALUE);
   }
 
   static String told(Alarms.Told split) {

@@ -75,7 +75,7 @@ class AgentIT {
         agent.await(stored(4));
         assertThat(saver.current().all(ObjectKind.SEGMENT)).isEmpty();
         assertThat(saver.contents("@latest").pairs()).containsExactly("leased=1", "new=2", "old=0");
-        assertThat(saver.restored().leases()).containsEntry(7L, 4321L);
+        assertThat(saver.restored().leases()).containsKey(7L);
         assertThat(saver.contents("@" + between).revision()).isEqualTo(3);
 
         assertThat(saver.command().requireSuccess().err()).contains("the agent of this machine");
@@ -101,6 +101,26 @@ class AgentIT {
       assertThat(saver.current().objects().keySet())
           .noneMatch(name -> name.kind() == ObjectKind.TICK || name.kind() == ObjectKind.HOLE);
       saver.read("verify", "").requireSuccess();
+    }
+  }
+
+  /// A tick does not wait for a member that is slow to tell it, so it may take several.
+  @Test
+  @Slow
+  void ticksHaveTheTimesOfTheirLeases() throws IOException {
+    try (Site site = new Site(folder, GO, 1)) {
+      Saver saver = saver(site);
+      try (RunningAgent agent = saver.agent().awaitWatching(1)) {
+        site.client().grant(7, 4321);
+        Map<Long, Long> leases = Map.of();
+        for (int revision = 2; revision < 30 && !leases.containsValue(4321L); revision++) {
+          site.client().call(KVGrpc.getPutMethod(), Ask.put("leased", "1").setLease(7).build());
+          agent.await(stored(revision));
+          leases = saver.restored().leases();
+        }
+        assertThat(leases).containsEntry(7L, 4321L);
+        assertThat(saver.current().all(ObjectKind.SEGMENT)).isEmpty();
+      }
     }
   }
 

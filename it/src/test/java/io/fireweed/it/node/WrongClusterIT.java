@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -425,5 +426,55 @@ class WrongClusterIT extends Scenarios {
     site.lose(m3);
     m1.removeMember(third);
     m3.node("join").ends(4, "node join --peer-urls " + m3.peerUrl);
+  }
+
+  @Test
+  void namingTheGoodHistoryDoesNotMakeAWipedClusterThatHasCompactedTheRightOne()
+      throws IOException {
+    site.begin();
+    site.backup(m3);
+    String good = site.catalog().folders().getFirst().history();
+    site.lose(m1, m2, m3);
+    List.of(m1, m2).forEach(Box::start);
+    IntStream.range(0, 40).forEach(i -> m1.put("wiped" + i));
+    m1.fireweed("backup").ends(3);
+    m1.compact();
+
+    m1.node("wait --timeout 1s --history " + good).ends(6, "fits history");
+    m3.node("join --history " + good).ends(4, "fits history");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRestoreUnderTheOldTokenHidesNoLaterWriteOfADisk(boolean isJoin) throws IOException {
+    site.begin();
+    m3.put("paid");
+    m3.noteCommitted();
+    m3.kill();
+    site.lose(m1, m2);
+    Path restored = site.folder.resolve("restored");
+    m1.fireweed(
+            "restore @latest --format 3.4 --token etcd-cluster --members "
+                + site.initialCluster(m1)
+                + " --output-dir "
+                + restored)
+        .ends(0);
+    for (Box box : List.of(m1, m2)) {
+      box.putBack(restored.resolve(box.name));
+      box.start();
+    }
+    m1.put("new");
+    site.backup(m1);
+
+    if (isJoin) {
+      m3.node("join --peer-urls " + m3.peerUrl)
+          .ends(4, "was restored from revision", "fireweed salvage");
+    } else {
+      site.all().forEach(Box::kill);
+      site.awaitStaleBackup();
+      Call late = m3.node("recover");
+      site.onEach(List.of(m1, m2), "recover", 0);
+      late.ends(3, "was restored from revision");
+    }
   }
 }

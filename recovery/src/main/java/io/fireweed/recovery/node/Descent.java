@@ -342,6 +342,9 @@ record Descent(
                   .formatted(remembered.orElseThrow().revision()));
     } else if (head.isPresent()) {
       why = findContradiction(serving, line, head.get());
+      if (why.isEmpty() && serving.hasCompacted(head.get().revision())) {
+        why = findRival(serving, line, all);
+      }
     } else {
       // Every machine has left that history for another.
       why =
@@ -349,6 +352,26 @@ record Descent(
               .filter(_ -> all.size() > 1);
     }
     return why.map(text -> text + "; it has started empty, or from old copies");
+  }
+
+  /// {@return another line that it fits, where no row of the named one is left to compare}
+  private Optional<String> findRival(RollCall.Voice serving, Line named, List<Line> all)
+      throws IOException {
+    List<String> own = named.folders().stream().map(Folder::id).toList();
+    for (Line other : all) {
+      Optional<Head> head =
+          other.folders().stream()
+              .flatMap(folder -> folder.head().stream())
+              .max(Comparator.comparingLong(Head::revision))
+              // Any cluster fits one that has written nothing.
+              .filter(last -> last.clusterId() == serving.clusterId() && last.revision() > 1);
+      if (other.folders().stream().map(Folder::id).noneMatch(own::contains)
+          && head.isPresent()
+          && findContradiction(serving, other, head.get()).isEmpty()) {
+        return Optional.of("it has compacted their last revision, and fits history " + other.id());
+      }
+    }
+    return Optional.empty();
   }
 
   /// Copies that were made after the last segment agree with the head, and only ticks tell them.

@@ -131,11 +131,15 @@ record JoinCheck(Node node, RollCall.Voice serving) {
             .findIdentity(place.get())
             .map(WalMetadata::clusterId)
             .orElse(serving.clusterId());
-    Optional<RestoreRecord> restore =
-        cluster == serving.clusterId() ? Optional.empty() : findRestore(cluster);
+    Optional<RestoreRecord> restore = findRestore(cluster);
     if (restore.isPresent()) {
       long here = node.workshop().findRevision(place.get(), UncommittedTail.DROP).orElse(0L);
-      if (here > restore.get().revision()) {
+      // Under the old token, only the bump tells the directories of the two clusters apart.
+      if (cluster == serving.clusterId()
+          && (here >= restore.get().startRevision()
+              || serving.status().getHeader().getRevision() < restore.get().startRevision())) {
+        restore = Optional.empty();
+      } else if (here > restore.get().revision()) {
         throw lacking(
             old,
             "that it was restored from revision "

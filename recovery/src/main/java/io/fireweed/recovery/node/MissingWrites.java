@@ -202,8 +202,7 @@ final class MissingWrites {
                 record ->
                     record.revision() < record.startRevision()
                         && record.startRevision() <= verdict.offer().revision()
-                        && record.revision() >= record.reached()
-                        && record.clusterId() != cluster)
+                        && record.revision() >= record.reached())
             .max(Comparator.comparingLong(RestoreRecord::revision));
     return restore.isEmpty()
         ? Optional.empty()
