@@ -116,7 +116,7 @@ class AgentIT {
         for (int revision = 2; revision < 30 && !leases.containsValue(4321L); revision++) {
           site.client().call(KVGrpc.getPutMethod(), Ask.put("leased", "1").setLease(7).build());
           agent.await(stored(revision));
-          leases = saver.restored().leases();
+          leases = saver.contents("@latest").leases();
         }
         assertThat(leases).containsEntry(7L, 4321L);
         assertThat(saver.current().all(ObjectKind.SEGMENT)).isEmpty();

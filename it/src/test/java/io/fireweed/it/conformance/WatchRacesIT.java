@@ -17,6 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Watches made, canceled and told of progress while others write.
@@ -55,20 +56,23 @@ class WatchRacesIT extends SharedServer {
     List<WatchStream> streams = new ArrayList<>();
     List<Long> began = new ArrayList<>();
     try (ExecutorService threads = Executors.newSingleThreadExecutor()) {
-      Future<Long> writing = threads.submit(() -> write(0, WRITES));
+      // A lease of an earlier test may expire among them, and take a revision.
+      Future<List<Long>> writing =
+          threads.submit(() -> IntStream.range(0, WRITES).mapToObj(i -> write(i, i + 1)).toList());
       while (!writing.isDone() && streams.size() < 30) {
         WatchStream stream = client.watch();
         streams.add(stream);
         began.add(stream.created(Ask.watch(key("k"))).getHeader().getRevision());
       }
-      long last = writing.get();
+      List<Long> written = writing.get();
+      long last = written.getLast();
       for (int i = 0; i < streams.size(); i++) {
         long created = began.get(i);
         List<Long> seen = seenUntil(last, created, streams.get(i));
         assertThat(seen).isSorted().doesNotHaveDuplicates();
         assertThat(seen)
             .filteredOn(revision -> revision > created)
-            .hasSize((int) Math.min(WRITES, last - created));
+            .isEqualTo(written.stream().filter(revision -> revision > created).toList());
         // Go's etcd reads the revision for its answer when the watch is running already.
         if (subject.isOurs()) {
           assertThat(seen).allMatch(revision -> revision > created);
