@@ -99,10 +99,22 @@ public final class TickDisputes {
   /// {@return the objects of a folder with which the ticks at the end of another are compared}
   static List<ObjectName> evidence(Folder ticking, Folder folder) {
     return TickRun.newest(ticking, MAX_RUNS).stream()
-        .filter(
-            run -> run.last().to() > ticking.savedRevision() && meeting(run, folder) >= run.from())
-        .flatMap(run -> folder.holders(meeting(run, folder)).stream().limit(1))
+        .filter(run -> run.last().to() > ticking.savedRevision())
+        .flatMap(run -> evidence(run, folder))
         .toList();
+  }
+
+  /// In a hole, only the folder's own ticks have those revisions.
+  private static Stream<ObjectName> evidence(TickRun run, Folder folder) {
+    long revision = meeting(run, folder);
+    return Stream.concat(
+        folder.holders(revision).stream().limit(revision >= run.from() ? 1 : 0),
+        TickRun.newest(folder, MAX_RUNS).stream()
+            .filter(
+                own ->
+                    own.last().to() > Math.max(revision, run.from())
+                        && own.from() < run.last().to())
+            .flatMap(own -> own.ticks().stream()));
   }
 
   /// Segments decide between two runs of one folder. Where they do not, neither counts.

@@ -71,6 +71,11 @@ class RepositoryModelPropertyTest {
     SeededRandom.check(TestTier.rounds(75, 2_000), random -> play(random, folder));
   }
 
+  @Test
+  void expiryKeepsTheTicksInAHoleThatShowAClone() throws IOException {
+    play(new Random(87328320081046L), folder);
+  }
+
   static void play(Random random, Path below) throws IOException {
     Path scratch = Files.createTempDirectory(below, "seed");
     Story story = new Story(random, scratch);
