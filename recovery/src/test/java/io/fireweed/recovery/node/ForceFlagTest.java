@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Where `--force-new-cluster` is found before etcd starts.
 class ForceFlagTest {
-  /// As systemd 252 shows Debian's unit.
+  /// Debian's unit in the form of `systemctl show`. It is written by hand, not recorded.
   private static final String SHOWN =
       """
       ExecStart={ path=/usr/bin/etcd ; argv[]=/usr/bin/etcd $DAEMON_ARGS%s ; ignore_errors=no ; pid=0 }
