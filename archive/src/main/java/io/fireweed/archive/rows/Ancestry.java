@@ -13,6 +13,7 @@ import io.fireweed.format.wire.Origin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// How the state in one db stands to a state that is said to have gone on from it.
 public enum Ancestry {
@@ -59,18 +60,25 @@ public enum Ancestry {
     return roster(earlier).equals(roster(later)) ? CONTAINED : HAS_OTHER_USERS;
   }
 
+  /// {@return what is compared of a db's users and roles, the same on all members of a cluster}
+  public static Bytes usersOf(ReadTx db) {
+    return Bytes.ofUtf8(AuthKey.isEnabled(db) + " " + String.join(" ", roster(db)));
+  }
+
   /// {@return users and roles without passwords, which 3.4 salts on each member anew}
-  private static List<Object> roster(ReadTx db) {
+  private static List<String> roster(ReadTx db) {
     Origin where = new Origin(db.file().toString(), 0);
-    List<Object> rows = new ArrayList<>();
+    List<String> rows = new ArrayList<>();
     for (EtcdBucket bucket : List.of(EtcdBucket.AUTH_USERS, EtcdBucket.AUTH_ROLES)) {
       Optional<Cursor> row = db.findBucket(bucket.bytes()).map(Bucket::cursor);
       while (row.isPresent() && row.get().next()) {
-        rows.add(Bytes.of(row.get().key()));
+        rows.add(Bytes.of(row.get().key()).toHex());
         rows.add(
             bucket == EtcdBucket.AUTH_USERS
-                ? UserRow.decode(row.get().key(), row.get().value(), where).roles()
-                : Bytes.of(row.get().value()));
+                ? UserRow.decode(row.get().key(), row.get().value(), where).roles().stream()
+                    .map(Bytes::toHex)
+                    .collect(Collectors.joining(",", "[", "]"))
+                : Bytes.of(row.get().value()).toHex());
       }
     }
     return rows;

@@ -1,6 +1,7 @@
 package io.fireweed.it.node;
 
 import io.fireweed.api.rpc.AuthUserAddRequest;
+import io.fireweed.api.rpc.AuthUserDeleteRequest;
 import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.api.rpc.ResponseHeader;
@@ -344,6 +345,12 @@ final class Box {
             client.ask(
                 Rpc.USER_ADD,
                 AuthUserAddRequest.newBuilder().setName(user).setPassword("x").build()));
+  }
+
+  void deleteUser(String user) {
+    ask(
+        client ->
+            client.ask(Rpc.USER_DELETE, AuthUserDeleteRequest.newBuilder().setName(user).build()));
   }
 
   /// With another entry, the logs note that all before it are committed.

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.Tail;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.UnforcedDisk;
@@ -15,6 +16,7 @@ import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.directory.RevisionCeiling;
@@ -24,6 +26,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Trace;
 import io.fireweed.recovery.plan.Traits;
+import io.fireweed.recovery.plan.UsersDigest;
 import io.fireweed.recovery.salvage.DbEvidence;
 import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.LogPosition;
@@ -39,10 +42,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -81,6 +86,7 @@ final class DiskSalvage {
   /// The compact revision with which the directory was found to have the point's keys.
   private OptionalLong continuesAt = OptionalLong.empty();
   private final Map<Long, String> digests = new HashMap<>();
+  private final Set<UsersDigest> users = new LinkedHashSet<>();
 
   /// @param point what the repository alone has
   DiskSalvage(Node node, Backups backups, Plan plan, BuiltPoint point) throws IOException {
@@ -174,6 +180,10 @@ final class DiskSalvage {
 
   private void examine(Inquest inquest, Salvage.Trial trial, long member, Instant now)
       throws IOException {
+    try (SnapshotImage image = SnapshotImage.open(disk, point.file());
+        ReadTx tx = image.db().read()) {
+      noteUsers(tx);
+    }
     SalvagePlan.Evidence evidence = inquest.evidence();
     SalvagePlan all = SalvagePlan.decide(evidence, UncommittedTail.KEEP);
     SalvagePlan certain = SalvagePlan.decide(evidence, UncommittedTail.DROP);
@@ -196,7 +206,8 @@ final class DiskSalvage {
             sure.authRevision(),
             most.authRevision(),
             0,
-            evidence.certain());
+            evidence.certain(),
+            List.copyOf(users));
     told =
         "its directory is at revision "
             + sure.revision()
@@ -218,6 +229,10 @@ final class DiskSalvage {
               .map(Peer::name)
               .findFirst();
     }
+  }
+
+  private void noteUsers(ReadTx db) {
+    UsersDigest.find(db, backups.repository().keys()).ifPresent(users::add);
   }
 
   /// {@return the entry with which a member that is still alone has left the others}
@@ -259,6 +274,9 @@ final class DiskSalvage {
       Instant now)
       throws IOException {
     List<Loss> losses = trial.replay(how);
+    try (ReadTx tx = trial.read()) {
+      noteUsers(tx);
+    }
     try (Tail tail = new Tail(disk, point, trial.read())) {
       highestRevision = Math.max(highestRevision, tail.revision());
       long savedIndex = point.route().folder().head().map(Head::appliedIndex).orElse(0L);

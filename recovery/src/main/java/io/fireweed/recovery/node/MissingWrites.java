@@ -234,6 +234,7 @@ final class MissingWrites {
     }
     boolean adds = own.committed().revision() > own.committed().last().to();
     return own.trace().traits().authRevision() > source.trace().traits().loggedAuthRevision()
+        || own.trace().traits().mayHaveOtherUsersThan(source.trace().traits())
         || (!seat.equals(verdict.source())
             && (!own.doubts().isEmpty()
                 || own.trace().traits().isForced()

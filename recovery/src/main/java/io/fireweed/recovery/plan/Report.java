@@ -100,7 +100,6 @@ public record Report(
 
   /// {@return this with the doubt that its machine has backed up more than the repository holds}
   public Report withUnsaved(long revision, String doubt) {
-    Traits own = trace.traits();
     return new Report(
             stopped,
             disk,
@@ -115,12 +114,7 @@ public record Report(
                 trace.cluster(),
                 trace.voters(),
                 trace.digests(),
-                new Traits(
-                    own.isForced(),
-                    own.authRevision(),
-                    own.loggedAuthRevision(),
-                    revision,
-                    own.certainIndex())))
+                trace.traits().withBackedUp(revision)))
         .told(disk, List.of(doubt));
   }
 

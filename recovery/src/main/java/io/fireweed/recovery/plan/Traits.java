@@ -1,6 +1,8 @@
 package io.fireweed.recovery.plan;
 
 import io.fireweed.archive.object.Label;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// What a machine knows beside the revisions of its disk. A report of an earlier release has none.
 ///
@@ -9,13 +11,33 @@ import io.fireweed.archive.object.Label;
 /// @param loggedAuthRevision the same with every entry of its log
 /// @param backedUpRevision how far the machine has backed up, where the repository lacks that
 /// @param certainIndex the last entry that its disk shows to be committed, readable or not
+/// @param users those of the backups and of its disk, without and with the end of its log
 public record Traits(
     boolean isForced,
     long authRevision,
     long loggedAuthRevision,
     long backedUpRevision,
-    long certainIndex) {
-  public static final Traits NONE = new Traits(false, 0, 0, 0, 0);
+    long certainIndex,
+    List<UsersDigest> users) {
+  public static final Traits NONE = new Traits(false, 0, 0, 0, 0, List.of());
+
+  public Traits {
+    users = List.copyOf(users);
+  }
+
+  /// {@return whether its disk may have other users than a point from another's, with as many
+  /// changes}
+  public boolean mayHaveOtherUsersThan(Traits source) {
+    List<UsersDigest> all = Stream.concat(users.stream(), source.users.stream()).toList();
+    return all.stream().anyMatch(one -> all.stream().anyMatch(one::contradicts))
+        || ((users.isEmpty() || source.users.isEmpty())
+            && authRevision > 1
+            && (authRevision == source.authRevision || authRevision == source.loggedAuthRevision));
+  }
+
+  Traits withBackedUp(long revision) {
+    return new Traits(isForced, authRevision, loggedAuthRevision, revision, certainIndex, users);
+  }
 
   static Traits of(Label label) {
     return new Traits(
@@ -23,7 +45,8 @@ public record Traits(
         number(label, "committed-auth"),
         number(label, "auth"),
         number(label, "backed-up"),
-        number(label, "certain"));
+        number(label, "certain"),
+        label.all("users").stream().map(UsersDigest::parse).toList());
   }
 
   private static long number(Label label, String field) {
@@ -36,6 +59,7 @@ public record Traits(
         .with("committed-auth", authRevision)
         .with("auth", loggedAuthRevision)
         .with("backed-up", backedUpRevision)
-        .with("certain", certainIndex);
+        .with("certain", certainIndex)
+        .withAll("users", users.stream().map(UsersDigest::text).toList());
   }
 }

@@ -67,7 +67,7 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
             cluster,
             isNewer ? disk.voters() : List.of(),
             continues ? digests(disk) : Map.of(),
-            new Traits(disk.isForced() && disk.voters().size() == 1, 0, 0, 0, 0)));
+            new Traits(disk.isForced() && disk.voters().size() == 1, 0, 0, 0, 0, List.of())));
   }
 
   private Map<Long, String> digests(Holding disk) {
