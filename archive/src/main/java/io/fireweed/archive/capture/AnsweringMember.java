@@ -5,7 +5,6 @@ import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.HashKVRequest;
 import io.fireweed.api.rpc.HashKVResponse;
 import io.fireweed.api.rpc.RangeRequest;
-import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
@@ -40,9 +39,6 @@ record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse firs
   static final Duration CALL_LIMIT = Duration.ofSeconds(15);
   private static final Duration HASH_LIMIT = Duration.ofMinutes(3);
 
-  /// Up to here counting keys and hashing them takes a member some milliseconds.
-  private static final long SMALL_DB_BYTES = 32L << 20;
-
   long id() {
     return first.getHeader().getMemberId();
   }
@@ -67,7 +63,7 @@ record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse firs
   }
 
   boolean isSmall() {
-    return first.getDbSize() <= SMALL_DB_BYTES;
+    return first.getDbSize() <= HeadCheck.SMALL_DB_BYTES;
   }
 
   <Q, A> A ask(Rpc<Q, A> rpc, Q request) {
@@ -144,13 +140,6 @@ record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse firs
   Optional<Long> findKeyCount(long revision) {
     return unlessCompacted(
         () -> ask(Rpc.RANGE, counting(revision).setRangeEnd(LOWEST_KEY).build()).getCount());
-  }
-
-  /// {@return the count and the first keys at a revision, without values; nothing if compacted}
-  Optional<RangeResponse> findFirstKeys(long revision, int limit) {
-    RangeRequest.Builder request =
-        counting(revision).setRangeEnd(LOWEST_KEY).setCountOnly(false).setKeysOnly(true);
-    return unlessCompacted(() -> ask(Rpc.RANGE, request.setLimit(limit).build()));
   }
 
   /// {@return one key as it was at a revision, or none; nothing if that is compacted}

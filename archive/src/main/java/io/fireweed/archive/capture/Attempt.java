@@ -21,7 +21,10 @@ final class Attempt {
 
   void carryOut() throws IOException {
     present.compareKeys();
-    Optional<String> gap = present.goesOn() ? following.catchUp() : Optional.empty();
+    Optional<String> gap = present.goesOn() ? present.findDoubt() : Optional.empty();
+    if (present.goesOn() && gap.isEmpty()) {
+      gap = following.catchUp();
+    }
     if (present.goesOn() && witnessing.isDue() && !writer.isUnbroken()) {
       writer.change(head -> head.wantingBase("segments since the last base are gone"));
     }

@@ -1,7 +1,5 @@
 package io.fireweed.archive.capture;
 
-import io.fireweed.api.rpc.RangeResponse;
-import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
@@ -10,15 +8,11 @@ import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.format.schema.ClusterId;
-import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /// Whether a living cluster contradicts a head, which was read before `now` was.
 record Continuity(Keys keys, Reading now) {
-  private static final int COMPARED_KEYS = 5000;
 
   /// {@return what contradicts it, without a look at rows}
   Optional<String> findContradiction(Head head) {
@@ -55,24 +49,32 @@ record Continuity(Keys keys, Reading now) {
         .isPresent();
   }
 
-  /// {@return the same by names and mod revisions, where a compaction has changed the hash since}
-  boolean listsDifferently(Head head, Workspace workspace) throws IOException {
-    Optional<RangeResponse> listed =
-        head.findFingerprint()
-            .filter(then -> then.compactRevision() != now.compactRevision())
-            .filter(_ -> now.member().isSmall())
-            .flatMap(_ -> now.member().findFirstKeys(head.revision(), COMPARED_KEYS));
-    if (listed.isEmpty()) {
-      return false;
-    }
-    Map<Bytes, Long> first = new HashMap<>();
-    for (KeyValue pair : listed.get().getKvsList()) {
-      first.put(Bytes.of(pair.getKey().toByteArray()), pair.getModRevision());
-    }
+  /// {@return whether a compaction has changed the hash since, and only a snapshot can tell}
+  boolean needsSnapshot(Head head) {
+    return head.findLiving().isPresent()
+        && now.member().isSmall()
+        && now.compactRevision() <= head.revision()
+        && !isHashable(head);
+  }
+
+  private boolean isHashable(Head head) {
+    return head.findFingerprint()
+        .filter(then -> then.compactRevision() == now.compactRevision())
+        .isPresent();
+  }
+
+  /// {@return whether the member's hash at the head's revision is that of the saved rows}
+  boolean hashesAsLedger(Head head, Workspace workspace) throws IOException {
     try (RowLedger saved = new RowLedger()) {
       return workspace.loadLedger(saved, head.position().link())
-          && !saved.hasKeys(head.revision(), listed.get().getCount(), first);
+          && now.member().findHash(head.revision()).flatMap(saved::agreesWith).orElse(false);
     }
+  }
+
+  /// {@return whether a watch tells the revisions before the head's otherwise, if no hash can}
+  boolean watchesOtherPast(Head head) throws IOException {
+    return !(isHashable(head) && now.member().isSmall())
+        && new RecentRevisions(keys, head).differAt(now);
   }
 
   /// {@return a digest of all keys at a revision, unless the next member that answers has another}
@@ -117,7 +119,9 @@ record Continuity(Keys keys, Reading now) {
       return Optional.of(false);
     }
     if (head.revision() <= taken.revision()) {
-      return taken.tip(keys, head.revision()).hasRowsOf(head.position());
+      return taken.hasOtherLiving(keys, head) || new RecentRevisions(keys, head).differIn(taken)
+          ? Optional.of(false)
+          : taken.tip(keys, head.revision()).hasRowsOf(head.position());
     }
     return watchesRowsOf(head.position());
   }

@@ -34,7 +34,11 @@ final class Following {
 
   /// Saves new revisions and the head, if a watch is all that it takes. {@return whether it was}
   boolean keepUp() throws IOException {
-    if (present.goesOn() && !present.hasOtherKeys() && watch().isEmpty() && present.goesOn()) {
+    if (present.goesOn()
+        && !present.hasOtherKeys()
+        && present.findDoubt().isEmpty()
+        && watch().isEmpty()
+        && present.goesOn()) {
       present.reached();
       writer.publish("");
       return true;

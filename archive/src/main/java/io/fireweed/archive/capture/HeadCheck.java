@@ -4,15 +4,24 @@ import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.schema.hash.HashKv;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Optional;
 
 /// Holds a living member against a head as a backup would, and saves nothing.
 public final class HeadCheck {
+  /// Up to here counting, hashing and copying its keys takes a member some milliseconds.
+  public static final long SMALL_DB_BYTES = 32L << 20;
+
+  static final String USERS_GONE = "changes of users or roles are gone";
+
   private HeadCheck() {}
 
   /// {@return why its cluster is not the one that was saved}
@@ -20,7 +29,12 @@ public final class HeadCheck {
   /// @param head read before this call
   /// @throws Fault if the member does not answer
   public static Optional<String> findContradiction(
-      EtcdClient client, Endpoint endpoint, StatusResponse status, Head head, Keys keys)
+      EtcdClient client,
+      Endpoint endpoint,
+      StatusResponse status,
+      Head head,
+      Keys keys,
+      SnapshotCheck bySnapshot)
       throws IOException {
     return ask(
         client,
@@ -30,13 +44,18 @@ public final class HeadCheck {
           Continuity continuity = new Continuity(keys, now);
           Optional<String> plain = continuity.findContradiction(head);
           if (plain.isEmpty() && lacksUsers(now.member(), head)) {
-            return Optional.of("changes of users or roles are gone");
+            return Optional.of(USERS_GONE);
           }
-          return plain.isPresent()
-                  || !(continuity.hashesDifferently(head)
-                      || !watches(continuity, head.position()).orElse(true))
-              ? plain
-              : Optional.of("revision " + head.revision() + " reads differently");
+          if (plain.isPresent()) {
+            return plain;
+          }
+          if (continuity.hashesDifferently(head)
+              || !watches(continuity, head.position()).orElse(true)) {
+            return Optional.of("revision " + head.revision() + " reads differently");
+          }
+          return continuity.watchesOtherPast(head)
+              ? Optional.of("the revisions before " + head.revision() + " read differently")
+              : bySnapshot.findContradiction(continuity, head);
         });
   }
 
@@ -56,6 +75,29 @@ public final class HeadCheck {
       EtcdClient client, Endpoint endpoint, StatusResponse status, Position position, Keys keys)
       throws IOException {
     return ask(client, endpoint, status, now -> watches(new Continuity(keys, now), position));
+  }
+
+  /// {@return whether its cluster had the rows of a db at that db's revision; nothing if compacted}
+  ///
+  /// @throws Fault if the member does not answer
+  public static Optional<Boolean> hashesAs(
+      EtcdClient client, Endpoint endpoint, StatusResponse status, ReadTx db) throws IOException {
+    long revision = HashKv.currentRevision(db);
+    return ask(
+        client,
+        endpoint,
+        status,
+        now -> {
+          Optional<Witness> hash =
+              now.revision() < revision ? Optional.empty() : now.member().findHash(revision);
+          if (hash.isEmpty()) {
+            return Optional.empty();
+          }
+          try (RowLedger rows = new RowLedger()) {
+            rows.addAll(db);
+            return rows.agreesWith(hash.get());
+          }
+        });
   }
 
   private interface Question<T> {

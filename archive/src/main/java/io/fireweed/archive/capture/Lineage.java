@@ -27,7 +27,7 @@ final class Lineage {
   private final Ends ends;
   private final Continuity continuity;
   private final TakenSnapshot taken;
-  private final Optional<Long> authRevision;
+  private final Users users;
   private final boolean isParentAdopted;
   private final List<Problem> problems = new ArrayList<>();
   private final List<String> agrees = new ArrayList<>();
@@ -37,17 +37,18 @@ final class Lineage {
   /// Those whose newest rows the cluster has. A restored one has them too, so it is no agreement.
   private final Set<String> alike = new HashSet<>();
 
+  /// What shows whether the cluster has the changes of users that another machine has saved.
+  ///
+  /// @param authRevision read after the catalog, where etcd tells it
+  /// @param appliedIndex read before the first base, which so has all changes up to there
+  record Users(Optional<Long> authRevision, long appliedIndex) {}
+
   /// @param continuity with a reading that was taken after the catalog
   /// @param taken the first base
-  /// @param authRevision read after the catalog too
   /// @param isParentAdopted whether a clone of this machine may have written its head
   Lineage(
-      Ends ends,
-      Continuity continuity,
-      TakenSnapshot taken,
-      Optional<Long> authRevision,
-      boolean isParentAdopted) {
-    this.authRevision = authRevision;
+      Ends ends, Continuity continuity, TakenSnapshot taken, Users users, boolean isParentAdopted) {
+    this.users = users;
     this.isParentAdopted = isParentAdopted;
     this.taken = taken;
     this.ends = ends;
@@ -139,7 +140,7 @@ final class Lineage {
     boolean isOther =
         contradicts.containsKey(folder.id())
             || folder.lastRevision() > now.revision()
-            || Rivals.hasNewerUsers(folder, authRevision)
+            || lacksUsersOf(folder)
             || folder.findClusterId().filter(id -> id != now.member().clusterId()).isPresent()
             || (tick.isPresent() && tick.get().isContradictedBy(now, continuity.keys(), taken))
             || ends.lacksLastWrites(folder, taken)
@@ -167,6 +168,15 @@ final class Lineage {
     } else {
       uncompared.add(folder.id());
     }
+  }
+
+  private boolean lacksUsersOf(Folder folder) throws IOException {
+    return Rivals.hasNewerUsers(folder, users.authRevision())
+        || ends.findHead(folder)
+            .flatMap(Head::findBaseUsers)
+            .filter(saved -> saved.appliedIndex() <= users.appliedIndex())
+            .filter(saved -> saved.areBeyond(taken.authRevision()))
+            .isPresent();
   }
 
   private void contradict(Folder folder) {

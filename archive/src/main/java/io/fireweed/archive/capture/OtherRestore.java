@@ -63,6 +63,7 @@ final class OtherRestore {
             seen.stream().map(Folder::id).toList(),
             ends(restore, seen),
             restore.reached(),
+            restore.revision() < restore.reached() ? Long.MAX_VALUE : restore.reachedAuth(),
             restore.last());
     ObjectName _ = own.repository().put(origin.get().path(), copy.label(own.nextRestoreSerial()));
     run.note("the restore that made this cluster is known from the other repository");

@@ -93,9 +93,7 @@ final class Present {
     this.staleness = Staleness.of(accountsNow(), member, run.keys(), surroundings);
     this.ordinal = run.countPresent();
     if (beginning.isEmpty() && staleness.isBehind(writer.head())) {
-      String cause = "changes of users or roles were gone";
-      run.doubt(cluster, member, cause + " at " + member);
-      beginning = Optional.of(cause);
+      lacksUsers();
     }
     firstHead
         .flatMap(Head::findPassedBy)
@@ -175,7 +173,20 @@ final class Present {
   boolean hasOtherKeys() throws IOException {
     return findJournal().isEmpty()
         && (continuity.hashesDifferently(writer.head())
-            || continuity.listsDifferently(writer.head(), run.workspace()));
+            || (run.findLasting().isPresent()
+                && now.member().isSmall()
+                && writer.head().findLiving().isEmpty()
+                && continuity.watchesOtherPast(writer.head())));
+  }
+
+  /// {@return why only a snapshot can show that the cluster goes on from the head}
+  Optional<String> findDoubt() throws IOException {
+    Head head = writer.head();
+    return findJournal().isEmpty()
+            && continuity.needsSnapshot(head)
+            && !continuity.hashesAsLedger(head, run.workspace())
+        ? Optional.of("no hash confirmed revision " + head.revision() + " since a compaction")
+        : Optional.empty();
   }
 
   /// {@return what a lasting watch has told since the head, if the member has been watched all
@@ -223,6 +234,12 @@ final class Present {
   /// One damaged member is no new history: the others are asked first.
   void readsDifferently(long revision) {
     String cause = "revision " + revision + " read differently";
+    run.doubt(cluster, now.member(), cause + " at " + now.member());
+    beginning = Optional.of(cause);
+  }
+
+  void lacksUsers() {
+    String cause = "changes of users or roles were gone";
     run.doubt(cluster, now.member(), cause + " at " + now.member());
     beginning = Optional.of(cause);
   }

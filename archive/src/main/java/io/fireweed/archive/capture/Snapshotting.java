@@ -1,5 +1,6 @@
 package io.fireweed.archive.capture;
 
+import io.fireweed.archive.object.BaseUsers;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Position;
@@ -72,6 +73,7 @@ final class Snapshotting {
       run.tryBase(now.asked());
       writer.publish("");
     }
+    Optional<BaseUsers> usersBefore = writer.findHead().flatMap(Head::findBaseUsers);
     Path file = run.workspace().scratch().resolve("snapshot.db");
     run.workspace().disk().delete(file);
     LiveSnapshot live;
@@ -118,6 +120,10 @@ final class Snapshotting {
       if (gap.isPresent()) {
         present.leases().learn(taken.surroundings().leases());
         present.takeLeases();
+      }
+      if (present.goesOn()
+          && usersBefore.filter(users -> users.areBeyond(taken.authRevision())).isPresent()) {
+        present.lacksUsers();
       }
       Optional<String> hole = present.goesOn() ? bridge(taken) : Optional.empty();
       if (hole.isEmpty() && present.goesOn()) {
@@ -208,6 +214,7 @@ final class Snapshotting {
     Head head = writer.head();
     Optional<Boolean> hasTip = taken.tip(run.keys(), head.revision()).hasRowsOf(head.position());
     return (hasTip.isPresent() ? hasTip.get() : taken.goesOnFrom(run.workspace(), head))
+        && !taken.hasOtherLiving(run.keys(), head)
         && !taken.hasOtherPast(run.workspace(), head);
   }
 
@@ -216,6 +223,8 @@ final class Snapshotting {
       throws IOException {
     Staleness staleness = present.staleness();
     boolean haveAccountsMoved = !present.accountsNow().equals(staleness.accounts());
+    BaseUsers users =
+        new BaseUsers(taken.authRevision(), now.member().status().getRaftAppliedIndex());
     Optional<HistoryRecord> begun = Optional.empty();
     if (!present.goesOn()) {
       Ends others =
@@ -227,7 +236,9 @@ final class Snapshotting {
               others,
               new Continuity(run.keys(), Reading.take(now.member(), run.clock())),
               taken,
-              Accounts.findRevision(staleness.accounts(), now.member()),
+              new Lineage.Users(
+                  Accounts.findRevision(staleness.accounts(), now.member()),
+                  now.status().getRaftAppliedIndex()),
               writer.isHeadAdopted());
       begun =
           Optional.of(
@@ -254,7 +265,7 @@ final class Snapshotting {
     writer.saveBase(
         new HistoryWriter.Base(
             (haveAccountsMoved ? staleness.withoutRoster() : staleness)
-                .into(taken.label(position))
+                .into(users.into(taken.label(position)))
                 .with("member", now.member().id())
                 .with("version", now.status().getVersion()),
             taken.file(),

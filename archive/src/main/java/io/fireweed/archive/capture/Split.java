@@ -4,6 +4,7 @@ import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Witness;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
@@ -150,6 +151,9 @@ final class Split {
       }
       List<String> differences =
           differences(before.orElseThrow(), theirs.orElseThrow(), after.get());
+      if (differences.isEmpty() && isCopy(other, before.orElseThrow())) {
+        differences.add("the keys at revision " + before.orElseThrow().revision());
+      }
       if (differences.isEmpty()) {
         if (theirs.orElseThrow().leader() == after.get().leader()) {
           agreeing.add(other.id());
@@ -164,6 +168,19 @@ final class Split {
                 .formatted(own, other, String.join(", ", differences)));
       }
     }
+  }
+
+  /// The copy of a lone member is its own leader, and may stand at the same revision.
+  private boolean isCopy(AnsweringMember other, View view) {
+    if (other.id() != own.id() || view.members().size() > 1 || !own.isSmall()) {
+      return false;
+    }
+    Optional<Witness> here = Hearing.ask(own, view.revision());
+    Optional<Witness> there = Hearing.ask(other, view.revision());
+    return here.isPresent()
+        && there.isPresent()
+        && !here.equals(there)
+        && here.equals(Hearing.ask(own, view.revision()));
   }
 
   private static Optional<View> findView(AnsweringMember member) {

@@ -8,10 +8,12 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.DbRows;
 import io.fireweed.archive.rows.LastWrites;
+import io.fireweed.archive.rows.LivingRows;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.Surroundings;
@@ -67,6 +69,14 @@ final class TakenSnapshot implements AutoCloseable {
           || (saved.hasSurvivorsOf(ledger, head.revision())
               && saved.hadKeysOf(tx, head.revision()));
     }
+  }
+
+  boolean hasOtherLiving(Keys keys, Head head) {
+    return head.revision() <= revision() && LivingRows.differ(head, keys, ledger);
+  }
+
+  long authRevision() {
+    return Ancestry.authRevisionOf(tx);
   }
 
   boolean contradicts(Keys keys, LastWrites written) {

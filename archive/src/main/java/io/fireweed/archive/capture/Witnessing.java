@@ -3,6 +3,7 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.archive.rows.LivingRows;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.wire.Bytes;
@@ -84,18 +85,34 @@ final class Witnessing {
     }
   }
 
-  /// Notes a digest of all keys in the head, unless it has one since the last compaction.
-  void fingerprint() {
+  /// Notes digests of all keys in the head, unless it has them since the last compaction.
+  void fingerprint() throws IOException {
     if (!present.isOvertaken()
         && writer
             .head()
             .findFingerprint()
-            .filter(print -> print.compactRevision() == now.compactRevision())
+            .filter(last -> last.compactRevision() == now.compactRevision())
             .isEmpty()) {
-      present
-          .continuity()
-          .findFingerprint(present.cluster(), writer.head().revision())
-          .ifPresent(print -> writer.change(head -> head.withFingerprint(print)));
+      Optional<Head.Fingerprint> print =
+          present.continuity().findFingerprint(present.cluster(), writer.head().revision());
+      if (print.isPresent()) {
+        writer.change(head -> head.withFingerprint(print.get()));
+        noteLiving(print.get());
+      }
+    }
+  }
+
+  /// Only if the saved rows are those that the members have hashed.
+  private void noteLiving(Head.Fingerprint print) throws IOException {
+    Head last = writer.head();
+    try (RowLedger saved = new RowLedger()) {
+      if (last.findLiving().isEmpty()
+          && run.workspace().loadLedger(saved, last.position().link())
+          && saved.hash(last.revision(), print.compactRevision()).stream()
+              .mapToObj(hash -> Head.Fingerprint.of(run.keys(), print.compactRevision(), hash))
+              .anyMatch(print::equals)) {
+        writer.change(head -> LivingRows.into(head, run.keys(), saved));
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.fireweed.archive.catalog;
 
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.wire.Bytes;
@@ -97,7 +98,20 @@ public record Predecessor(RestoreRecord restore, List<Folder> folders, long reac
   public Optional<Folder> findGrown() {
     return folders.stream()
         .max(Comparator.comparingLong(Folder::knownRevision))
-        .filter(folder -> folder.knownRevision() > reached);
+        .filter(folder -> folder.knownRevision() > reached || hasLaterUsers());
+  }
+
+  /// {@return whether it is the cluster that was restored, and has changed users or roles since}
+  public boolean hasLaterUsers() {
+    return has(restore.history())
+        && findAuthRevision(folders).filter(known -> known > restore.reachedAuth()).isPresent();
+  }
+
+  /// {@return the highest that the heads of some folders know}
+  public static Optional<Long> findAuthRevision(List<Folder> folders) {
+    return folders.stream()
+        .flatMap(folder -> folder.head().flatMap(Head::findKnownAuthRevision).stream())
+        .max(Long::compare);
   }
 
   /// {@return what is wrong, if it took writes after the restore} Ticks count, also late ones.
@@ -107,7 +121,9 @@ public record Predecessor(RestoreRecord restore, List<Folder> folders, long reac
         ? Optional.of(
             "expected a cluster that was restored from the newest revision, %d, found one from %d: the old one went on after that restore, with the writes after revision %d"
                 .formatted(last, restore.revision(), reached))
-        : Optional.empty();
+        : Optional.of(
+                "expected a cluster that was restored with the newest users, found that the old one went on after that restore, with changes of users or roles")
+            .filter(_ -> hasLaterUsers());
   }
 
   /// {@return the words that name its last revision on a command line}

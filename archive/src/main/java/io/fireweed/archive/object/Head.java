@@ -102,6 +102,7 @@ public final class Head {
             .with("base-member", stored.number("member"))
             .with("accounts", stored.text("accounts"))
             .withAll("roster", stored.all("roster"))
+            .withAll(BaseUsers.FIELD, stored.all(BaseUsers.FIELD))
             .withAll("recipients", stored.all("recipients"))
             .withAll("release", stored.all("release"))
             .with("base-tried", 0)
@@ -284,11 +285,25 @@ public final class Head {
   ///
   /// It is noted with those, since an earlier release takes a base and leaves this as it is.
   public Optional<String> findRoster() {
-    String start = accounts() + " ";
+    return findAfter("roster", accounts() + " ");
+  }
+
+  private Optional<String> findAfter(String field, String start) {
     return label
-        .find("roster")
+        .find(field)
         .filter(line -> line.startsWith(start))
         .map(line -> line.substring(start.length()));
+  }
+
+  public Optional<BaseUsers> findBaseUsers() {
+    return BaseUsers.find(label);
+  }
+
+  /// {@return the highest auth revision that its cluster is known to have reached}
+  public Optional<Long> findKnownAuthRevision() {
+    return Stream.concat(
+            findAuthRevision().stream(), findBaseUsers().map(BaseUsers::authRevision).stream())
+        .max(Long::compare);
   }
 
   /// {@return what stands for the recipients of the base and all after it}
@@ -400,6 +415,17 @@ public final class Head {
     return label
         .find("fingerprint")
         .map(_ -> new Fingerprint(label.number("fingerprint-compact"), label.bytes("fingerprint")));
+  }
+
+  /// {@return a digest of the keys and values at its revision, which two members have confirmed}
+  ///
+  /// It is noted with that revision, since an earlier release moves a head on and leaves it.
+  public Optional<String> findLiving() {
+    return findAfter("living", revision() + " ");
+  }
+
+  public Head withLiving(String digest) {
+    return new Head(label.with("living", revision() + " " + digest));
   }
 
   /// {@return the moment up to which every write is saved}

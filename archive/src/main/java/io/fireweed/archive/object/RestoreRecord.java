@@ -11,6 +11,7 @@ import java.util.Map;
 /// @param saw the histories that the operator could choose from
 /// @param ends the last revision of each of them then; empty if not told
 /// @param reached how far the restored one was known to go then; [Long#MAX_VALUE] if not told
+/// @param reachedAuth the same for its auth revision
 /// @param last the restored revision, by which the cluster is known again; it has no link
 public record RestoreRecord(
     String history,
@@ -21,6 +22,7 @@ public record RestoreRecord(
     List<String> saw,
     Map<String, Long> ends,
     long reached,
+    long reachedAuth,
     Position last) {
   public RestoreRecord {
     saw = List.copyOf(saw);
@@ -36,7 +38,8 @@ public record RestoreRecord(
         label.time("time"),
         label.all("saw"),
         HistoryRecord.ends(label, "saw-to"),
-        label.find("reached").isPresent() ? label.number("reached") : Long.MAX_VALUE,
+        findLimit(label, "reached"),
+        findLimit(label, "reached-auth"),
         new Position(
             label.number("from"),
             Bytes.EMPTY,
@@ -52,6 +55,7 @@ public record RestoreRecord(
         .withAll("saw", saw)
         .withAll("saw-to", HistoryRecord.lines(ends))
         .with("reached", reached)
+        .with("reached-auth", reachedAuth)
         .with("tip", last.tip())
         .with("tip-puts", last.tipPuts());
   }
@@ -64,5 +68,9 @@ public record RestoreRecord(
 
   private static Bytes findBytes(Label label, String field) {
     return label.find(field).isPresent() ? label.bytes(field) : Bytes.EMPTY;
+  }
+
+  private static long findLimit(Label label, String field) {
+    return label.find(field).isPresent() ? label.number(field) : Long.MAX_VALUE;
   }
 }

@@ -314,18 +314,17 @@ public final class RowLedger implements AutoCloseable {
         .mapToObj(this::entry);
   }
 
-  /// {@return whether that many keys live at a revision, these among them, each as it was last put}
-  ///
-  /// @param some keys, with their mod revisions
-  public boolean hasKeys(long revision, long keyCount, Map<Bytes, Long> some) {
-    BitSet living = living(revision);
-    Map<Long, Long> wanted = new HashMap<>();
-    some.forEach((key, modRevision) -> wanted.put(Fnv1a64.of(key.segment()), modRevision));
-    living.stream().forEach(i -> wanted.remove(longAt(i, KEY_HASH), longAt(i, MAIN)));
+  /// {@return a checksum of the rows that a read at a revision gives} Unlike HashKV, no compaction
+  /// up to there changes it.
+  public OptionalInt livingChecksum(long revision) {
+    if (!knowsAllKeysAt(revision)) {
+      return OptionalInt.empty();
+    }
     // The row that a bump leaves has no key, and no range gives it.
-    return living.stream().filter(i -> intAt(i, LENGTH) > RevisionKey.PUT_LENGTH).count()
-            == keyCount
-        && wanted.isEmpty();
+    return OptionalInt.of(
+        living(revision).stream()
+            .filter(i -> intAt(i, LENGTH) > RevisionKey.PUT_LENGTH)
+            .reduce(0, (crc, i) -> joiner.join(crc, intAt(i, CRC), intAt(i, LENGTH))));
   }
 
   /// {@return the leases that keys hang on at a revision}

@@ -288,6 +288,7 @@ final class ModelSite implements AutoCloseable {
                     catalog().folders().stream()
                         .collect(Collectors.toMap(Folder::id, Folder::lastRevision, Math::max)),
                     point.line().lastRevision(),
+                    Long.MAX_VALUE,
                     made.tip(writing.keys(), revision))
                 .label(fresh()));
     return made;

@@ -8,6 +8,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Predecessor;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Keys;
@@ -172,6 +173,12 @@ record Descent(
                 + ", and they have gone on to "
                 + known
                 + " since");
+      }
+      if (restore.clusterId() == cluster
+          && restore.revision() >= restore.reached()
+          && !isPlanned(cluster)
+          && Predecessor.of(catalog, restore).stream().anyMatch(Predecessor::hasLaterUsers)) {
+        return Optional.of("it was restored, and they have saved changes of users or roles since");
       }
     }
     return findLaterPlan(cluster)

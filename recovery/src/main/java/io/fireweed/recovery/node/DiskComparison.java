@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.Head;
@@ -85,7 +86,8 @@ abstract sealed class DiskComparison implements Workshop.Later {
     }
   }
 
-  /// With a cluster that serves. That is asked for a snapshot only if the backups do not tell.
+  /// With a cluster that serves. A large one is asked for a snapshot only if the backups do not
+  /// tell: they show the last revision alone.
   static final class WithCluster extends DiskComparison {
     private final RollCall.Voice serving;
     private final Optional<Line> saved;
@@ -102,14 +104,15 @@ abstract sealed class DiskComparison implements Workshop.Later {
 
     @Override
     public Optional<Ancestry> of(MemberDir place, UncommittedTail tail) throws IOException {
-      if (snapshot.isEmpty() && saved.isPresent() && !isSuspect) {
+      if (snapshot.isEmpty() && saved.isPresent() && !isSuspect && isLarge()) {
         Optional<Boolean> isSaved =
             workshop.findIn(
                 place,
                 tail,
                 tx ->
                     Ancestry.authRevisionOf(tx) <= authRevisionOf(saved.get())
-                        && findSaved(tx, saved.get()).orElse(false));
+                        && findSaved(tx, saved.get()).orElse(false)
+                        && serving.hashesAs(tx).orElse(true));
         if (isSaved.orElse(true)) {
           return isSaved.map(_ -> Ancestry.CONTAINED);
         }
@@ -123,9 +126,13 @@ abstract sealed class DiskComparison implements Workshop.Later {
                   tx, later, saved.isPresent() ? findSaved(tx, saved.get()) : Optional.empty()));
     }
 
+    private boolean isLarge() {
+      return serving.status().getDbSize() > HeadCheck.SMALL_DB_BYTES;
+    }
+
     private static long authRevisionOf(Line line) {
       return line.folders().stream()
-          .flatMap(folder -> folder.head().flatMap(Head::findAuthRevision).stream())
+          .flatMap(folder -> folder.head().flatMap(Head::findKnownAuthRevision).stream())
           .reduce(1L, Math::max);
     }
 

@@ -7,6 +7,7 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.plan.Address;
@@ -44,6 +45,11 @@ interface Network {
 
     /// {@return whether its cluster has those rows; nothing if it cannot give that revision}
     default Optional<Boolean> hasRowsOf(Position position, Keys keys) throws IOException {
+      return Optional.empty();
+    }
+
+    /// {@return whether its cluster had all rows of a db, and no others; nothing if it cannot tell}
+    default Optional<Boolean> hashesAs(ReadTx db) throws IOException {
       return Optional.empty();
     }
 

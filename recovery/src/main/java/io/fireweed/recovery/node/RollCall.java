@@ -11,6 +11,7 @@ import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
@@ -73,6 +74,15 @@ final class RollCall implements AutoCloseable {
                           LIMIT)
                       .getHeader()
                       .getRevision());
+    }
+
+    /// {@return whether it had the rows of a db; nothing if compacted} Silence is no agreement.
+    Optional<Boolean> hashesAs(ReadTx db) throws IOException {
+      try {
+        return line.hashesAs(db);
+      } catch (Fault silent) {
+        return Optional.of(false);
+      }
     }
 
     boolean hasCompacted(long revision) {

@@ -4,6 +4,7 @@ import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.capture.LiveSnapshot;
+import io.fireweed.archive.capture.SnapshotCheck;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
@@ -11,6 +12,7 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.host.Progress;
@@ -51,7 +53,10 @@ final class SocketNetwork implements Network {
 
   private static final Duration SNAPSHOT_LIMIT = Duration.ofMinutes(30);
 
-  private record ClientLine(EtcdClient client, Endpoint endpoint, StatusResponse status)
+  private final SnapshotCheck bySnapshot = new SnapshotCheck();
+
+  private record ClientLine(
+      EtcdClient client, Endpoint endpoint, StatusResponse status, SnapshotCheck bySnapshot)
       implements Line {
     @Override
     public <Q, A> A ask(Rpc<Q, A> rpc, Q request, Duration limit) {
@@ -60,7 +65,7 @@ final class SocketNetwork implements Network {
 
     @Override
     public Optional<String> findContradiction(Head head, Keys keys) throws IOException {
-      return HeadCheck.findContradiction(client, endpoint, status, head, keys);
+      return HeadCheck.findContradiction(client, endpoint, status, head, keys, bySnapshot);
     }
 
     @Override
@@ -71,6 +76,11 @@ final class SocketNetwork implements Network {
     @Override
     public Optional<Boolean> hasRowsOf(Position position, Keys keys) throws IOException {
       return HeadCheck.hasRowsOf(client, endpoint, status, position, keys);
+    }
+
+    @Override
+    public Optional<Boolean> hashesAs(ReadTx db) throws IOException {
+      return HeadCheck.hashesAs(client, endpoint, status, db);
     }
 
     @Override
@@ -88,7 +98,7 @@ final class SocketNetwork implements Network {
     }
   }
 
-  private static final class Clients implements Session {
+  private final class Clients implements Session {
     private final List<EtcdClient> clients = new ArrayList<>();
     private boolean hasAnswer;
 
@@ -112,7 +122,9 @@ final class SocketNetwork implements Network {
                         .map(
                             status ->
                                 new RollCall.Voice(
-                                    new ClientLine(client, endpoint, status), endpoint, status)));
+                                    new ClientLine(client, endpoint, status, bySnapshot),
+                                    endpoint,
+                                    status)));
       }
       List<RollCall.Voice> voices = new ArrayList<>();
       try {

@@ -4,8 +4,6 @@ import io.fireweed.api.rpc.AuthStatusRequest;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
-import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.object.Position;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.datadir.MemberDir;
@@ -62,7 +60,7 @@ public final class StartCheck {
     try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
       Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get());
       if (serving.isPresent()) {
-        if (!hasLastRevision(serving.get())) {
+        if (!hasAllRows(serving.get())) {
           new JoinCheck(node, serving.get()).requireOfDataDirectory();
         }
         requireSameLog(serving.get());
@@ -117,24 +115,21 @@ public final class StartCheck {
   }
 
   /// That spares an ordinary restart the snapshot.
-  private boolean hasLastRevision(RollCall.Voice serving) throws IOException {
+  private boolean hasAllRows(RollCall.Voice serving) throws IOException {
     MemberDir place = node.machine().place();
     if (node.directories().findVoters(place).size() < 2
         || Leftover.mayBeForced(node.directories(), place, serving.voters())) {
       return false;
     }
-    Keys keys = node.backups().repository().keys();
-    Optional<End> end =
-        workshop.findIn(
+    return workshop
+        .findIn(
             place,
             UncommittedTail.DROP,
-            tx -> new End(DiskComparison.endOf(tx, keys), Ancestry.authRevisionOf(tx)));
-    return end.isPresent()
-        && hasUsers(serving, end.get().authRevision())
-        && serving.line().hasRowsOf(end.get().position(), keys).orElse(false);
+            tx ->
+                hasUsers(serving, Ancestry.authRevisionOf(tx))
+                    && serving.hashesAs(tx).orElse(false))
+        .orElse(false);
   }
-
-  private record End(Position position, long authRevision) {}
 
   /// Before 3.5, etcd does not tell its auth revision.
   private static boolean hasUsers(RollCall.Voice serving, long authRevision) {

@@ -2,11 +2,13 @@ package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Predecessor;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.DbRows;
 import io.fireweed.format.bbolt.ReadTx;
@@ -119,9 +121,22 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
             catalog.folders().stream()
                 .collect(Collectors.toMap(Folder::id, Folder::lastRevision, Math::max)),
             Math.max(undoneUpTo, Math.max(point.revision(), point.line().lastRevision())),
+            reachedAuth(),
             last());
     ObjectName _ =
         catalog.repository().put(folder.path(), record.label(catalog.nextRestoreSerial()));
+  }
+
+  /// A disk may have given the point more changes of users than the backups know of.
+  private long reachedAuth() throws IOException {
+    Optional<Long> known = Predecessor.findAuthRevision(catalog.kin(point.route().folder()));
+    if (known.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    try (SnapshotImage image = SnapshotImage.open(new LocalDisk(), point.file());
+        ReadTx tx = image.db().read()) {
+      return Math.max(1, Math.max(known.get(), Ancestry.authRevisionOf(tx)));
+    }
   }
 
   private Position last() throws IOException {

@@ -1,0 +1,71 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.client.Endpoint;
+import io.fireweed.host.Progress;
+import io.fireweed.host.TemporaryFolders;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Holds the snapshot of a small db against a head, where no call tells enough: after a compaction,
+/// and for the users of etcd 3.4. A command that waits asks often, so answers are remembered.
+public final class SnapshotCheck {
+  private static final Duration SNAPSHOT_LIMIT = Duration.ofMinutes(2);
+
+  private final Map<Question, Optional<String>> answers = new ConcurrentHashMap<>();
+
+  /// A member that was put back from a copy since has held an election.
+  private record Question(Endpoint endpoint, long term, ObjectName base, ObjectName newest) {}
+
+  /// {@return why the member's cluster is not the one that was saved}
+  Optional<String> findContradiction(Continuity continuity, Head head) throws IOException {
+    Reading now = continuity.now();
+    boolean hidesUsers =
+        now.status().getVersion().startsWith("3.4.")
+            && head.findBaseUsers().filter(users -> users.areBeyond(0)).isPresent();
+    if (!continuity.needsSnapshot(head) && !(hidesUsers && now.member().isSmall())) {
+      return Optional.empty();
+    }
+    Question question =
+        new Question(
+            now.member().endpoint(), now.status().getRaftTerm(), head.base(), head.newest());
+    Optional<String> answer = answers.get(question);
+    if (answer == null) {
+      answer = compare(continuity, head);
+      answers.put(question, answer);
+    }
+    return answer;
+  }
+
+  private static Optional<String> compare(Continuity continuity, Head head) throws IOException {
+    AnsweringMember member = continuity.now().member();
+    try (Scratch scratch = new Scratch(TemporaryFolders.withRoom(2 * member.first().getDbSize()))) {
+      LiveSnapshot live =
+          LiveSnapshot.save(
+              member.client(),
+              member.endpoint(),
+              SNAPSHOT_LIMIT,
+              scratch.disk(),
+              scratch.fresh("cluster.db"),
+              Progress.NONE);
+      if (live.examination().contents().isEmpty()) {
+        return Optional.of("the db of " + member + " is damaged, and cannot be compared");
+      }
+      try (TakenSnapshot taken =
+          new TakenSnapshot(live, scratch.disk(), continuity.now().asked())) {
+        if (head.findBaseUsers()
+            .filter(users -> users.areBeyond(taken.authRevision()))
+            .isPresent()) {
+          return Optional.of(HeadCheck.USERS_GONE);
+        }
+        return Optional.of("it has other keys or values at revision " + head.revision())
+            .filter(_ -> taken.hasOtherLiving(continuity.keys(), head));
+      }
+    }
+  }
+}
