@@ -58,8 +58,10 @@ class WatchServiceTest {
     try (WatchServer server = WatchServer.start(limits)) {
       WatchSession session = WatchSession.open(server.peer);
       session.create("a", c -> c.setProgressNotify(true)).expect(1);
-      session.create("a", c -> c.setProgressNotify(true).setStartRevision(100)).expect(1);
-      session.create("a").expect(1);
+      session.create("a", c -> c.setProgressNotify(true).setStartRevision(100));
+      session.create("a");
+      // Progress of the first may be told between the answers.
+      countProgress(session, new long[3], one -> one.getCreated() && one.getWatchId() == 2);
       server.peer.write(put("b", "1"));
       WatchResponse progress = session.nextResponse();
       while (progress.getHeader().getRevision() < 2) {
@@ -87,12 +89,15 @@ class WatchServiceTest {
       long before = countProgress(session, progress, response -> isProgress(response, 0));
       server.peer.write(put("a", "1"));
       countProgress(session, progress, response -> response.getEventsCount() == 1);
-      // An occasion that began before the event may still be told.
-      countProgress(session, progress, response -> isProgress(response, 0));
-      long after = countProgress(session, progress, response -> isProgress(response, 0));
-      assertThat(after - before).isOne();
-      assertThat(countProgress(session, progress, response -> isProgress(response, 0)))
-          .isEqualTo(after);
+      // All occasions that came while the event waited for the sender are still told.
+      Eventually.within(
+          SOON,
+          () -> "an occasion that is skipped",
+          () -> countProgress(session, progress, response -> isProgress(response, 0)) != before);
+      for (int i = 0; i < 2; i++) {
+        assertThat(countProgress(session, progress, response -> isProgress(response, 0)))
+            .isEqualTo(before + 1);
+      }
     }
   }
 
@@ -157,7 +162,8 @@ class WatchServiceTest {
       }
       assertThat(server.service.heldBytes()).isLessThan(8 << 20);
       assertEvents(quick, count, 2);
-      assertThat(server.hub.behindCount()).isOne();
+      // One that has caught up is counted as synced only after its last events are on their way.
+      Eventually.within(SOON, () -> "only the slow one", () -> server.hub.behindCount() == 1);
       slow.request(Integer.MAX_VALUE);
       assertThat(slow.nextResponse().getCreated()).isTrue();
       assertEvents(slow, count, 2);
