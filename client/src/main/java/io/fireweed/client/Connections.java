@@ -60,8 +60,7 @@ final class Connections implements AutoCloseable {
   /// Ends the calls in flight and the network thread.
   @Override
   public void close() {
-    channels.values().forEach(ManagedChannel::shutdownNow);
-    dialler.close();
+    dialler.close(channels.values());
   }
 
   /// Chooses whom to ask. A process that hangs, or a firewall that drops, takes a connection and

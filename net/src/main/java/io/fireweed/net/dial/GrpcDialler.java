@@ -14,6 +14,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -78,12 +79,39 @@ public final class GrpcDialler implements AutoCloseable {
     return (tls.isPresent() ? way.sslContext(tls.get()) : way.usePlaintext()).build();
   }
 
+  /// Ends channels with their calls, and then the network thread.
+  ///
+  /// A thread that has just looked a name up may be making a connection, and a channel ends only
+  /// after that. Without the network thread, Netty would print a stack trace for it. A channel does
+  /// not wait for a server, or for a lookup that has no answer yet.
+  public void close(Collection<ManagedChannel> channels) {
+    channels.forEach(ManagedChannel::shutdownNow);
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_LIMIT_MILLIS);
+    channels.forEach(channel -> awaitEnd(channel, deadline));
+    close();
+  }
+
   /// Ends the network thread. A Java machine that ends while that thread waits in the kernel would
   /// wait for it for 300 ms.
   @Override
   public void close() {
     loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS)
         .awaitUninterruptibly(CLOSE_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /// An interrupt is a common reason to close, so it does not end the wait.
+  private static void awaitEnd(ManagedChannel channel, long deadlineNanos) {
+    boolean isInterrupted = false;
+    while (!channel.isTerminated() && deadlineNanos - System.nanoTime() > 0) {
+      try {
+        channel.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      } catch (InterruptedException e) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private NettyChannelBuilder onLoop(NettyChannelBuilder way) {
