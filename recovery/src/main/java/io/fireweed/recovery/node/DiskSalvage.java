@@ -19,6 +19,7 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.directory.RevisionCeiling;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Peer;
@@ -26,6 +27,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Trace;
 import io.fireweed.recovery.plan.Traits;
+import io.fireweed.recovery.plan.UnusedReport;
 import io.fireweed.recovery.plan.UsersDigest;
 import io.fireweed.recovery.salvage.DbEvidence;
 import io.fireweed.recovery.salvage.Inquest;
@@ -80,6 +82,7 @@ final class DiskSalvage {
   private Path examined = Path.of("");
   private long cluster;
   private long highestRevision;
+  private long bumpRevision;
   private List<Peer> voters = List.of();
   private Traits traits = Traits.NONE;
 
@@ -104,6 +107,12 @@ final class DiskSalvage {
     this.saved = Offer.of(point, point.storeTicks(plan.tailPrefix(), backups.scratch()));
     this.committed = saved;
     this.whole = committed;
+    // Clients may have seen what a directory that is left out now has reported before.
+    if (trust == Orders.Directory.IGNORE) {
+      for (UnusedReport earlier : UnusedReport.all(node.plans().all())) {
+        highestRevision = Math.max(highestRevision, earlier.report().whole().revision());
+      }
+    }
   }
 
   static Salvage salvage(Backups backups) {
@@ -207,7 +216,8 @@ final class DiskSalvage {
             most.authRevision(),
             0,
             evidence.certain(),
-            List.copyOf(users));
+            List.copyOf(users),
+            bumpRevision);
     told =
         "its directory is at revision "
             + sure.revision()
@@ -332,6 +342,7 @@ final class DiskSalvage {
         }
         if (listedAfter == Long.MAX_VALUE) {
           compareWithOtherRepository(tail, keys);
+          bumpRevision = bumpOf(tail);
         }
         if (tail.revision() > listedAfter) {
           list(tail, listedAfter);
@@ -339,6 +350,23 @@ final class DiskSalvage {
       }
       return new Found(relation, tail.revision(), authRevision, offer, losses);
     }
+  }
+
+  /// {@return the revision of its last bump beyond the backups; 0 if there is none}
+  ///
+  /// A bump compacts all before it, and leaves a row without a key that no compaction takes.
+  private long bumpOf(Tail tail) {
+    AtomicLong bump = new AtomicLong();
+    if (tail.hasCompactedPoint()) {
+      tail.forEachAfter(
+          point.revision(),
+          (change, key) -> {
+            if (key.equals(Bytes.EMPTY)) {
+              bump.set(change.revision().main());
+            }
+          });
+    }
+    return bump.get();
   }
 
   /// That may have revisions which this one lacks, and the directory has otherwise.
@@ -374,7 +402,8 @@ final class DiskSalvage {
       return Tail.Relation.CONTRADICTS;
     }
     if (tail.revision() > point.revision()
-        && isOfOneLife(point.revision(), tail.revision())
+        && (isOfOneLife(point.revision(), tail.revision())
+            || point.route().folder().findClusterId().equals(Optional.of(cluster)))
         && tail.lacksUsers()) {
       return Tail.Relation.CONTRADICTS;
     }

@@ -10,6 +10,7 @@ import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.plan.RivalLogs;
 import io.fireweed.recovery.plan.Roster;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
@@ -380,6 +381,7 @@ final class Gathering {
           "plan " + plan.id() + " expected a first member that reaches the store, found none",
           "choose others after: fireweed recover cancel REPO. " + WITHOUT_STORE);
     }
+    RivalLogs.requireNone(plan.id(), plan.reports());
     Verdict verdict =
         Verdict.of(
             plan.reports(),

@@ -143,6 +143,9 @@ final class MissingWrites {
     if (found.isEmpty() && isOfThisPlan) {
       found = findBeyondRestore(place);
     }
+    if (found.isEmpty() && isOfThisPlan) {
+      found = findBelowBump(place);
+    }
     return found.map(
         text -> "the old directory " + text + "; " + new Leftover(node, place).howToSalvage());
   }
@@ -214,6 +217,25 @@ final class MissingWrites {
                 revision ->
                     "is at revision %d, and the cluster was restored from revision %d"
                         .formatted(revision, restore.get().revision()));
+  }
+
+  /// {@return what it has beyond the backups, if the point's disk was bumped under its cluster id}
+  ///
+  /// The bump has compacted the revisions by which the two could be compared.
+  private Optional<String> findBelowBump(MemberDir place) throws IOException {
+    Report source = plan.reports().get(verdict.source());
+    long bump = source == null ? 0 : source.trace().traits().bumpRevision();
+    if (source == null
+        || bump == 0
+        || !old.findCluster(Optional.of(place)).equals(Optional.of(source.trace().cluster()))) {
+      return Optional.empty();
+    }
+    return old.findRevision(place)
+        .filter(revision -> revision > verdict.offer().last().to() && revision < bump)
+        .map(
+            revision ->
+                "is at revision %d, and may have writes that the point lacks: that is from %s, which was restored with a bump to %d"
+                    .formatted(revision, verdict.source(), bump));
   }
 
   /// {@return whether the reports could not show that the point goes on from a directory}

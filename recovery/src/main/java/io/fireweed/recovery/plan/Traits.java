@@ -12,14 +12,16 @@ import java.util.stream.Stream;
 /// @param backedUpRevision how far the machine has backed up, where the repository lacks that
 /// @param certainIndex the last entry that its disk shows to be committed, readable or not
 /// @param users those of the backups and of its disk, without and with the end of its log
+/// @param bumpRevision to which a restore has moved its disk since the backups; 0 if none has
 public record Traits(
     boolean isForced,
     long authRevision,
     long loggedAuthRevision,
     long backedUpRevision,
     long certainIndex,
-    List<UsersDigest> users) {
-  public static final Traits NONE = new Traits(false, 0, 0, 0, 0, List.of());
+    List<UsersDigest> users,
+    long bumpRevision) {
+  public static final Traits NONE = new Traits(false, 0, 0, 0, 0, List.of(), 0);
 
   public Traits {
     users = List.copyOf(users);
@@ -36,7 +38,8 @@ public record Traits(
   }
 
   Traits withBackedUp(long revision) {
-    return new Traits(isForced, authRevision, loggedAuthRevision, revision, certainIndex, users);
+    return new Traits(
+        isForced, authRevision, loggedAuthRevision, revision, certainIndex, users, bumpRevision);
   }
 
   static Traits of(Label label) {
@@ -46,7 +49,8 @@ public record Traits(
         number(label, "auth"),
         number(label, "backed-up"),
         number(label, "certain"),
-        label.all("users").stream().map(UsersDigest::parse).toList());
+        label.all("users").stream().map(UsersDigest::parse).toList(),
+        number(label, "bumped"));
   }
 
   private static long number(Label label, String field) {
@@ -60,6 +64,7 @@ public record Traits(
         .with("auth", loggedAuthRevision)
         .with("backed-up", backedUpRevision)
         .with("certain", certainIndex)
+        .with("bumped", bumpRevision)
         .withAll("users", users.stream().map(UsersDigest::text).toList());
   }
 }

@@ -67,7 +67,7 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
             cluster,
             isNewer ? disk.voters() : List.of(),
             continues ? digests(disk) : Map.of(),
-            new Traits(disk.isForced() && disk.voters().size() == 1, 0, 0, 0, 0, List.of())));
+            new Traits(disk.isForced() && disk.voters().size() == 1, 0, 0, 0, 0, List.of(), 0)));
   }
 
   private Map<Long, String> digests(Holding disk) {
