@@ -67,10 +67,11 @@ class SystemdIT {
           mv /var/lib/etcd/default /var/lib/etcd/old
           if systemctl start etcd; then false; fi
           journalctl -u fireweed-guard | grep 'found no data'
-          cp /etc/default/etcd /srv/settings
-          echo ETCD_FORCE_NEW_CLUSTER=true >>/etc/default/etcd
-          fireweed node join 2>&1 | grep 'found --force-new-cluster in the unit etcd'
-          cp /srv/settings /etc/default/etcd
+          # The package brings no such file.
+          echo ETCD_FORCE_NEW_CLUSTER=true >/etc/default/etcd
+          fireweed node join --timeout 1m 2>&1 | tee /srv/refusal
+          grep 'found --force-new-cluster in the unit etcd' /srv/refusal
+          rm /etc/default/etcd
           systemctl start fireweed-recover
           """);
       assertThat(machine.run(READ)).isEqualTo("hello");
