@@ -354,6 +354,77 @@ class LaterWritesIT extends Scenarios {
     restore(m2, "@latest --evidence " + m1.data).ends(3, "has later changes of users");
   }
 
+  /// {@return a directory that went on from a copy of that of `m1`, which runs on without this}
+  private Path goOnDifferently(Runnable writes) {
+    m1.kill();
+    Path image = m1.image("image");
+    m1.start();
+    writes.run();
+    m1.kill();
+    Path other = m1.image("other");
+    m1.putBack(image);
+    m1.start();
+    return other;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1ms", "1h"})
+  void otherWritesOfTheEvidenceAreMissedAtAnyRevision(String batch) throws IOException {
+    site.etcdFlags += " --backend-batch-interval " + batch;
+    begin();
+    Path other = goOnDifferently(() -> m1.put("paid"));
+    // The last put leaves no row of that revision in the point.
+    for (String key : List.of("first", "second", "first")) {
+      m1.put(key);
+      site.backup();
+      restore(m2, "@latest --evidence " + other)
+          .ends(3, "missing: " + other + " has other writes", "fireweed salvage " + other);
+    }
+    restore(m2, "@rev:12 --evidence " + other).ends(0);
+    Path file = site.folder.resolve("other.db");
+    m1.fireweed("salvage " + other + " --uncommitted keep --output " + file).ends(0);
+    restore(m2, "@latest --evidence " + file).ends(3, file + " has other writes");
+  }
+
+  @Test
+  void otherUsersOfTheEvidenceAreMissedAtAnyRevision() throws IOException {
+    begin();
+    m1.addUser("fired");
+    Path other = goOnDifferently(() -> m1.deleteUser("fired"));
+    m1.addUser("hired");
+    site.backup();
+    restore(m2, "@latest --evidence " + other).ends(3, "changes of users", "fireweed salvage");
+    site.write("later");
+    site.backup();
+    restore(m2, "@latest --evidence " + other).ends(3, "changes of users", "fireweed salvage");
+  }
+
+  @Test
+  void evidenceThatIsOnlyStaleIsNoLoss() throws IOException {
+    begin();
+    m1.addUser("saved");
+    Path stale = goOnDifferently(() -> {});
+    site.write("later");
+    m1.deleteUser("saved");
+    site.backup();
+    restore(m2, "@latest --evidence " + stale).ends(0);
+    m1.compact();
+    site.write("compacted");
+    site.backup();
+    restore(m2, "@latest --evidence " + stale).ends(0);
+  }
+
+  @Test
+  void whatAReplacedLeaderHasNotCommittedIsNoLoss() throws IOException {
+    site.begin();
+    Box leader = site.dieWithUncommitted("never");
+    List<Box> others = List.of(site.others(leader));
+    others.forEach(Box::start);
+    site.write("later", others);
+    others.getFirst().fireweed("backup").exitCode();
+    restore(others.getFirst(), "@latest --evidence " + leader.data).ends(0);
+  }
+
   @Test
   void evidenceThatLeadsNowhereIsAWarning() throws IOException {
     begin();

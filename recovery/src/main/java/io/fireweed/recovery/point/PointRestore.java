@@ -89,7 +89,7 @@ public final class PointRestore implements AutoCloseable {
               : beyondBackups(restore, source, members, opener.listener());
       List<String> later =
           search.filter(one -> one.concerns(point.built().line())).isPresent()
-              ? source.beyond(point.scratch(), opener.listener())
+              ? source.beyond(point, opener.listener())
               : List.of();
       later.forEach(text -> opener.listener().hear(new PointRemark.Missing(text)));
       return new PointRestore(
@@ -119,7 +119,7 @@ public final class PointRestore implements AutoCloseable {
                 Optional.of(List.of(place.dataDir())),
                 member.walDir().stream().map(Path::toString).toList());
         new RestoreSource(opener.disk(), point.built().file(), own, listener)
-            .beyond(point.scratch(), listener)
+            .beyond(point, listener)
             .forEach(text -> listener.hear(new PointRemark.LaterOnDisk(text)));
       }
     } catch (Fault | IOException unread) {

@@ -1,6 +1,5 @@
 package io.fireweed.recovery.point;
 
-import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -11,7 +10,6 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.hash.HashKv;
-import io.fireweed.format.schema.hash.KeyHistory;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wire.Bytes;
@@ -110,40 +108,90 @@ public final class RestoreSource {
     return RevisionCeiling.of(disk, file, members, files);
   }
 
-  /// {@return what the evidence has beyond the point, and how to get it}
-  List<String> beyond(Scratch scratch, PointListener listener) throws IOException {
-    List<String> later = new ArrayList<>();
-    for (Path one : files) {
-      findLater(one)
-          .ifPresent(text -> later.add(one + text + "; for the later writes, restore that file"));
+  /// {@return what the evidence has that the point lacks, and how to get it}
+  ///
+  /// @param saved the point, whose file this reads
+  List<String> beyond(RepositoryPoint saved, PointListener listener) throws IOException {
+    List<String> missing = new ArrayList<>();
+    if (files.isEmpty() && members.isEmpty()) {
+      return missing;
     }
-    for (MemberDir place : members) {
-      Optional<String> found = findLater(place, scratch, listener);
-      if (found.isPresent()) {
-        later.add(
-            "%s%s; for the later writes, restore what this makes: fireweed salvage %s --output FILE"
-                .formatted(
-                    place.dataDir(),
-                    found.get(),
-                    Stream.concat(
-                            members.stream().map(member -> ShellWord.of(member.dataDir())),
-                            evidence.walDirs().stream()
-                                .map(log -> "--wal-dir " + ShellWord.of(log)))
-                        .collect(Collectors.joining(" "))));
-        break;
+    try (DbFile image = DbFile.open(disk, file);
+        ReadTx point = image.read()) {
+      OtherWrites others = new OtherWrites(saved, point);
+      for (Path one : files) {
+        try (DbFile db = DbFile.open(disk, one);
+            ReadTx tx = db.read()) {
+          findLack(tx, others).ifPresent(lack -> missing.add(told(one, lack)));
+        }
+      }
+      boolean hasLater = false;
+      for (MemberDir place : members) {
+        Optional<Lack> lack = findLack(place, others, listener);
+        // One salvage of all directories gives all later writes.
+        if (lack.isPresent() && !(hasLater && lack.get() instanceof Lack.Later)) {
+          missing.add(told(place, lack.get()));
+          hasLater |= lack.get() instanceof Lack.Later;
+        }
       }
     }
-    return later;
+    return missing;
+  }
+
+  /// What the point lacks of some evidence, in words that follow its name.
+  private sealed interface Lack {
+    /// The evidence goes further.
+    record Later(String text) implements Lack {}
+
+    /// It has gone another way, so neither has all writes.
+    record Other(String text) implements Lack {}
+  }
+
+  private static String told(Path db, Lack lack) {
+    return switch (lack) {
+      case Lack.Later(String text) -> db + text + "; for the later writes, restore that file";
+      case Lack.Other(String text) ->
+          db + text + "; see its keys with: fireweed ls " + ShellWord.of(db);
+    };
+  }
+
+  private String told(MemberDir place, Lack lack) {
+    return switch (lack) {
+      case Lack.Later(String text) ->
+          "%s%s; for the later writes, restore what this makes: fireweed salvage %s --output FILE"
+              .formatted(
+                  place.dataDir(),
+                  text,
+                  Stream.concat(
+                          members.stream().map(member -> ShellWord.of(member.dataDir())),
+                          evidence.walDirs().stream().map(log -> "--wal-dir " + ShellWord.of(log)))
+                      .collect(Collectors.joining(" ")));
+      case Lack.Other(String text) ->
+          "%s%s; get its writes with: fireweed salvage %s%s --uncommitted keep --output FILE"
+              .formatted(
+                  place.dataDir(),
+                  text,
+                  ShellWord.of(place.dataDir()),
+                  place.equals(MemberDir.of(place.dataDir()))
+                      ? ""
+                      : " --wal-dir " + ShellWord.of(place.walDir()));
+    };
   }
 
   /// Not every entry of a log makes a revision, so only a replay tells how far it leads.
-  private Optional<String> findLater(MemberDir place, Scratch scratch, PointListener listener)
+  private Optional<Lack> findLack(MemberDir place, OtherWrites others, PointListener listener)
       throws IOException {
     try {
       DirectoryState state = DirectoryState.look(disk, place);
-      Optional<String> later = findLater(state.db());
-      if (later.isPresent() || state.beyond() instanceof Beyond.Nothing) {
-        return later;
+      try (DbFile db = DbFile.open(disk, state.db());
+          ReadTx tx = db.read()) {
+        if (state.beyond() instanceof Beyond.Nothing) {
+          return findLack(tx, others);
+        }
+        Optional<Lack> later = findLater(tx, others.point());
+        if (later.isPresent()) {
+          return later;
+        }
       }
     } catch (Fault unread) {
       // Its log may lead somewhere without that db.
@@ -151,36 +199,41 @@ public final class RestoreSource {
     // No password is kept.
     Salvage salvage = new Salvage(disk, _ -> Bytes.ofUtf8("unused"), Progress.NONE);
     Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
-    Path db = scratch.fresh("evidence.db");
-    try {
-      List<Loss> _ =
-          salvage.writeDb(
-              inquest, SalvagePlan.decide(inquest.evidence(), UncommittedTail.KEEP), db);
-      return findLater(db);
+    try (Salvage.Trial trial =
+        salvage.trial(inquest, others.saved().scratch().fresh("evidence.db"))) {
+      // Other writes that were not committed are those of a leader that was replaced.
+      List<Loss> _ = trial.replay(SalvagePlan.decide(inquest.evidence(), UncommittedTail.DROP));
+      Optional<Lack> committed;
+      try (ReadTx tx = trial.read()) {
+        committed = findLack(tx, others);
+      }
+      List<Loss> _ = trial.replay(SalvagePlan.decide(inquest.evidence(), UncommittedTail.KEEP));
+      try (ReadTx tx = trial.read()) {
+        return findLater(tx, others.point()).or(() -> committed);
+      }
     } catch (Fault nothing) {
       listener.hear(
           new PointRemark.UncomparedEvidence(
               place.dataDir(), String.valueOf(nothing.getMessage())));
       return Optional.empty();
-    } finally {
-      disk.delete(db);
     }
   }
 
-  private Optional<String> findLater(Path db) throws IOException {
-    try (DbFile image = DbFile.open(disk, db);
-        ReadTx tx = image.read();
-        DbFile pointImage = DbFile.open(disk, file);
-        ReadTx point = pointImage.read()) {
-      long found = KeyHistory.last(tx).main();
-      long revision = HashKv.currentRevision(point);
-      if (found > revision) {
-        return Optional.of(" has revision %d, and this point is %d".formatted(found, revision));
-      }
-      return HashKv.currentRevision(tx) == revision && Ancestry.hasLaterUsers(tx, point)
-          ? Optional.of(" has later changes of users or roles than this point")
-          : Optional.empty();
+  private static Optional<Lack> findLack(ReadTx committed, OtherWrites others) throws IOException {
+    Optional<Lack> later = findLater(committed, others.point());
+    return later.isPresent() ? later : others.findIn(committed).map(Lack.Other::new);
+  }
+
+  private static Optional<Lack> findLater(ReadTx tx, ReadTx point) {
+    long found = HashKv.currentRevision(tx);
+    long revision = HashKv.currentRevision(point);
+    if (found > revision) {
+      return Optional.of(
+          new Lack.Later(" has revision %d, and this point is %d".formatted(found, revision)));
     }
+    return found == revision && Ancestry.hasLaterUsers(tx, point)
+        ? Optional.of(new Lack.Later(" has later changes of users or roles than this point"))
+        : Optional.empty();
   }
 
   private Path lookAtPoint(PointListener listener) throws IOException {
