@@ -1,7 +1,9 @@
 package io.fireweed.archive.catalog;
 
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnsupportedException;
@@ -41,6 +43,34 @@ public record Pins(Repository repository) {
   /// {@return those of a cluster that can be read, the oldest first}
   public List<Pin> of(String cluster) throws IOException {
     return list().pins().stream().filter(pin -> pin.cluster().equals(cluster)).toList();
+  }
+
+  /// {@return what the list of a repository lacks of a pin's point} Only retention heeds a pin: a
+  /// rule of the bucket does not.
+  public static Optional<String> findLack(Catalog catalog, Pin pin) {
+    if (pin.objects().isEmpty()) {
+      return Optional.empty();
+    }
+    ObjectName base = pin.objects().getFirst();
+    List<Folder> holders =
+        catalog.folders().stream()
+            .filter(
+                folder ->
+                    folder.cluster().equals(pin.cluster()) && folder.objects().containsKey(base))
+            .toList();
+    if (holders.stream().allMatch(folder -> folder.archived().contains(base))) {
+      return Optional.of(
+          "expected in history %s the base %s, found it %s"
+              .formatted(
+                  Bytes.ofUtf8(pin.history()), base, holders.isEmpty() ? "gone" : "archived"));
+    }
+    return holders.stream()
+            .allMatch(folder -> new Reach(folder.online()).routes(pin.revision()).isEmpty())
+        ? Optional.of(
+            "expected the segments from %s to revision %d, found one gone or archived"
+                .formatted(
+                    catalog.repository().where(holders.getFirst().path() + base), pin.revision()))
+        : Optional.empty();
   }
 
   /// @throws NotFoundException if there is none of that name

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Overview;
+import io.fireweed.archive.catalog.Pin;
 import io.fireweed.archive.catalog.Pins;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -66,7 +67,13 @@ final class PointsVerb {
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog all = access.catalog();
       Pins.Listing pins = new Pins(all.repository()).list();
-      Stream.concat(all.damage().stream(), pins.damage().stream())
+      Stream<String> lacks =
+          pins.pins().stream()
+              .filter(pin -> access.cluster().isEmpty() || all.clusters().contains(pin.cluster()))
+              .filter(pin -> !pin.isExpired(Instant.now()))
+              .flatMap(pin -> Pins.findLack(all, pin).map(lack -> told(pin, lack)).stream());
+      Stream.of(all.damage().stream(), pins.damage().stream(), lacks)
+          .flatMap(texts -> texts)
           .forEach(text -> call.terminal().err().println("warning: " + text));
       if (call.arguments().isEmpty() && access.cluster().isEmpty()) {
         Configuration.read(call).clusters().stream()
@@ -114,6 +121,12 @@ final class PointsVerb {
               + "\nhint: look at the runs on the machines (journalctl -u fireweed-agent -u fireweed-backup), and at: fireweed verify REPO");
     }
     return ExitCode.DONE;
+  }
+
+  private static String told(Pin pin, String lack) {
+    return "pin %1$s: %2$s\nhint: see whether other objects hold its point: fireweed verify REPO@pin:%1$s --cluster %3$s; if not, bring that back, or: fireweed pin REPO --remove %1$s --cluster %3$s"
+        .formatted(
+            PointsPrinter.shown(pin.name()), lack, ShellWord.of(PointsPrinter.shown(pin.cluster())));
   }
 
   /// Clones that wrote one folder cannot be removed apart.

@@ -57,7 +57,9 @@ class PinsIT extends TickScene {
     expire("--confirm");
     assertThat(repo.files("base-")).hasSize(2);
     etcd.requireShown(repo.ls("pin:before").requireExit(0), 4);
-    assertThat(monitor().requireExit(0).out()).contains("before: revision 4");
+    FireweedRun points = monitor().requireExit(0);
+    assertThat(points.out()).contains("before: revision 4");
+    assertThat(points.err()).isEmpty();
     repo.run("expire", "", "--history=" + history, "--confirm").requireExit(4);
 
     repo.run("pin", "", "--remove=before").requireExit(0);
@@ -65,6 +67,31 @@ class PinsIT extends TickScene {
     repo.ls("pin:before").requireExit(5);
     repo.ls("rev:4").requireExit(5);
     requireSound(etcd);
+  }
+
+  /// No rule of a bucket heeds a pin.
+  @Test
+  void pointsWarnsOfAPinWhoseObjectsAreGone() throws IOException {
+    RecordedCluster etcd = only("etcd").write(2);
+    repo.save(etcd, "a");
+    repo.save(etcd.write(2), "a");
+    Path base = repo.files("/base-").getFirst();
+    Path segment = repo.files("/segment-").getFirst();
+    repo.run("pin", "rev:4", "--name=before").requireExit(0);
+    repo.run("pin", "rev:4", "--name=brief", "--for=1ms").requireExit(0);
+    startChain(etcd);
+    repo.run("pin", "latest", "--name=after").requireExit(0);
+
+    Files.delete(segment);
+    assertThat(monitor().requireExit(0).err())
+        .contains("warning: pin before: expected the segments", "to revision 4");
+    Files.delete(base);
+    assertThat(repo.run("points", "").requireExit(0).err())
+        .contains("warning: pin before", base.getFileName() + ", found it gone", "--remove before")
+        .doesNotContain("pin brief", "pin after");
+
+    repo.run("pin", "", "--remove=before").requireExit(0);
+    assertThat(monitor().requireExit(0).err()).isEmpty();
   }
 
   @Test
