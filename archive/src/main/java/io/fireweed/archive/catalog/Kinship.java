@@ -157,7 +157,8 @@ final class Kinship {
             > 1;
   }
 
-  private static boolean denies(Folder one, Folder other) {
+  /// {@return whether one began by finding that its cluster is not that of the other}
+  static boolean denies(Folder one, Folder other) {
     return one.record()
         .filter(record -> record.contradicts().containsKey(other.history()))
         .isPresent();

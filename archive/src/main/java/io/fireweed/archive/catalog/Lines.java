@@ -265,6 +265,50 @@ public final class Lines {
     return List.copyOf(doubts);
   }
 
+  /// {@return why a line that was taken without being named may be a wiped cluster or a clone}
+  ///
+  /// That is so if it began by contradicting one that still stands, and no restore explains it.
+  public Optional<String> findYounger(Line chosen) throws IOException {
+    List<Line> current = current();
+    if (chosen.findContinuation().isPresent()
+        || current.stream().noneMatch(line -> line.id().equals(chosen.id()))) {
+      return Optional.empty();
+    }
+    for (Line other : current) {
+      if (!other.id().equals(chosen.id()) && beganAgainst(chosen, other)) {
+        return Optional.of(
+            "expected a point of history %1$s, which ends at revision %2$d, found it only in history %3$s, which began by contradicting that one with no recorded restore, and may be a wiped cluster or a clone; if it is meant, add --history %3$s; for the older one, name @latest with --history %1$s"
+                .formatted(
+                    Bytes.ofUtf8(other.id()), other.lastRevision(), Bytes.ofUtf8(chosen.id())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// A machine that joins the older cluster contradicts the younger too. But then its line has a
+  /// folder which began before the other line, and is no ancestor of that.
+  private boolean beganAgainst(Line line, Line other) throws IOException {
+    boolean denies = false;
+    for (Folder folder : line.folders()) {
+      if (other.folders().stream().anyMatch(theirs -> Kinship.denies(folder, theirs))) {
+        denies = true;
+      } else if (folder.record().filter(own -> precedes(own, other)).isPresent()
+          && !fitsAll(folder, other.folders())) {
+        return false;
+      }
+    }
+    return denies;
+  }
+
+  private static boolean precedes(HistoryRecord record, Line other) {
+    return other.folders().stream()
+        .flatMap(folder -> folder.record().stream())
+        .allMatch(
+            theirs ->
+                theirs.time().isAfter(record.time())
+                    || theirs.contradicts().containsKey(record.id()));
+  }
+
   /// {@return why the revision of a route may be another cluster's than the one that went on}
   ///
   /// Nothing parts a folder from one that passed it in a hole, and nothing joins them either.

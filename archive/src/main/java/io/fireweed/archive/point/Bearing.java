@@ -42,6 +42,7 @@ public record Bearing(Line line, long revision, List<String> losses, List<String
     long revision = isNewest ? line.lastRevision() : found;
     List<String> losses = new ArrayList<>(choice.splits(revision));
     losses.addAll(choice.elsewhere(found));
+    choice.findYounger().ifPresent(losses::add);
     if (!isNewest
         && moment instanceof Moment.AtTime(Instant time)
         && names.stream()

@@ -509,6 +509,7 @@ final class Choice {
     long revision = way.revision();
     List<String> losses = new ArrayList<>(splits(revision));
     losses.addAll(elsewhere(revision));
+    findYounger().ifPresent(losses::add);
     if (pin.isPresent()) {
       findUnpinned(pin.get(), route, baseAccounts).ifPresent(losses::add);
     }
@@ -579,6 +580,11 @@ final class Choice {
             .orElse(route.base().to());
     return "users or roles changed between the runs at revisions %d and %d, perhaps before this point; it has those of the earlier run"
         .formatted(before, end.to());
+  }
+
+  /// {@return why the line may be the wrong one, if it was taken as the only one with the moment}
+  Optional<String> findYounger() throws IOException {
+    return history.isPresent() ? Optional.empty() : lines.findYounger(line);
   }
 
   /// {@return why the end of the line is not, or may not be, the moment that was asked for}

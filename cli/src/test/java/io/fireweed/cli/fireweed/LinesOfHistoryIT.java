@@ -47,6 +47,21 @@ class LinesOfHistoryIT extends BackupScene {
     repo.verify().requireExit(0);
   }
 
+  @Test
+  void aRevisionThatOnlyAWipedClusterHoldsIsGivenWithExitCodeThree() throws IOException {
+    String history = repo.save(only("old").write(2), "a");
+    RecordedCluster wiped = only("wiped");
+    String other = repo.save(wiped, "a");
+    repo.save(wiped.write(6), "a");
+    String point = "rev:" + wiped.revision();
+
+    FireweedRun unnamed = repo.ls(point).requireExit(3);
+    wiped.requireShown(unnamed, wiped.revision());
+    assertThat(unnamed.err()).contains("missing: ", "--history " + other, "--history " + history);
+    repo.restore(point, plan, folder.resolve("new")).requireExit(3);
+    wiped.requireShown(repo.ls(point, other).requireExit(0), wiped.revision());
+  }
+
   /// No run can tell: the machines are new, and have no identity.
   @Test
   void aNewClusterThatHasPassedAndCompactedTheOldIsFoundByItsOldestKeys() throws IOException {
