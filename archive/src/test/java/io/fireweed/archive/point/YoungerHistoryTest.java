@@ -100,6 +100,7 @@ class YoungerHistoryTest extends ModelScene {
   @Test
   void aClusterThatGetsItsDiskBackIsTheOlder() throws IOException {
     wipe();
+    advance(a, 1);
     a.cluster = prod;
     advance(a.save(), 6);
 

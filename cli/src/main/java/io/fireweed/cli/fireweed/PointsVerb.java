@@ -126,7 +126,9 @@ final class PointsVerb {
   private static String told(Pin pin, String lack) {
     return "pin %1$s: %2$s\nhint: see whether other objects hold its point: fireweed verify REPO@pin:%1$s --cluster %3$s; if not, bring that back, or: fireweed pin REPO --remove %1$s --cluster %3$s"
         .formatted(
-            PointsPrinter.shown(pin.name()), lack, ShellWord.of(PointsPrinter.shown(pin.cluster())));
+            PointsPrinter.shown(pin.name()),
+            lack,
+            ShellWord.of(PointsPrinter.shown(pin.cluster())));
   }
 
   /// Clones that wrote one folder cannot be removed apart.

@@ -403,6 +403,7 @@ class LaterWritesIT extends Scenarios {
   void evidenceThatIsOnlyStaleIsNoLoss() throws IOException {
     begin();
     m1.addUser("saved");
+    site.backup();
     Path stale = goOnDifferently(() -> {});
     site.write("later");
     m1.deleteUser("saved");
