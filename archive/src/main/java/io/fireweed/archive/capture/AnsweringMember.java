@@ -5,6 +5,7 @@ import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.HashKVRequest;
 import io.fireweed.api.rpc.HashKVResponse;
 import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
@@ -140,6 +141,13 @@ record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse firs
   Optional<Long> findKeyCount(long revision) {
     return unlessCompacted(
         () -> ask(Rpc.RANGE, counting(revision).setRangeEnd(LOWEST_KEY).build()).getCount());
+  }
+
+  /// {@return the count and the first keys at a revision, without values; nothing if compacted}
+  Optional<RangeResponse> findFirstKeys(long revision, int limit) {
+    RangeRequest.Builder request =
+        counting(revision).setRangeEnd(LOWEST_KEY).setCountOnly(false).setKeysOnly(true);
+    return unlessCompacted(() -> ask(Rpc.RANGE, request.setLimit(limit).build()));
   }
 
   /// {@return one key as it was at a revision, or none; nothing if that is compacted}

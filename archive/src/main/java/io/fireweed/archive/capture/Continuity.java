@@ -1,5 +1,7 @@
 package io.fireweed.archive.capture;
 
+import io.fireweed.api.rpc.RangeResponse;
+import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
@@ -8,11 +10,15 @@ import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /// Whether a living cluster contradicts a head, which was read before `now` was.
 record Continuity(Keys keys, Reading now) {
+  private static final int COMPARED_KEYS = 5000;
 
   /// {@return what contradicts it, without a look at rows}
   Optional<String> findContradiction(Head head) {
@@ -47,6 +53,26 @@ record Continuity(Keys keys, Reading now) {
         .filter(then -> then.compactRevision() == now.compactRevision())
         .flatMap(then -> findHash(head.revision()).map(this::fingerprint).filter(then::contradicts))
         .isPresent();
+  }
+
+  /// {@return the same by names and mod revisions, where a compaction has changed the hash since}
+  boolean listsDifferently(Head head, Workspace workspace) throws IOException {
+    Optional<RangeResponse> listed =
+        head.findFingerprint()
+            .filter(then -> then.compactRevision() != now.compactRevision())
+            .filter(_ -> now.member().isSmall())
+            .flatMap(_ -> now.member().findFirstKeys(head.revision(), COMPARED_KEYS));
+    if (listed.isEmpty()) {
+      return false;
+    }
+    Map<Bytes, Long> first = new HashMap<>();
+    for (KeyValue pair : listed.get().getKvsList()) {
+      first.put(Bytes.of(pair.getKey().toByteArray()), pair.getModRevision());
+    }
+    try (RowLedger saved = new RowLedger()) {
+      return workspace.loadLedger(saved, head.position().link())
+          && !saved.hasKeys(head.revision(), listed.get().getCount(), first);
+    }
   }
 
   /// {@return whether a compaction has changed the hash since, and only a snapshot can tell}

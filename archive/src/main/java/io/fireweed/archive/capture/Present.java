@@ -173,16 +173,24 @@ final class Present {
   boolean hasOtherKeys() throws IOException {
     return findJournal().isEmpty()
         && (continuity.hashesDifferently(writer.head())
+            || (!hasHashedRows() && continuity.listsDifferently(writer.head(), run.workspace()))
             || (run.findLasting().isPresent()
                 && now.member().isSmall()
                 && writer.head().findLiving().isEmpty()
                 && continuity.watchesOtherPast(writer.head())));
   }
 
+  /// etcd gives no hash at its compact revision once it has gone on. A list of keys does then.
+  private boolean hasHashedRows() {
+    return writer.head().findLiving().isPresent()
+        && now.compactRevision() < writer.head().revision();
+  }
+
   /// {@return why only a snapshot can show that the cluster goes on from the head}
   Optional<String> findDoubt() throws IOException {
     Head head = writer.head();
     return findJournal().isEmpty()
+            && hasHashedRows()
             && continuity.needsSnapshot(head)
             && !continuity.hashesAsLedger(head, run.workspace())
         ? Optional.of("no hash confirmed revision " + head.revision() + " since a compaction")

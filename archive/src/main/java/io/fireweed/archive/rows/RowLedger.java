@@ -327,6 +327,20 @@ public final class RowLedger implements AutoCloseable {
             .reduce(0, (crc, i) -> joiner.join(crc, intAt(i, CRC), intAt(i, LENGTH))));
   }
 
+  /// {@return whether that many keys live at a revision, these among them, each as it was last put}
+  ///
+  /// @param some keys, with their mod revisions
+  public boolean hasKeys(long revision, long keyCount, Map<Bytes, Long> some) {
+    BitSet living = living(revision);
+    Map<Long, Long> wanted = new HashMap<>();
+    some.forEach((key, modRevision) -> wanted.put(Fnv1a64.of(key.segment()), modRevision));
+    living.stream().forEach(i -> wanted.remove(longAt(i, KEY_HASH), longAt(i, MAIN)));
+    // The row that a bump leaves has no key, and no range gives it.
+    return living.stream().filter(i -> intAt(i, LENGTH) > RevisionKey.PUT_LENGTH).count()
+            == keyCount
+        && wanted.isEmpty();
+  }
+
   /// {@return the leases that keys hang on at a revision}
   public Set<Long> leases(long revision) {
     return living(revision).stream()
