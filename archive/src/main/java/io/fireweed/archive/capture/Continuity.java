@@ -89,11 +89,13 @@ record Continuity(Keys keys, Reading now) {
         .isPresent();
   }
 
-  /// {@return whether the member's hash at the head's revision is that of the saved rows}
-  boolean hashesAsLedger(Head head, Workspace workspace) throws IOException {
+  /// {@return whether the member's hash at the head's revision is that of the saved rows; nothing
+  /// if it has compacted that, or the ledger is lost}
+  Optional<Boolean> hashesAsLedger(Head head, Workspace workspace) throws IOException {
     try (RowLedger saved = new RowLedger()) {
       return workspace.loadLedger(saved, head.position().link())
-          && now.member().findHash(head.revision()).flatMap(saved::agreesWith).orElse(false);
+          ? now.member().findHash(head.revision()).flatMap(saved::agreesWith)
+          : Optional.empty();
     }
   }
 

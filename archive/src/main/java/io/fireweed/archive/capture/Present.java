@@ -8,6 +8,7 @@ import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.tick.Journal;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Room;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 /// What one attempt has found the cluster to be, and how that stands to the saved history.
 final class Present {
   private static final String SURROUNDINGS = "surroundings";
+  private static final String TERM = "term";
 
   private final Run run;
   private final HistoryWriter writer;
@@ -171,13 +173,33 @@ final class Present {
   }
 
   boolean hasOtherKeys() throws IOException {
-    return findJournal().isEmpty()
-        && (continuity.hashesDifferently(writer.head())
-            || (!hasHashedRows() && continuity.listsDifferently(writer.head(), run.workspace()))
-            || (run.findLasting().isPresent()
-                && now.member().isSmall()
-                && writer.head().findLiving().isEmpty()
-                && continuity.watchesOtherPast(writer.head())));
+    Head head = writer.head();
+    if (findJournal().isPresent()) {
+      return false;
+    }
+    if (!now.member().isSmall()) {
+      // Rows that a witness has spoken against are followed by a base.
+      return mayHaveBeenDown()
+          && head.findBaseWanted().isEmpty()
+          && !continuity.hashesAsLedger(head, run.workspace()).orElse(true);
+    }
+    return continuity.hashesDifferently(head)
+        || (!hasHashedRows() && continuity.listsDifferently(head, run.workspace()))
+        || (run.findLasting().isPresent()
+            && head.findLiving().isEmpty()
+            && continuity.watchesOtherPast(head));
+  }
+
+  /// Hashing a large db in every run would harm its member. But directories are swapped only while
+  /// members are down, and that makes a run fail or be missed, and brings an election.
+  private boolean mayHaveBeenDown() throws IOException {
+    return hasPassed(
+            run.job().schedule().every().multipliedBy(3).dividedBy(2), writer.head().reached())
+        || !run.workspace().find(TERM).equals(Optional.of(term()));
+  }
+
+  private Bytes term() {
+    return Bytes.ofLong(now.status().getRaftTerm());
   }
 
   /// etcd gives no hash at its compact revision once it has gone on. A list of keys does then.
@@ -192,7 +214,7 @@ final class Present {
     return findJournal().isEmpty()
             && hasHashedRows()
             && continuity.needsSnapshot(head)
-            && !continuity.hashesAsLedger(head, run.workspace())
+            && !continuity.hashesAsLedger(head, run.workspace()).orElse(false)
         ? Optional.of("no hash confirmed revision " + head.revision() + " since a compaction")
         : Optional.empty();
   }
@@ -286,6 +308,7 @@ final class Present {
 
   void keepSurroundings() throws IOException {
     run.workspace().keep(SURROUNDINGS, surroundings.encode());
+    run.workspace().keep(TERM, term());
   }
 
   /// A change of users gets a segment too, which tells readers of it until a base has it.

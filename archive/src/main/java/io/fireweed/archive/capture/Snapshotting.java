@@ -73,7 +73,6 @@ final class Snapshotting {
       run.tryBase(now.asked());
       writer.publish("");
     }
-    Optional<BaseUsers> usersBefore = writer.findHead().flatMap(Head::findBaseUsers);
     Path file = run.workspace().scratch().resolve("snapshot.db");
     run.workspace().disk().delete(file);
     LiveSnapshot live;
@@ -122,7 +121,7 @@ final class Snapshotting {
         present.takeLeases();
       }
       if (present.goesOn()
-          && usersBefore.filter(users -> users.areBeyond(taken.authRevision())).isPresent()) {
+          && new KeptUsers(run.workspace()).areLostIn(taken.users(), writer.head())) {
         present.lacksUsers();
       }
       Optional<String> hole = present.goesOn() ? bridge(taken) : Optional.empty();
@@ -277,6 +276,7 @@ final class Snapshotting {
                     .withRivals(rivals)),
         slow);
     failed.stored();
+    new KeptUsers(run.workspace()).keep(writer.head().base(), taken.users());
     if (haveAccountsMoved && Accounts.isOfLists(staleness.accounts())) {
       writer.change(
           head -> head.wantingBase("users or roles changed while the last one was taken"));

@@ -17,6 +17,7 @@ import io.fireweed.archive.rows.LivingRows;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.Users;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.SnapshotImage;
@@ -73,6 +74,10 @@ final class TakenSnapshot implements AutoCloseable {
 
   boolean hasOtherLiving(Keys keys, Head head) {
     return head.revision() <= revision() && LivingRows.differ(head, keys, ledger);
+  }
+
+  Users users() {
+    return Users.of(tx);
   }
 
   long authRevision() {

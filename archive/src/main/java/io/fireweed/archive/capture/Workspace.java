@@ -29,6 +29,8 @@ import java.util.Optional;
 /// | `lease-turn` | the last of the [Leases] that was asked for again |
 /// | `files` | what [FileSaving] has last stored |
 /// | `last-row` | a [LastRow] |
+/// | `users` | the [KeptUsers] |
+/// | `term` | the raft term of the last run |
 /// | `ledger/` | a [RowLedger]: `start`, then a piece a segment, named by the link before it |
 /// | `look-again` | empty, unless the next run must look for [Namesakes] |
 /// | `compared` | the [SilentHeads] that need no further look |

@@ -14,6 +14,7 @@ import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.Users;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
@@ -189,9 +190,9 @@ public final class Tail implements AutoCloseable {
     return Ancestry.authRevisionOf(tx);
   }
 
-  /// {@return whether the point has more changes of users and roles}
+  /// {@return whether the point has changes of users and roles that it lacks}
   public boolean lacksUsers() {
-    return Ancestry.hasLaterUsers(pointTx, tx);
+    return !Users.of(pointTx).mayLeadTo(Users.of(tx), Users.Passwords.UNKNOWN);
   }
 
   /// {@return whether nothing speaks against the point going on from a db that is

@@ -1,19 +1,12 @@
 package io.fireweed.archive.rows;
 
-import io.fireweed.format.bbolt.Bucket;
-import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.MetaRows;
-import io.fireweed.format.schema.UserRow;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.format.wire.Origin;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// How the state in one db stands to a state that is said to have gone on from it.
 public enum Ancestry {
@@ -33,6 +26,12 @@ public enum Ancestry {
   /// @param isSaved whether the backups that lead to the later one have the last revision of the
   ///     earlier one, if they tell
   public static Ancestry of(ReadTx earlier, ReadTx later, Optional<Boolean> isSaved) {
+    return of(earlier, later, isSaved, Users.Passwords.UNKNOWN);
+  }
+
+  /// {@return the same, where something is known of the earlier one's passwords}
+  public static Ancestry of(
+      ReadTx earlier, ReadTx later, Optional<Boolean> isSaved, Users.Passwords passwords) {
     long revision = HashKv.currentRevision(earlier);
     if (revision > HashKv.currentRevision(later)) {
       return AHEAD;
@@ -41,47 +40,20 @@ public enum Ancestry {
     if (byRows == UNSHOWN && isSaved.isPresent()) {
       byRows = isSaved.get() ? CONTAINED : DIFFERS;
     }
-    Ancestry byUsers = byUsers(earlier, later);
+    Ancestry byUsers = byUsers(earlier, later, passwords);
     return byRows == CONTAINED || (byRows == UNSHOWN && byUsers == HAS_OTHER_USERS)
         ? byUsers
         : byRows;
   }
 
-  private static Ancestry byUsers(ReadTx earlier, ReadTx later) {
-    if (hasLaterUsers(earlier, later)) {
-      return HAS_OTHER_USERS;
-    }
+  private static Ancestry byUsers(ReadTx earlier, ReadTx later, Users.Passwords passwords) {
     if (authRevisionOf(earlier) <= 1) {
       return CONTAINED;
     }
-    if (hasLaterUsers(later, earlier)) {
-      return USERS_UNSHOWN;
+    if (!Users.of(earlier).mayLeadTo(Users.of(later), passwords)) {
+      return HAS_OTHER_USERS;
     }
-    return roster(earlier).equals(roster(later)) ? CONTAINED : HAS_OTHER_USERS;
-  }
-
-  /// {@return what is compared of a db's users and roles, the same on all members of a cluster}
-  public static Bytes usersOf(ReadTx db) {
-    return Bytes.ofUtf8(AuthKey.isEnabled(db) + " " + String.join(" ", roster(db)));
-  }
-
-  /// {@return users and roles without passwords, which 3.4 salts on each member anew}
-  private static List<String> roster(ReadTx db) {
-    Origin where = new Origin(db.file().toString(), 0);
-    List<String> rows = new ArrayList<>();
-    for (EtcdBucket bucket : List.of(EtcdBucket.AUTH_USERS, EtcdBucket.AUTH_ROLES)) {
-      Optional<Cursor> row = db.findBucket(bucket.bytes()).map(Bucket::cursor);
-      while (row.isPresent() && row.get().next()) {
-        rows.add(Bytes.of(row.get().key()).toHex());
-        rows.add(
-            bucket == EtcdBucket.AUTH_USERS
-                ? UserRow.decode(row.get().key(), row.get().value(), where).roles().stream()
-                    .map(Bytes::toHex)
-                    .collect(Collectors.joining(",", "[", "]"))
-                : Bytes.of(row.get().value()).toHex());
-      }
-    }
-    return rows;
+    return hasLaterUsers(later, earlier) ? USERS_UNSHOWN : CONTAINED;
   }
 
   private static Ancestry byRows(ReadTx earlier, ReadTx later, long revision) {

@@ -60,6 +60,9 @@ class LinesOfHistoryIT extends BackupScene {
     assertThat(unnamed.err()).contains("missing: ", "--history " + other, "--history " + history);
     repo.restore(point, plan, folder.resolve("new")).requireExit(3);
     wiped.requireShown(repo.ls(point, other).requireExit(0), wiped.revision());
+    assertThat(repo.run("pin", point, "--name=p").requireExit(4).err())
+        .contains("--history " + other);
+    repo.run("pin", point, "--name=p", "--history", other).requireExit(0);
   }
 
   /// No run can tell: the machines are new, and have no identity.

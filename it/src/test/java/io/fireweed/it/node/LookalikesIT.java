@@ -2,7 +2,6 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.api.rpc.AuthUserDeleteRequest;
 import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
@@ -66,6 +65,37 @@ class LookalikesIT extends Scenarios {
     m1.fireweed("backup").ends(3, "a new history begins", "found another");
   }
 
+  private void growBeyondASmallDb() {
+    site.all().forEach(Box::start);
+    IntStream.range(0, 26).forEach(_ -> put(m1, "large", "x".repeat(1_400_000)));
+  }
+
+  @Test
+  void aLargeDbIsHashedAfterAPauseOfTheBackups() throws IOException {
+    growBeyondASmallDb();
+    partBeforeAHeartbeat(() -> site.backup(m1));
+    site.awaitStaleBackup();
+
+    m2.node("wait --timeout 1s").ends(6, "read differently");
+    m1.fireweed("backup").ends(3, "a new history begins", "found another");
+  }
+
+  @Test
+  void aLargeDbThatWasOnlyRestartedAndCompactedRaisesNoAlarm() throws IOException {
+    growBeyondASmallDb();
+    site.begin();
+    compactBelowTheEnd(m1);
+    site.all().forEach(Box::kill);
+    site.all().forEach(Box::start);
+    site.write("later");
+    site.backup(m1);
+    m1.compact();
+    site.awaitStaleBackup();
+    site.backup(m1);
+
+    assertThat(site.catalog().folders()).hasSize(1);
+  }
+
   @Test
   void theFirstBackupOfAnotherMachineSeesThatValueToo() {
     partBeforeAHeartbeat(() -> site.backup(m1));
@@ -116,19 +146,13 @@ class LookalikesIT extends Scenarios {
     assertThat(m1.findPid()).isEmpty();
   }
 
-  private void deleteUser(String user) {
-    m1.ask(
-        client ->
-            client.ask(Rpc.USER_DELETE, AuthUserDeleteRequest.newBuilder().setName(user).build()));
-  }
-
   @Test
   void oldCopiesThatLackOnlyTheDeletionOfAUserAreNotTaken() {
     site.begin();
     m1.addUser("fired");
     site.backup(m1);
     List<Path> images = copiesOfTheOthers();
-    deleteUser("fired");
+    m1.deleteUser("fired");
     site.backup(m1);
     m2.node("wait").ends(0);
     startOldCopies(images);
@@ -151,7 +175,7 @@ class LookalikesIT extends Scenarios {
             "restore %s@latest --members %s --format 3.4 --output-dir %s"
                 .formatted(site.repository, site.initialCluster(m1), out))
         .ends(0);
-    deleteUser("fired");
+    m1.deleteUser("fired");
     site.backup(m1);
     site.all().forEach(box -> box.putBack(out.resolve(box.name)));
     site.all().forEach(Box::start);

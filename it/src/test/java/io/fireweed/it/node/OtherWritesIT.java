@@ -269,49 +269,11 @@ class OtherWritesIT extends Scenarios {
     assertThat(site.onEach(site.all(), "recover", 3)).contains("changes of users or roles");
   }
 
-  /// `m1` has deleted a user, and the others have gone on from older copies with another change.
-  private void changeUsersOnBothSides(Runnable afterDeletion) throws IOException {
-    site.begin();
-    m1.addUser("fired");
-    site.backup();
-    List<Path> images = copiesOfTheOthers();
-    m1.deleteUser("fired");
-    m1.noteCommitted();
-    afterDeletion.run();
-    startOldCopies(images);
-    m2.addUser("hired");
-    // Their log wins by its term.
-    for (long term = m2.header().getRaftTerm(); m2.header().getRaftTerm() < term + 3; ) {
-      List.of(m2, m3).forEach(Box::kill);
-      List.of(m2, m3).forEach(Box::start);
-    }
-    IntStream.range(0, 8).forEach(_ -> m2.noteCommitted());
-    site.all().forEach(Box::kill);
-    site.awaitStaleBackup();
-  }
-
-  @Test
-  void otherUsersAtTheSameAuthRevisionAreTold() throws IOException {
-    changeUsersOnBothSides(() -> {});
-    List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
-    calls.getFirst().ends(3, "changes of users or roles", "fireweed salvage");
-    site.finish(calls.subList(1, 3), 0);
-  }
-
-  @Test
-  void otherUsersThanTheBackupsHaveAtTheSameAuthRevisionAreTold() throws IOException {
-    changeUsersOnBothSides(() -> site.backup(m1));
-    List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
-    calls.getFirst().ends(0);
-    calls.subList(1, 3).forEach(call -> call.ends(3, "changes of users or roles"));
-  }
-
   @Test
   void equalUsersAreShownByTheReports() throws IOException {
     site.begin();
     m1.addUser("saved");
     site.backup();
-    m1.addUser("hired");
     site.write("newer");
     site.all().forEach(Box::kill);
     site.awaitStaleBackup();

@@ -1,20 +1,13 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.HeadCheck;
-import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
-import io.fireweed.archive.object.Head;
-import io.fireweed.archive.object.Keys;
-import io.fireweed.archive.object.ObjectName;
-import io.fireweed.archive.object.Position;
 import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.SavedEnd;
 import io.fireweed.archive.rows.Ancestry;
-import io.fireweed.archive.rows.Chain;
-import io.fireweed.archive.rows.DbRows;
+import io.fireweed.archive.rows.Users;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
-import io.fireweed.format.fault.Fault;
-import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.WalMetadata;
@@ -25,8 +18,6 @@ import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.Optional;
 
 /// Holds the state in a directory against a later one. Where a compaction has left too little of
@@ -42,7 +33,7 @@ abstract sealed class DiskComparison implements Workshop.Later {
 
   /// How two dbs stand to each other.
   interface Judgement {
-    Ancestry of(ReadTx earlier, ReadTx later) throws IOException;
+    Ancestry of(ReadTx earlier, ReadTx later, Users.Passwords passwords) throws IOException;
   }
 
   /// With the fixed point of a plan.
@@ -68,7 +59,7 @@ abstract sealed class DiskComparison implements Workshop.Later {
           place,
           tail,
           point.file(),
-          (tx, later) -> {
+          (tx, later, passwords) -> {
             long revision = HashKv.currentRevision(tx);
             // What was restored, and has taken no write, is only ahead by its bump.
             if (revision == start && revision > point.revision()) {
@@ -80,14 +71,15 @@ abstract sealed class DiskComparison implements Workshop.Later {
                 ? Ancestry.of(
                     tx,
                     later,
-                    revision <= point.revision() ? findSaved(tx, saved) : Optional.empty())
+                    revision <= point.revision() ? findSaved(tx, saved) : Optional.empty(),
+                    passwords)
                 : Ancestry.CONTAINED;
           });
     }
   }
 
   /// With a cluster that serves. A large one is asked for a snapshot only if the backups do not
-  /// tell: they show the last revision alone.
+  /// tell: they show the last revision alone, and no users.
   static final class WithCluster extends DiskComparison {
     private final RollCall.Voice serving;
     private final Optional<Line> saved;
@@ -110,7 +102,7 @@ abstract sealed class DiskComparison implements Workshop.Later {
                 place,
                 tail,
                 tx ->
-                    Ancestry.authRevisionOf(tx) <= authRevisionOf(saved.get())
+                    Ancestry.authRevisionOf(tx) <= 1
                         && findSaved(tx, saved.get()).orElse(false)
                         && serving.hashesAs(tx).orElse(true));
         if (isSaved.orElse(true)) {
@@ -121,19 +113,16 @@ abstract sealed class DiskComparison implements Workshop.Later {
           place,
           tail,
           fetch(),
-          (tx, later) ->
+          (tx, later, passwords) ->
               Ancestry.of(
-                  tx, later, saved.isPresent() ? findSaved(tx, saved.get()) : Optional.empty()));
+                  tx,
+                  later,
+                  saved.isPresent() ? findSaved(tx, saved.get()) : Optional.empty(),
+                  passwords));
     }
 
     private boolean isLarge() {
       return serving.status().getDbSize() > HeadCheck.SMALL_DB_BYTES;
-    }
-
-    private static long authRevisionOf(Line line) {
-      return line.folders().stream()
-          .flatMap(folder -> folder.head().flatMap(Head::findKnownAuthRevision).stream())
-          .reduce(1L, Math::max);
     }
 
     private Path fetch() throws IOException {
@@ -163,34 +152,20 @@ abstract sealed class DiskComparison implements Workshop.Later {
       MemberDir place, UncommittedTail tail, Path later, Judgement judgement) throws IOException {
     try (SnapshotImage image = SnapshotImage.open(backups.scratch().disk(), later);
         ReadTx tx = image.db().read()) {
-      return workshop.findIn(place, tail, earlier -> judgement.of(earlier, tx));
+      return workshop.findWithLog(
+          place,
+          tail,
+          (earlier, log) ->
+              judgement.of(
+                  earlier,
+                  tx,
+                  log.isPresent() && Ancestry.authRevisionOf(earlier) > 1
+                      ? log.get().passwords()::differ
+                      : Users.Passwords.UNKNOWN));
     }
   }
 
-  /// {@return the last revision of a db}
-  static Position endOf(ReadTx tx, Keys keys) throws IOException {
-    return Chain.tip(
-        keys,
-        new DbRows(tx),
-        HashKv.currentRevision(tx),
-        () -> Math.max(0, MetaRows.of(tx).compactMain()));
-  }
-
-  /// {@return whether the folder that goes furthest has the same last revision; nothing if it has
-  /// none}
   final Optional<Boolean> findSaved(ReadTx tx, Line line) throws IOException {
-    long revision = HashKv.currentRevision(tx);
-
-    Position own = endOf(tx, backups.repository().keys());
-    Folder folder =
-        Collections.max(line.folders(), Comparator.comparingLong(Folder::savedRevision));
-    for (ObjectName name : folder.holders(revision)) {
-      try {
-        return own.hasRowsOf(backups.catalog().position(folder, name, revision));
-      } catch (Fault unread) {
-        // Another object may hold it, and a snapshot needs none.
-      }
-    }
-    return Optional.empty();
+    return SavedEnd.isOf(tx, backups.catalog(), line);
   }
 }

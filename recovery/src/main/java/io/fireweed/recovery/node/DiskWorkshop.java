@@ -121,13 +121,23 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   /// {@return something of a directory with all of its log; nothing if that cannot be read}
   <T> Optional<T> findIn(MemberDir place, UncommittedTail tail, Reading<T> reading)
       throws IOException {
+    return findWithLog(place, tail, (tx, _) -> reading.of(tx));
+  }
+
+  /// What is wanted of a db, and of the log beside it unless its member runs.
+  interface LogReading<T> {
+    T of(ReadTx tx, Optional<Inquest> log) throws IOException;
+  }
+
+  <T> Optional<T> findWithLog(MemberDir place, UncommittedTail tail, LogReading<T> reading)
+      throws IOException {
     Scratch scratch = backups.scratch();
     Path file = scratch.fresh("old.db");
     try {
       if (directories.isInUse(place)) {
         try (DbFile db = DbFile.open(disk, place.db());
             ReadTx tx = db.read()) {
-          return Optional.of(reading.of(tx));
+          return Optional.of(reading.of(tx, Optional.empty()));
         }
       }
       Salvage salvage = DiskSalvage.salvage(backups);
@@ -135,7 +145,7 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
       try (Salvage.Trial trial = salvage.trial(inquest, file)) {
         List<Loss> _ = trial.replay(SalvagePlan.decide(inquest.evidence(), tail));
         try (ReadTx tx = trial.read()) {
-          return Optional.of(reading.of(tx));
+          return Optional.of(reading.of(tx, Optional.of(inquest)));
         }
       }
     } catch (Fault unreadable) {

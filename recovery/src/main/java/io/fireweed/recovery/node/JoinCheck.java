@@ -184,7 +184,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
       case DIFFERS ->
           "that the last revision reads differently there: it was forced from a member that was behind, or runs on old copies";
       case USERS ->
-          "that it lacks changes of users or roles: it was forced from a member that was behind";
+          "that it lacks changes of users or roles: it was forced from a member that was behind, or runs on old copies";
       case USERS_CHANGED -> forced + "has changed users or roles since";
       case LOGGED -> forced + "lacks the last writes of this log, which may have been acknowledged";
       case COMPACTED -> forced + "has compacted the revisions that would show it";

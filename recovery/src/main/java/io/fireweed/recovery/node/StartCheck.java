@@ -1,11 +1,9 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.api.rpc.AuthStatusRequest;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.rows.Ancestry;
-import io.fireweed.client.Rpc;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -114,7 +112,7 @@ public final class StartCheck {
     }
   }
 
-  /// That spares an ordinary restart the snapshot.
+  /// That spares an ordinary restart the snapshot, unless there are users to compare.
   private boolean hasAllRows(RollCall.Voice serving) throws IOException {
     MemberDir place = node.machine().place();
     if (node.directories().findVoters(place).size() < 2
@@ -125,19 +123,8 @@ public final class StartCheck {
         .findIn(
             place,
             UncommittedTail.DROP,
-            tx ->
-                hasUsers(serving, Ancestry.authRevisionOf(tx))
-                    && serving.hashesAs(tx).orElse(false))
+            tx -> Ancestry.authRevisionOf(tx) <= 1 && serving.hashesAs(tx).orElse(false))
         .orElse(false);
-  }
-
-  /// Before 3.5, etcd does not tell its auth revision.
-  private static boolean hasUsers(RollCall.Voice serving, long authRevision) {
-    return authRevision <= 1
-        || RollCall.tried(
-                () -> serving.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()))
-            .filter(status -> status.getAuthRevision() >= authRevision)
-            .isPresent();
   }
 
   private void requireSameLog(RollCall.Voice serving) throws IOException {

@@ -27,14 +27,12 @@ public record Traits(
     users = List.copyOf(users);
   }
 
-  /// {@return whether its disk may have other users than a point from another's, with as many
-  /// changes}
+  /// {@return whether its disk may have changes of users that a point from another's lacks}
+  ///
+  /// It has none if both disks have the users of the backups.
   public boolean mayHaveOtherUsersThan(Traits source) {
-    List<UsersDigest> all = Stream.concat(users.stream(), source.users.stream()).toList();
-    return all.stream().anyMatch(one -> all.stream().anyMatch(one::contradicts))
-        || ((users.isEmpty() || source.users.isEmpty())
-            && authRevision > 1
-            && (authRevision == source.authRevision || authRevision == source.loggedAuthRevision));
+    return Stream.concat(users.stream(), source.users.stream()).distinct().count() > 1
+        || ((users.isEmpty() || source.users.isEmpty()) && authRevision > 1);
   }
 
   Traits withBackedUp(long revision) {

@@ -2,6 +2,7 @@ package io.fireweed.recovery.plan;
 
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.rows.Ancestry;
+import io.fireweed.archive.rows.Users;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wire.Bytes;
@@ -18,7 +19,7 @@ public record UsersDigest(long authRevision, String digest) {
         : Optional.of(
             new UsersDigest(
                 authRevision,
-                keys.digest("users", Ancestry.usersOf(db)).slice(0, Long.BYTES).toHex()));
+                keys.digest("users", Users.of(db).roster()).slice(0, Long.BYTES).toHex()));
   }
 
   static UsersDigest parse(String line) {
@@ -31,9 +32,5 @@ public record UsersDigest(long authRevision, String digest) {
 
   String text() {
     return authRevision + " " + digest;
-  }
-
-  boolean contradicts(UsersDigest other) {
-    return authRevision == other.authRevision && !digest.equals(other.digest);
   }
 }

@@ -58,7 +58,7 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
 
   /// {@return the pin that it has stored}
   ///
-  /// @throws RefusedException if the name is taken
+  /// @throws RefusedException if the name is taken, or the history is in doubt
   public Pin pin(Wish wish) throws IOException {
     Catalog catalog = sealable();
     String cluster = catalog.clusters().getFirst();
@@ -67,6 +67,9 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
       throw taken(wish);
     }
     Way way = PointBuilder.locate(catalog, request(wish.moment(), wish.history()));
+    if (wish.history().isEmpty() && !(wish.moment() instanceof Moment.Pinned)) {
+      requireNotYounger(new Lines(catalog), wish.moment());
+    }
     Route route = way.ticks().isEmpty() ? way.route() : inSegment(catalog, way);
     SequencedSet<ObjectName> objects = new LinkedHashSet<>(objects(route));
     if (wish.also().isPresent()) {
@@ -92,6 +95,14 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
       throw taken(wish);
     }
     return pin;
+  }
+
+  /// A pin names its history, so whoever reads it later would not be told.
+  private static void requireNotYounger(Lines lines, Moment moment) throws IOException {
+    Optional<String> younger = lines.findYounger(lines.choose(moment, Optional.empty()));
+    if (younger.isPresent()) {
+      throw new RefusedException(younger.get(), "see the histories with: fireweed points REPO");
+    }
   }
 
   private Catalog sealable() throws IOException {

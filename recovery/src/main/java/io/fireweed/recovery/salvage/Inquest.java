@@ -14,6 +14,7 @@ import io.fireweed.host.Progress;
 import io.fireweed.recovery.salvage.BaseCandidate.Lineage;
 import io.fireweed.recovery.salvage.BaseCandidate.Source;
 import io.fireweed.storage.apply.Footprint;
+import io.fireweed.storage.apply.LoggedPasswords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -231,17 +232,28 @@ public record Inquest(
   /// {@return the keys that any entry after an index names, whichever plan takes it}
   Footprint footprintAfter(long index) throws IOException {
     Footprint footprint = new Footprint();
+    forEachAfter(index, footprint::add);
+    return footprint;
+  }
+
+  /// {@return those that any entry sets}
+  public LoggedPasswords passwords() throws IOException {
+    LoggedPasswords passwords = new LoggedPasswords();
+    forEachAfter(0, passwords::add);
+    return passwords;
+  }
+
+  private void forEachAfter(long index, Consumer<Entry> entries) throws IOException {
     for (LogFragment fragment : fragments()) {
       if (fragment.last() > index) {
         try (EntryCursor cursor =
             piece(fragment).read(disk, Math.max(index + 1, fragment.first()), fragment.last())) {
           while (cursor.next()) {
-            footprint.add(cursor.entry());
+            entries.accept(cursor.entry());
           }
         }
       }
     }
-    return footprint;
   }
 
   /// {@return the piece of a log that a fragment stands for}

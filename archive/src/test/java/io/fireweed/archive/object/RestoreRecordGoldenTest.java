@@ -1,0 +1,27 @@
+package io.fireweed.archive.object;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+/// The optional fields of a restore record in format 1, which every later release must read.
+class RestoreRecordGoldenTest {
+  private static final Label OLDEST =
+      Label.of(ObjectKind.RESTORE, 20, 1_000_020, 0, Instant.EPOCH)
+          .with("history", "00000000000000aa")
+          .with("cluster-id", "7");
+
+  @Test
+  void howFarTheOldClusterHadComeIsRead() {
+    RestoreRecord record = RestoreRecord.of(OLDEST.with("reached", "25").with("reached-auth", "4"));
+    assertThat(record.reached()).isEqualTo(25);
+    assertThat(record.reachedAuth()).isEqualTo(4);
+  }
+
+  @Test
+  void withoutThemNothingCountsAsWrittenSince() {
+    assertThat(RestoreRecord.of(OLDEST).lacks(1000)).isFalse();
+    assertThat(RestoreRecord.of(OLDEST).reachedAuth()).isEqualTo(Long.MAX_VALUE);
+  }
+}

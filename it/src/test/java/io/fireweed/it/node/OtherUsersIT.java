@@ -1,0 +1,124 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
+import io.fireweed.api.rpc.AuthUserListRequest;
+import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.Slow;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Old copies that lack a change of users, and have made as many other changes since, or more.
+@Slow
+class OtherUsersIT extends Scenarios {
+  private static final String TOLD = "changes of users or roles";
+
+  private static void setPassword(Box box, String password) {
+    AuthUserChangePasswordRequest request =
+        AuthUserChangePasswordRequest.newBuilder().setName("fired").setPassword(password).build();
+    box.ask(client -> client.ask(Rpc.USER_CHANGE_PASSWORD, request));
+  }
+
+  private void hireTwo() {
+    List.of("one", "two").forEach(m2::addUser);
+  }
+
+  private void fireAndSave() {
+    m1.deleteUser("fired");
+    site.backup(m1);
+  }
+
+  /// Leaves `m1` stopped with one change, and the others running on older copies with another.
+  private void part(Runnable truly, Runnable inCopies) {
+    site.begin();
+    m1.addUser("fired");
+    site.backup();
+    List<Path> images = copiesOfTheOthers();
+    truly.run();
+    m1.noteCommitted();
+    startOldCopies(images);
+    inCopies.run();
+    // Their log wins by its term, and has passed the saved raft index.
+    for (long term = m2.header().getRaftTerm(); m2.header().getRaftTerm() < term + 3; ) {
+      List.of(m2, m3).forEach(Box::kill);
+      List.of(m2, m3).forEach(Box::start);
+    }
+    IntStream.range(0, 60).forEach(_ -> m2.noteCommitted());
+  }
+
+  private List<Call> recoverAll() throws IOException {
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    return site.all().stream().map(box -> box.node("recover")).toList();
+  }
+
+  private void requireTheTrueDiskTold() throws IOException {
+    m1.node("start --timeout 5s").ends(4, TOLD, "fireweed salvage");
+    m1.node("join --timeout 5s").ends(4, TOLD, "fireweed salvage");
+    List<Call> calls = recoverAll();
+    calls.getFirst().ends(3, TOLD, "fireweed salvage");
+    site.finish(calls.subList(1, 3), 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aDeletionThatOneDiskHasIsTold(int hiredCount) throws IOException {
+    part(
+        () -> m1.deleteUser("fired"),
+        () -> IntStream.range(0, hiredCount).forEach(i -> m2.addUser("hired-" + i)));
+    requireTheTrueDiskTold();
+  }
+
+  @Test
+  void aPasswordThatOneDiskHasIsTold() throws IOException {
+    part(() -> setPassword(m1, "true"), () -> setPassword(m2, "other"));
+    requireTheTrueDiskTold();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aRecoveryKeepsTheDeletionThatTheBackupsHave(int hiredCount) throws IOException {
+    part(
+        this::fireAndSave,
+        () -> IntStream.range(0, hiredCount).forEach(i -> m2.addUser("hired-" + i)));
+    List<Call> calls = recoverAll();
+    calls.getFirst().ends(0);
+    calls.subList(1, 3).forEach(call -> call.ends(3, TOLD));
+    assertThat(
+            m2.ask(client -> client.ask(Rpc.USER_LIST, AuthUserListRequest.getDefaultInstance()))
+                .getUsersList())
+        .isEmpty();
+  }
+
+  @Test
+  void aBackupSeesThatMoreChangesDoNotExplainTheUsers() {
+    part(this::fireAndSave, this::hireTwo);
+    m1.fireweed("backup").ends(3, TOLD + " were gone", "found another");
+    m1.fireweed("points --max-age 1h").ends(3);
+  }
+
+  @Test
+  void aMemberThatOnlyMissedChangesStartsAndRecoversInPeace() throws IOException {
+    site.begin();
+    m1.addUser("fired");
+    setPassword(m1, "first");
+    site.backup();
+    m1.kill();
+    m2.header();
+    hireTwo();
+    m1.node("start").ends(0);
+    m1.noteCommitted();
+    m1.kill();
+    m2.header();
+    setPassword(m2, "second");
+    site.write("newer");
+    site.finish(recoverAll(), 0);
+    site.requireRecovered();
+  }
+}
