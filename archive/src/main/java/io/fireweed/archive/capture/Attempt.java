@@ -36,6 +36,7 @@ final class Attempt {
     present.joinWatch();
     witnessing.fingerprint();
     present.keepSurroundings();
+    writer.ownHead();
   }
 
   private void doWhatIsDue() throws IOException {

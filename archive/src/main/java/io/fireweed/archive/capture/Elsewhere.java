@@ -48,7 +48,8 @@ public interface Elsewhere {
   /// A restore, and the id of the cluster whose backups it took.
   ///
   /// @param seenIds those of all clusters whose backups the operator could choose from
-  record Restored(RestoreRecord record, long originId, Set<Long> seenIds) {
+  /// @param isDisputed whether another of those has `originId` too, as wiped members and copies do
+  record Restored(RestoreRecord record, long originId, Set<Long> seenIds, boolean isDisputed) {
     public static Optional<Restored> find(Catalog catalog, long clusterId) throws IOException {
       return catalog.restores().sequencedValues().reversed().stream()
           .filter(record -> record.clusterId() == clusterId)
@@ -58,7 +59,13 @@ public interface Elsewhere {
                   catalog.origins(record).stream()
                       .findFirst()
                       .flatMap(Folder::findClusterId)
-                      .map(origin -> new Restored(record, origin, seenBy(record, catalog))));
+                      .map(
+                          origin ->
+                              new Restored(
+                                  record,
+                                  origin,
+                                  seenBy(record, catalog),
+                                  catalog.hasSeveralClusters(origin))));
     }
 
     private static Set<Long> seenBy(RestoreRecord record, Catalog catalog) {

@@ -54,6 +54,7 @@ import java.util.function.UnaryOperator;
 /// Writes one machine's folder in the order of `docs/repository.md`, and keeps its head.
 final class HistoryWriter {
   private static final long SEGMENT_BYTES = 64L << 20;
+  private static final String ADOPTED = "adopted";
   private static final String CLONE =
       "the head in the store is of another history; a clone of this machine may have its id";
 
@@ -176,8 +177,13 @@ final class HistoryWriter {
     for (Head found : heads) {
       Head one = !isOfOneHistory && kept.contains(found) ? heldAgainstFolder(found) : found;
       String path = machinePath + one.history() + "/";
-      isHeadAdopted = kept.stream().noneMatch(own -> own.newest().equals(one.newest()));
-      isSetBack = (isOfOneHistory && isHeadAdopted) || one.findPassedBy().isPresent();
+      boolean isForeign = kept.stream().noneMatch(own -> own.newest().equals(one.newest()));
+      isSetBack = (isOfOneHistory && isForeign) || one.findPassedBy().isPresent();
+      // A run that fails keeps that head too, so the work directory has to remember.
+      if (isForeign) {
+        workspace.keep(ADOPTED, Bytes.ofUtf8(one.history()));
+      }
+      isHeadAdopted = workspace.find(ADOPTED).equals(Optional.of(Bytes.ofUtf8(one.history())));
       if (store.exists(path + one.base())
           && (one.newest().equals(one.base()) || store.exists(path + one.newest()))) {
         head = Optional.of(one);
@@ -292,6 +298,13 @@ final class HistoryWriter {
 
   boolean isHeadAdopted() {
     return isHeadAdopted;
+  }
+
+  /// Notes that this machine has saved the cluster of its head.
+  void ownHead() throws IOException {
+    if (isHeadAdopted) {
+      workspace.keep(ADOPTED, Bytes.EMPTY);
+    }
   }
 
   boolean isSetBack() {

@@ -88,6 +88,7 @@ final class Lineage {
         revision,
         time,
         restore
+            .filter(one -> !contradictsClusterOf(one.getKey()))
             .map(
                 one ->
                     "it was restored from revision "
@@ -101,6 +102,16 @@ final class Lineage {
         restore.isPresent() ? replacedBy(restore.get().getValue(), parent) : Map.of(),
         restore.map(one -> one.getValue().history()),
         restore.map(Map.Entry::getKey));
+  }
+
+  /// {@return whether it is an old copy, or a second start, of what a restore has made}
+  private boolean contradictsClusterOf(ObjectName restore) {
+    return catalog.folders().stream()
+        .flatMap(folder -> folder.record().stream())
+        .anyMatch(
+            record ->
+                contradicts.containsKey(record.id())
+                    && record.restore().equals(Optional.of(restore)));
   }
 
   /// A cluster that has started empty with the flags of a restored one has its id too.
@@ -232,9 +243,18 @@ final class Lineage {
     // A cluster that went on after the restore was given up only if its own machines go over.
     // Else this may be a rehearsal, which must not take its place on the day that it is down.
     Lines lines = new Lines(catalog);
-    for (Predecessor old : Predecessor.of(catalog, restore)) {
+    List<Predecessor> predecessors = Predecessor.of(catalog, restore);
+    for (Folder folder : catalog.folders()) {
+      if (predecessors.stream().noneMatch(old -> old.has(folder.id()))
+          && hasWrittenSince(restore, folder)
+          && !lines.isReplaced(folder)
+          && !goesOver(parent, folder)) {
+        replaced.remove(folder.id());
+      }
+    }
+    for (Predecessor old : predecessors) {
       if (old.findGrown().filter(folder -> !lines.isReplaced(folder)).isPresent()
-          && !goesOver(parent, old)) {
+          && !goesOver(parent, old.furthest())) {
         old.folders().forEach(folder -> replaced.remove(folder.id()));
       } else {
         tellOfLaterWrites(old);
@@ -243,11 +263,16 @@ final class Lineage {
     return replaced;
   }
 
-  private boolean goesOver(Optional<Head> parent, Predecessor old) {
+  /// An empty cluster stands at revision 1. The record of an earlier release may have no ends.
+  private static boolean hasWrittenSince(RestoreRecord restore, Folder folder) {
+    long untold = restore.saw().contains(folder.id()) ? Long.MAX_VALUE : 1;
+    return folder.knownRevision() > restore.ends().getOrDefault(folder.id(), untold);
+  }
+
+  private boolean goesOver(Optional<Head> parent, Folder old) {
     return !isParentAdopted
         && parent.isPresent()
-        && catalog.kin(old.furthest()).stream()
-            .anyMatch(folder -> folder.id().equals(parent.get().history()));
+        && catalog.kin(old).stream().anyMatch(folder -> folder.id().equals(parent.get().history()));
   }
 
   /// The first history that finds them tells.

@@ -2,11 +2,14 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.RestoreRecord;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +24,8 @@ final class OtherRestore {
 
   /// {@return the catalog, with the record of the restore that made a cluster if either place has
   /// it}
-  static Catalog adopt(Run run, Catalog own, long clusterId) throws IOException {
+  static Catalog adopt(Run run, Catalog own, long clusterId, TakenSnapshot taken)
+      throws IOException {
     if (own.folders().isEmpty()
         || own.restores().values().stream().anyMatch(record -> record.clusterId() == clusterId)) {
       return own;
@@ -46,10 +50,7 @@ final class OtherRestore {
                                     || folder.lastRevision() <= restore.revision())
                         .isPresent())
             .toList();
-    Optional<Folder> origin =
-        seen.stream()
-            .filter(folder -> folder.findClusterId().equals(Optional.of(made.get().originId())))
-            .max(Comparator.comparingLong(Folder::lastRevision));
+    Optional<Folder> origin = findOrigin(new Ends(own, run.workspace()), seen, made.get(), taken);
     if (origin.isEmpty()) {
       return own;
     }
@@ -61,7 +62,7 @@ final class OtherRestore {
             clusterId,
             restore.time(),
             seen.stream().map(Folder::id).toList(),
-            ends(restore, seen),
+            ends(restore, seen, own.kin(origin.get())),
             restore.reached(),
             restore.revision() < restore.reached() ? Long.MAX_VALUE : restore.reachedAuth(),
             restore.last());
@@ -70,20 +71,73 @@ final class OtherRestore {
     return run.readCatalog();
   }
 
-  /// Two repositories seldom end at one revision. Whoever goes back on purpose gives up what either
-  /// had by then.
-  private static Map<String, Long> ends(RestoreRecord restore, List<Folder> seen) {
+  /// Where the id does not tell which history was restored, rows must.
+  private static Optional<Folder> findOrigin(
+      Ends ends, List<Folder> seen, Elsewhere.Restored made, TakenSnapshot taken)
+      throws IOException {
+    boolean isDisputed = made.isDisputed() || ends.catalog().hasSeveralClusters(made.originId());
+    List<Folder> fitting = new ArrayList<>();
+    for (Folder folder : seen) {
+      if (folder.findClusterId().equals(Optional.of(made.originId()))
+          && (hasRowsOf(made.record(), ends, folder).orElse(!isDisputed)
+              || endsBefore(made.record(), ends, folder, taken))) {
+        fitting.add(folder);
+      }
+    }
+    // Both sides have a point from before they parted.
+    return fitting.stream()
+        .min(
+            Comparator.comparingLong(
+                folder -> Math.abs(made.record().reached() - folder.lastRevision())));
+  }
+
+  /// {@return whether a folder has the restored revision; nothing if it cannot tell}
+  private static Optional<Boolean> hasRowsOf(RestoreRecord restore, Ends ends, Folder folder)
+      throws IOException {
+    Position last = restore.last();
+    Optional<Head> head = ends.findHead(folder);
+    if (head.filter(one -> one.revision() == last.revision()).isPresent()) {
+      return head.orElseThrow().position().hasRowsOf(last);
+    }
+    Optional<Boolean> byRows =
+        ends.catalog().findPosition(folder, last.revision()).flatMap(last::hasRowsOf);
+    return byRows.isPresent() || last.tip().isEmpty()
+        ? byRows
+        : head.flatMap(one -> one.tips().find(last.revision())).map(last.tip()::startsWith);
+  }
+
+  /// {@return whether it ends before the restored revision, with rows that the cluster has}
+  private static boolean endsBefore(
+      RestoreRecord restore, Ends ends, Folder folder, TakenSnapshot taken) throws IOException {
+    return folder.savedRevision() > 1
+        && folder.savedRevision() < restore.revision()
+        && switch (ends.compare(folder, taken)) {
+          case HAS_END, HAS_LAST_OBJECT -> true;
+          case DIFFERS, UNSHOWN -> false;
+        };
+  }
+
+  /// Two repositories seldom end at one revision. The operator gives up what either had by then,
+  /// except of the restored cluster, if its newest point was meant.
+  private static Map<String, Long> ends(
+      RestoreRecord restore, List<Folder> seen, List<Folder> origins) {
     return seen.stream()
-        .filter(_ -> restore.revision() < restore.reached())
+        .filter(folder -> restore.revision() < restore.reached() || !origins.contains(folder))
         .collect(
             Collectors.toMap(Folder::id, folder -> revisionBy(folder, restore.time()), Math::max));
   }
 
   private static long revisionBy(Folder folder, Instant time) {
-    return Stream.concat(folder.data().stream(), folder.all(ObjectKind.TICK).stream())
-        .filter(name -> name.timeMillis() != 0 && !name.time().isAfter(time))
-        .mapToLong(ObjectName::to)
-        .max()
-        .orElse(0);
+    List<ObjectName> dated =
+        Stream.concat(folder.data().stream(), folder.all(ObjectKind.TICK).stream())
+            .filter(name -> name.timeMillis() != 0)
+            .toList();
+    return dated.stream().noneMatch(name -> name.time().isAfter(time))
+        ? folder.lastRevision()
+        : dated.stream()
+            .filter(name -> !name.time().isAfter(time))
+            .mapToLong(ObjectName::to)
+            .max()
+            .orElse(0);
   }
 }

@@ -78,9 +78,15 @@ final class Rivals {
       Catalog catalog = run.readCatalog();
       List<Folder> standing = standing(catalog, noted);
       List<String> left = standing.stream().map(Folder::history).distinct().sorted().toList();
-      run.writer().change(head -> head.withRivals(left));
       Optional<HistoryRecord> restored =
           findRecord(run, catalog).filter(own -> own.restore().isPresent());
+      Optional<Long> cluster = Optional.of(run.writer().head().clusterId());
+      List<String> certain =
+          standing.stream()
+              .filter(folder -> restored.isPresent() || folder.findClusterId().equals(cluster))
+              .map(Folder::history)
+              .toList();
+      run.writer().change(head -> head.withRivals(left).withCertainRivals(certain));
       Set<Long> abandoned = left.isEmpty() ? Set.of() : abandoned(run);
       if (!left.isEmpty()
           && standing.stream()
@@ -91,7 +97,11 @@ final class Rivals {
                     .formatted(String.join(", ", left), run.writer().head().history()),
                 "once you need none of its writes, this deletes them for good: "
                     + removal(left, List.of())));
-      } else if (!left.isEmpty() && restored.isPresent()) {
+      } else if (!left.isEmpty()
+          && restored.isPresent()
+          && standing.stream()
+              .flatMap(folder -> folder.record().stream())
+              .noneMatch(restored.get()::hasRestoreOf)) {
         run.problem(ofRestored(run, standing, restored.get()));
       } else if (!left.isEmpty()) {
         long highest = standing.stream().mapToLong(Folder::knownRevision).max().orElseThrow();
@@ -113,21 +123,27 @@ final class Rivals {
   /// when it is read.
   static void checkOther(Run run) {
     Head head = run.writer().head();
+    if (!run.job().elsewhere().hasOtherRepository() || !head.rivals().isEmpty()) {
+      run.writer().change(last -> last.withAlarms(Alarm.Kind.RIVAL, List.of()));
+      return;
+    }
+    Optional<Head> other =
+        KeptHead.allOf(run.job().workDir(), run.job().cluster().name(), run.job().machine())
+            .stream()
+            .filter(kept -> !run.job().workspace().endsWith(kept.job()))
+            .max(KeptHead.ORDER)
+            .map(KeptHead::head);
+    if (other.isEmpty()) {
+      // A lost work directory ends no alarm.
+      return;
+    }
     List<String> there =
-        !run.job().elsewhere().hasOtherRepository() || !head.rivals().isEmpty()
-            ? List.of()
-            : KeptHead.allOf(run.job().workDir(), run.job().cluster().name(), run.job().machine())
-                .stream()
-                .filter(kept -> !run.job().workspace().endsWith(kept.job()))
-                .max(KeptHead.ORDER)
-                .filter(kept -> kept.head().clusterId() == head.clusterId())
-                .map(kept -> kept.head().rivals())
-                .orElse(List.of());
+        other.get().clusterId() == head.clusterId() ? other.get().rivals() : List.of();
     List<String> alarms =
-        there.isEmpty() || isRestored(run)
+        there.isEmpty() || (!other.get().hasCertainRivals() && isRestored(run))
             ? List.of()
             : List.of(
-                "expected the cluster of history %s of the other repository, found another; it may have been wiped, or put back from old copies. This ends with the run after those backups are deleted, or that repository is taken out of the configuration"
+                "expected the cluster of history %s of the other repository, found another; it may have been wiped, or put back from old copies. This ends within two runs after those backups are deleted, or that repository is taken out of the configuration"
                     .formatted(String.join(", ", there)));
     run.writer().change(last -> last.withAlarms(Alarm.Kind.RIVAL, alarms));
   }
@@ -200,7 +216,9 @@ final class Rivals {
                 own.continues().orElse("")),
         "see the keys of those backups with: fireweed ls REPO@latest --history %1$s\nhint: read them with any etcd client from: fireweed serve REPO@latest --history %1$s\n"
                 .formatted(furthest.id())
-            + "hint: to keep both, as after a rehearsal, give this cluster another cluster.name\n"
+            + "hint: to keep both, as after a rehearsal, give this cluster another cluster.name. Under the present name the alarm goes on until you have deleted this cluster's history "
+            + own.id()
+            + " there, and those of its other machines\n"
             + "hint: once you need none of their writes, this deletes them for good: "
             + removal(histories, ownAmong(run, standing)));
   }

@@ -228,7 +228,7 @@ final class Snapshotting {
     if (!present.goesOn()) {
       Ends others =
           new Ends(
-              OtherRestore.adopt(run, run.readCatalog(), now.member().clusterId()),
+              OtherRestore.adopt(run, run.readCatalog(), now.member().clusterId(), taken),
               run.workspace());
       Lineage lineage =
           new Lineage(

@@ -24,6 +24,7 @@ import java.util.Optional;
 /// | name | holds |
 /// |---|---|
 /// | `head` | its own last head, which a clone with the same id cannot replace |
+/// | `adopted` | the history whose head it took from the store, until a run has succeeded |
 /// | `ended-<history>` | the last head of each of its earlier histories, for [Ends] |
 /// | `surroundings` | the leases that are known |
 /// | `lease-turn` | the last of the [Leases] that was asked for again |

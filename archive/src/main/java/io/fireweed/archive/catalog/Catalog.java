@@ -413,6 +413,18 @@ public record Catalog(
     }
   }
 
+  /// {@return the same from any base or segment of a folder; nothing if none can be read}
+  public Optional<Position> findPosition(Folder folder, long revision) throws IOException {
+    for (ObjectName name : folder.holders(revision)) {
+      try {
+        return Optional.of(position(folder, name, revision));
+      } catch (Fault unread) {
+        // Another object may hold it.
+      }
+    }
+    return Optional.empty();
+  }
+
   /// {@return the message for one of [Folder#gone]}
   public String toldGone(Folder folder, ObjectName name) {
     return repository.where(folder.path() + name) + ": its machine's head names it, but it is gone";
@@ -442,5 +454,12 @@ public record Catalog(
                     && one.findClusterId().equals(folder.findClusterId())
                     && !Kinship.isToldApart(one, folder))
         .toList();
+  }
+
+  /// {@return whether records tell apart folders that have one cluster id}
+  public boolean hasSeveralClusters(long clusterId) {
+    List<Folder> all =
+        folders.stream().filter(one -> one.findClusterId().equals(Optional.of(clusterId))).toList();
+    return all.stream().anyMatch(one -> kin(one).size() < all.size());
   }
 }

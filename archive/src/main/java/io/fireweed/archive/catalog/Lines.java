@@ -270,12 +270,16 @@ public final class Lines {
   /// That is so if it began by contradicting one that still stands, and no restore explains it.
   public Optional<String> findYounger(Line chosen) throws IOException {
     List<Line> current = current();
-    if (chosen.findContinuation().isPresent()
-        || current.stream().noneMatch(line -> line.id().equals(chosen.id()))) {
+    if (current.stream().noneMatch(line -> line.id().equals(chosen.id()))) {
       return Optional.empty();
     }
     for (Line other : current) {
-      if (!other.id().equals(chosen.id()) && beganAgainst(chosen, other)) {
+      boolean isExplained =
+          chosen
+              .findContinuation()
+              .filter(own -> other.findContinuation().filter(own::hasRestoreOf).isEmpty())
+              .isPresent();
+      if (!other.id().equals(chosen.id()) && !isExplained && beganAgainst(chosen, other)) {
         return Optional.of(
             "expected a point of history %1$s, which ends at revision %2$d, found it only in history %3$s, which began by contradicting that one with no recorded restore, and may be a wiped cluster or a clone; if it is meant, add --history %3$s; for the older one, name @latest with --history %1$s"
                 .formatted(

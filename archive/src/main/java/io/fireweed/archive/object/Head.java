@@ -339,6 +339,16 @@ public final class Head {
     return label.all("rival");
   }
 
+  /// {@return whether no restore that only another repository knows of can explain its rivals}
+  public boolean hasCertainRivals() {
+    return !label.all("certain-rival").isEmpty();
+  }
+
+  /// @param histories those of its rivals that no such restore can explain
+  public Head withCertainRivals(List<String> histories) {
+    return new Head(label.withAll("certain-rival", histories));
+  }
+
   public Head withRivals(List<String> histories) {
     return new Head(label.withAll("rival", histories));
   }

@@ -55,6 +55,11 @@ public record HistoryRecord(
         label.find("restore").map(_ -> label.name("restore")));
   }
 
+  /// {@return whether one restore has made both clusters} It explains no difference between them.
+  public boolean hasRestoreOf(HistoryRecord other) {
+    return restore.isPresent() && restore.equals(other.restore);
+  }
+
   public Label label() {
     return Label.of(ObjectKind.HISTORY, revision, revision, 0, time)
         .with("history", id)

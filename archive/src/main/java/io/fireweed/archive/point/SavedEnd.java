@@ -3,12 +3,10 @@ package io.fireweed.archive.point;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
-import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.DbRows;
 import io.fireweed.format.bbolt.ReadTx;
-import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.hash.HashKv;
 import java.io.IOException;
@@ -32,13 +30,6 @@ public final class SavedEnd {
             () -> Math.max(0, MetaRows.of(db).compactMain()));
     Folder folder =
         Collections.max(line.folders(), Comparator.comparingLong(Folder::savedRevision));
-    for (ObjectName name : folder.holders(revision)) {
-      try {
-        return own.hasRowsOf(catalog.position(folder, name, revision));
-      } catch (Fault unread) {
-        // Another object may hold it.
-      }
-    }
-    return Optional.empty();
+    return catalog.findPosition(folder, revision).flatMap(own::hasRowsOf);
   }
 }

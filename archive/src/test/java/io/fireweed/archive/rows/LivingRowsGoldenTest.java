@@ -51,6 +51,12 @@ class LivingRowsGoldenTest {
     assertThat(Head.of(HEAD.with("base-users", "7")).findBaseUsers()).isEmpty();
   }
 
+  @Test
+  void certainRivalsAreRead() {
+    assertThat(Head.of(HEAD.with("certain-rival", "00000000000000bb")).hasCertainRivals()).isTrue();
+    assertThat(Head.of(HEAD).hasCertainRivals()).isFalse();
+  }
+
   private static RowLedger ledgerWith(String order) {
     RowLedger ledger = new RowLedger();
     ledger.add(put(2, "beat", "1"));

@@ -65,6 +65,7 @@ final class BackupVerb {
     Settings settings = Configuration.read(call);
     ExitCode worst = ExitCode.DONE;
     for (Settings.Cluster cluster : clusters(call, settings)) {
+      boolean isFirstContent = false;
       for (String location : settings.repositories()) {
         boolean isSecond = !location.equals(settings.repository());
         String name = cluster.name() + (isSecond ? " (second repository)" : "");
@@ -80,6 +81,12 @@ final class BackupVerb {
               format,
               call.terminal().out());
           code = exitCode(report.problems());
+          if (isFirstContent && code != ExitCode.DONE && report.base().isPresent()) {
+            // The second may have begun a history, of which readers of the first must hear.
+            BackupReport _ =
+                run(call, settings, settings.repository(), cluster, BackupJob.Scope.WHAT_IS_DUE);
+          }
+          isFirstContent = code == ExitCode.DONE;
         } catch (Fault | IOException failure) {
           // The other clusters are saved all the same.
           call.terminal().err().println(name + ": the backup failed");

@@ -139,7 +139,20 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
     }
   }
 
+  /// The point is compacted, so only the backups have the deletions of its last revision.
   private Position last() throws IOException {
+    Optional<Position> saved =
+        point.route().revision() == point.revision()
+            ? catalog.findPosition(
+                point
+                    .route()
+                    .folder()
+                    .without(name -> !point.route().needed().getLast().equals(name)),
+                point.revision())
+            : Optional.empty();
+    if (saved.isPresent()) {
+      return saved.get();
+    }
     try (SnapshotImage image = SnapshotImage.open(new LocalDisk(), point.file());
         ReadTx tx = image.db().read()) {
       return Chain.tip(

@@ -1,0 +1,214 @@
+package io.fireweed.it.node;
+
+import io.fireweed.fixtures.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The record of a restore explains one start of one cluster. It excuses no later mistake, and
+/// gives up no writes that the operator could not know of.
+@Slow
+class RestoreRecordsIT extends Scenarios {
+  private String far = "";
+
+  private void begin() {
+    site.size = 1;
+    site.begin();
+  }
+
+  private void beginWithTwo() {
+    far = "file:" + site.folder.resolve("far");
+    site.second = Optional.of(far);
+    begin();
+  }
+
+  private void restoreProduction() {
+    m1.kill();
+    restore(site.repository, List.of(m1));
+    site.backup(m1);
+  }
+
+  private Path copyOfProduction() {
+    m1.kill();
+    Path copy = m1.image("old");
+    m1.start();
+    return copy;
+  }
+
+  /// {@return a revision that only the copy has}
+  private long goOnFrom(Path copy) {
+    m1.putBack(copy);
+    m1.start();
+    IntStream.range(0, 6).forEach(i -> m1.put("wrong-" + i));
+    IntStream.range(0, 30).forEach(_ -> m1.noteCommitted());
+    m1.fireweed("backup").ends(3, "which no recorded restore has made");
+    return m1.header().getRevision();
+  }
+
+  private void payAndSave() {
+    site.write("paid", List.of(m1));
+    m1.fireweed("backup").exitCode();
+  }
+
+  private void payWithout(String repository) {
+    Path folder = site.folder.resolve(repository);
+    Site.run("mv", folder, folder + ".away");
+    payAndSave();
+    Site.run("mv", folder + ".away", folder);
+  }
+
+  private String historyOf(Box box) throws IOException {
+    return site.catalog().folders().stream()
+        .filter(folder -> folder.machine().equals(box.id))
+        .findFirst()
+        .orElseThrow()
+        .history();
+  }
+
+  private void requireNoChoice(String repository) {
+    m1.fireweed("points --max-age 1h " + repository).ends(3, "contradict");
+    m1.fireweed("ls " + repository + "@latest").ends(4, "--history");
+  }
+
+  @Test
+  void anOldCopyOfARestoredClusterIsTheYoungerHistory() {
+    begin();
+    restoreProduction();
+    Path copy = copyOfProduction();
+    payAndSave();
+
+    m1.fireweed("ls @rev:" + goOnFrom(copy)).ends(3, "found it only in history");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"repo", "far"})
+  void thatCopyRaisesTheAlarmAtOnceInTheRepositoryThatWasBehind(String behind) {
+    beginWithTwo();
+    restoreProduction();
+    Path copy = copyOfProduction();
+    payWithout(behind);
+    goOnFrom(copy);
+
+    String place = "file:" + site.folder.resolve(behind);
+    m1.fireweed("points --max-age 1h " + place).ends(3, "of the other repository");
+    m1.fireweed("ls " + place + "@latest").ends(3, "may be the wrong cluster");
+  }
+
+  @Test
+  void theAlarmOutlivesTheOtherRepositoryAndTheWorkDirectory() throws IOException {
+    beginWithTwo();
+    Path copy = copyOfProduction();
+    payWithout("repo");
+    goOnFrom(copy);
+    m1.fireweed("backup").ends(3);
+    Site.run("rm", "-r", site.folder.resolve("far"), m1.home.resolve("work"));
+    Files.createFile(site.folder.resolve("far"));
+    m1.fireweed("backup").exitCode();
+
+    m1.fireweed("points --max-age 1h").ends(3, "of the other repository");
+    site.second = Optional.empty();
+    site.backup(m1);
+    m1.fireweed("points --max-age 1h").ends(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theSecondRepositoryTakesOnlyTheRestoredHistoryForThePast(boolean hasIt) throws IOException {
+    beginWithTwo();
+    String good = historyOf(m1);
+    Path copy = copyOfProduction();
+    if (hasIt) {
+      payAndSave();
+    } else {
+      payWithout("far");
+    }
+    String past = "ls " + far + "@rev:" + m1.header().getRevision();
+    goOnFrom(copy);
+    m1.kill();
+    restorePoint("@latest --history " + good, List.of(m1));
+    m1.header();
+
+    m1.fireweed("backup").ends(hasIt ? 0 : 3);
+    m1.fireweed(past).ends(hasIt ? 0 : 4, hasIt ? "paid" : "--history");
+    m1.fireweed("points --max-age 1h").ends(0);
+  }
+
+  @Test
+  void aFailedRunDoesNotMakeACloneAMachineOfProduction() {
+    begin();
+    m2.id = m1.id;
+    restore(site.repository, List.of(m2));
+    m2.header();
+    m2.kill();
+    payAndSave();
+    m2.fireweed("backup").ends(6);
+    m2.start();
+    m2.header();
+    m2.fireweed("backup").ends(3);
+
+    requireNoChoice(site.repository);
+  }
+
+  @Test
+  void theRestoreOfACloneDoesNotReplaceAClusterThatHasWrittenSince() throws IOException {
+    begin();
+    m2.start();
+    m2.put("clone");
+    m2.fireweed("backup").ends(3);
+    m2.kill();
+    restorePoint("@latest --history " + historyOf(m2), List.of(m2));
+    payAndSave();
+    m2.header();
+    m2.fireweed("backup").ends(3);
+
+    requireNoChoice(site.repository);
+  }
+
+  @Test
+  void aRehearsalDoesNotReplaceAClusterThatBeganAfterIt() {
+    begin();
+    restore(site.repository, List.of(m2));
+    m1.wipe();
+    m1.start();
+    payAndSave();
+    m2.header();
+    m2.fireweed("backup").ends(3);
+
+    requireNoChoice(site.repository);
+  }
+
+  @Test
+  void aWipedClusterThatHasWrittenSinceIsReplacedWhenItsMachineGoesOver() {
+    begin();
+    restore(site.repository, List.of(m2));
+    m1.wipe();
+    m1.start();
+    payAndSave();
+    m1.kill();
+    m2.header();
+    m1.listed = Optional.of(List.of(m2));
+    site.backup(m1);
+
+    m1.fireweed("ls @latest").ends(0, "segment");
+  }
+
+  @Test
+  void aRehearsalOfAnEarlierRestoreReplacesProductionInNeitherRepository() {
+    beginWithTwo();
+    long revision = m1.header().getRevision();
+    restoreProduction();
+    restorePoint("@rev:" + revision, List.of(m2));
+    payAndSave();
+    m2.header();
+    m2.fireweed("backup").ends(3);
+
+    requireNoChoice(site.repository);
+    requireNoChoice(far);
+  }
+}
