@@ -3,33 +3,94 @@ package io.fireweed.archive.point;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.DbRows;
+import io.fireweed.archive.rows.RowSource;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.hash.HashKv;
 import java.io.IOException;
-import java.util.Collections;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.Optional;
 
-/// Compares the last revision of a db with the backups, which may have it when a compaction has
-/// taken it from every later db.
-public final class SavedEnd {
-  private SavedEnd() {}
+/// Compares the last revisions of a db with the backups, which may have them when a compaction has
+/// taken them from every later db.
+public record SavedEnd(ReadTx db, Catalog catalog) {
+  /// The last revision alone may be a heartbeat, which reads alike in a cluster and its old copy.
+  private static final int MAX_LINKED_REVISIONS = 10_000;
 
-  /// {@return whether the folder that goes furthest has the same; nothing if it has none}
-  public static Optional<Boolean> isOf(ReadTx db, Catalog catalog, Line line) throws IOException {
+  /// {@return whether they are those of the furthest folder that has the last; nothing if none has}
+  public Optional<Boolean> isIn(Line line) throws IOException {
+    for (Folder folder :
+        line.folders().stream()
+            .sorted(Comparator.comparingLong(Folder::savedRevision).reversed())
+            .toList()) {
+      Optional<Boolean> isSame = isIn(folder);
+      if (isSame.isPresent()) {
+        return isSame;
+      }
+    }
+    return Optional.empty();
+  }
+
+  public Optional<Boolean> isIn(Folder folder) throws IOException {
     long revision = HashKv.currentRevision(db);
     Position own =
-        Chain.tip(
-            catalog.repository().keys(),
-            new DbRows(db),
-            revision,
-            () -> Math.max(0, MetaRows.of(db).compactMain()));
-    Folder folder =
-        Collections.max(line.folders(), Comparator.comparingLong(Folder::savedRevision));
-    return catalog.findPosition(folder, revision).flatMap(own::hasRowsOf);
+        Chain.tip(catalog.repository().keys(), new DbRows(db), revision, this::compactRevision);
+    Optional<Boolean> hasTip = catalog.findPosition(folder, revision).flatMap(own::hasRowsOf);
+    return hasTip.orElse(false) ? Optional.of(!hasOtherLink(folder, revision)) : hasTip;
+  }
+
+  private boolean hasOtherLink(Folder folder, long revision) throws IOException {
+    Deque<ObjectName> run = segmentsUpTo(folder, revision);
+    if (run.isEmpty()) {
+      return false;
+    }
+    Optional<Label> first = catalog.findLabel(folder, run.getFirst());
+    Optional<Position> saved =
+        catalog.findPosition(folder.without(name -> !name.equals(run.getLast())), revision);
+    if (first.isEmpty() || saved.isEmpty()) {
+      return false;
+    }
+    Chain chain =
+        new Chain(
+            catalog.repository().keys(), run.getFirst().from(), first.get().bytes("link-before"));
+    for (RowSource rows = new DbRows(db); chain.revision() < revision; ) {
+      if (!chain.extend(rows, _ -> {})) {
+        return false;
+      }
+    }
+    return !chain.link().equals(saved.get().link());
+  }
+
+  /// {@return linked segments of whose revisions the db has all rows}
+  ///
+  /// Rows that a damaged member gave are followed by a base, so those before one do not count.
+  private Deque<ObjectName> segmentsUpTo(Folder folder, long revision) {
+    long earliest =
+        folder.all(ObjectKind.BASE).stream()
+            .mapToLong(ObjectName::to)
+            .filter(base -> base <= revision)
+            .reduce(Math.max(compactRevision(), revision - MAX_LINKED_REVISIONS), Math::max);
+    Deque<ObjectName> run = new ArrayDeque<>();
+    for (ObjectName name : folder.all(ObjectKind.SEGMENT).reversed()) {
+      if (name.from() >= earliest
+          && (run.isEmpty()
+              ? name.from() < revision && revision <= name.to()
+              : name.end().equals(run.getFirst().start()))) {
+        run.addFirst(name);
+      }
+    }
+    return run;
+  }
+
+  private long compactRevision() {
+    return Math.max(0, MetaRows.of(db).compactMain());
   }
 }

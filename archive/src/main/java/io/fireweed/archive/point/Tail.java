@@ -1,5 +1,6 @@
 package io.fireweed.archive.point;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
@@ -197,8 +198,9 @@ public final class Tail implements AutoCloseable {
 
   /// {@return whether nothing speaks against the point going on from a db that is
   /// [Relation#BEHIND]}
-  public boolean leadsToPoint() {
-    return Ancestry.of(tx, pointTx, Optional.empty()) != Ancestry.DIFFERS;
+  public boolean leadsToPoint(Catalog catalog) throws IOException {
+    return Ancestry.of(tx, pointTx, new SavedEnd(tx, catalog).isIn(point.line()))
+        != Ancestry.DIFFERS;
   }
 
   public List<MemberRow> members() {

@@ -301,7 +301,7 @@ public final class Expiry {
               + folder.id()
               + " expected to be in no plan, found it named under "
               + repository.where(PLANS),
-          "remove that plan first, if its recovery is over; or that pin, which fireweed points lists");
+          "if that recovery is over and every old machine has joined, delete the files plan-*-report* and plan-*-point* of its plan there, and keep the others; or remove that pin, which fireweed points lists");
     }
     List<ObjectName> all =
         folder.objects().descendingKeySet().stream()

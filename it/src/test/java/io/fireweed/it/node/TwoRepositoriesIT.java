@@ -24,7 +24,8 @@ class TwoRepositoriesIT extends Scenarios {
 
   /// The first repository is as it was at the beginning.
   private void rollBack() {
-    Site.run("rm", "-r", site.store(), m1.home.resolve("work"));
+    Site.run("rm", "-r", site.store());
+    Site.run("mv", m1.home.resolve("work"), m1.home.resolve("lost-work"));
     Site.run("mv", site.folder.resolve("copy"), site.store());
   }
 
@@ -338,6 +339,10 @@ class TwoRepositoriesIT extends Scenarios {
     m2.listed = Optional.of(List.of(m2));
     m2.fireweed("recover --members m2=" + m2.peerUrl + " --lost m1 --without m1").ends(0);
     m2.node("recover").ends(3, "later changes of users");
+    // The old history is given up when its own machine goes over.
+    Site.run("cp", "-a", m1.home.resolve("lost-work") + "/.", m1.home.resolve("work"));
+    m1.listed = m2.listed;
+    m1.fireweed("backup").ends(3, "only once");
     site.backup(m2);
     m2.wipe();
     site.awaitStaleBackup();

@@ -67,13 +67,16 @@ abstract sealed class DiskComparison implements Workshop.Later {
                   ? Ancestry.HAS_OTHER_USERS
                   : Ancestry.CONTAINED;
             }
-            return DiskSalvage.isOfOneLife(revision, point.revision())
-                ? Ancestry.of(
-                    tx,
-                    later,
-                    revision <= point.revision() ? findSaved(tx, saved) : Optional.empty(),
-                    passwords)
-                : Ancestry.CONTAINED;
+            if (!DiskSalvage.isOfOneLife(revision, point.revision())) {
+              return revision == start || revision <= 1
+                  ? Ancestry.CONTAINED
+                  : new EarlierLife(backups.catalog(), node.plans().all()).of(tx, later);
+            }
+            return Ancestry.of(
+                tx,
+                later,
+                revision <= point.revision() ? findSaved(tx, saved) : Optional.empty(),
+                passwords);
           });
     }
   }
@@ -166,6 +169,6 @@ abstract sealed class DiskComparison implements Workshop.Later {
   }
 
   final Optional<Boolean> findSaved(ReadTx tx, Line line) throws IOException {
-    return SavedEnd.isOf(tx, backups.catalog(), line);
+    return new SavedEnd(tx, backups.catalog()).isIn(line);
   }
 }

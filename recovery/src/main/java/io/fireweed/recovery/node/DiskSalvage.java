@@ -384,7 +384,7 @@ final class DiskSalvage {
   }
 
   /// @param hasLeftEarly whether its member was forced, and the backups saw the others go on
-  private Tail.Relation trusted(Tail tail, boolean hasLeftEarly) {
+  private Tail.Relation trusted(Tail tail, boolean hasLeftEarly) throws IOException {
     if (rewound.equals(Optional.of(cluster)) && tail.revision() > point.revision()) {
       return Tail.Relation.CONTINUES;
     }
@@ -398,7 +398,7 @@ final class DiskSalvage {
     }
     if (relation == Tail.Relation.BEHIND
         && isOfOneLife(tail.revision(), point.revision())
-        && !tail.leadsToPoint()) {
+        && !tail.leadsToPoint(backups.catalog())) {
       return Tail.Relation.CONTRADICTS;
     }
     if (tail.revision() > point.revision()

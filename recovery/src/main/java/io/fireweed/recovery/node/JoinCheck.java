@@ -233,9 +233,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
         || (node.directories().findKept(plan.id()).isPresent()
             && node.directories().findNote().isEmpty())
         || !plan.findClusterId().equals(Optional.of(serving.clusterId()))) {
-      Optional<MissingWrites> late = MissingWrites.findLate(node, plan);
-      List<String> missing =
-          late.isPresent() ? late.get().onReturn(node.machine().place()) : List.of();
+      List<String> missing = MissingWrites.onReturn(node, plan);
       if (!missing.isEmpty()) {
         throw new RefusedException(
             "expected a disk that plan "

@@ -246,7 +246,7 @@ final class Joining {
         : Optional.of(
             "for the learner to catch up"
                 + (learner.get().getName().isEmpty()
-                    ? "; it has not called in yet, and never will if etcd's settings have --force-new-cluster"
+                    ? "; it has not called in yet, and never will if etcd's settings have --force-new-cluster, or if etcd has ended: see its log"
                     : ""));
   }
 }

@@ -1,8 +1,10 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.api.rpc.Member;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plans;
@@ -99,7 +101,25 @@ public record MemberSwitch(Machine machine, Patience patience) {
       if (hasQuorum || voters.size() > 1) {
         ForcedStart.requireNotSet(process());
       }
+      if (hasQuorum) {
+        requireListed(own.get(), serving.orElseThrow());
+      }
       return hasQuorum;
+    }
+  }
+
+  /// A removed member only ends again. One that was forced as well makes the others end.
+  private void requireListed(WalMetadata identity, RollCall.Voice serving) {
+    List<Member> members = serving.members();
+    if (!members.isEmpty() && members.stream().noneMatch(one -> one.getID() == identity.nodeId())) {
+      throw new Flaw(
+              "%s: expected a member of the cluster at %s, found %s, which that no longer lists"
+                  .formatted(
+                      machine.place().dataDir(),
+                      serving.endpoint(),
+                      new MemberId(identity.nodeId())),
+              "replace it: fireweed node join")
+          .refusal();
     }
   }
 

@@ -35,11 +35,34 @@ final class MissingWrites {
     LATE
   }
 
-  /// {@return nothing if the plan's point was deleted}
-  static Optional<MissingWrites> findLate(Node node, Plan plan) throws IOException {
+  /// {@return what a machine has that comes when a plan is over}
+  static List<String> ofLate(Node node, Plan plan, Optional<MemberDir> place) throws IOException {
+    Optional<MissingWrites> late = findLate(node, plan);
+    return late.isPresent() ? late.get().all(place) : withoutPoint(node, plan, place);
+  }
+
+  /// {@return the same for a directory that has come back, and those that the operator has moved}
+  static List<String> onReturn(Node node, Plan plan) throws IOException {
+    Optional<MissingWrites> late = findLate(node, plan);
+    Optional<MemberDir> place = Optional.of(node.machine().place());
+    return late.isPresent()
+        ? late.get().onDisk(place, other -> Neighbours.findTag(other).isEmpty())
+        : withoutPoint(node, plan, place);
+  }
+
+  private static Optional<MissingWrites> findLate(Node node, Plan plan) throws IOException {
     return plan.findVerdict()
         .map(
             verdict -> new MissingWrites(node, plan, verdict, node.machine().name(), Arrival.LATE));
+  }
+
+  private static List<String> withoutPoint(Node node, Plan plan, Optional<MemberDir> old) {
+    return old.filter(_ -> node.orders().directory() != Orders.Directory.IGNORE).stream()
+        .map(
+            place ->
+                "the old directory may have other writes than the point of plan %s, which was deleted; %s"
+                    .formatted(plan.id(), new Leftover(node, place).howToSalvage()))
+        .toList();
   }
 
   MissingWrites(Node node, Plan plan, Verdict verdict, String seat, Arrival arrival) {
@@ -92,17 +115,13 @@ final class MissingWrites {
                     .formatted(revision, known))
         .or(
             () ->
-                Optional.of("was started with --force-new-cluster, and may have taken writes since")
+                Optional.of(
+                        "has other members than the plan knew of, as after --force-new-cluster or a recovery that it has missed, and may have writes of its own")
                     .filter(
                         _ ->
                             !voters.isEmpty()
                                 && Leftover.mayBeForced(plan.opening().oldVoters(), voters)))
         .map(text -> "the old directory " + text + "; " + new Leftover(node, place).howToSalvage());
-  }
-
-  /// {@return the same for a directory that has come back, and those that the operator has moved}
-  List<String> onReturn(MemberDir place) throws IOException {
-    return onDisk(Optional.of(place), other -> Neighbours.findTag(other).isEmpty());
   }
 
   private List<String> onDisk(Optional<MemberDir> place, Predicate<MemberDir> counts)
@@ -137,14 +156,14 @@ final class MissingWrites {
     if (found.isEmpty() && isOfThisPlan) {
       found = findUnread(place);
     }
-    if (found.isEmpty() && isToCompare) {
-      found = findOtherWrites(place);
-    }
     if (found.isEmpty() && isOfThisPlan) {
       found = findBeyondRestore(place);
     }
     if (found.isEmpty() && isOfThisPlan) {
       found = findBelowBump(place);
+    }
+    if (found.isEmpty() && isToCompare) {
+      found = findOtherWrites(place);
     }
     return found.map(
         text -> "the old directory " + text + "; " + new Leftover(node, place).howToSalvage());
@@ -261,7 +280,18 @@ final class MissingWrites {
             && (!own.doubts().isEmpty()
                 || own.trace().traits().isForced()
                 || (adds && !own.trace().isComparable(source.trace(), own.committed().revision()))))
-        || mayBeForced(place);
+        || mayBeForced(place)
+        || mayBeOfEarlierLife(place, own.trace().cluster());
+  }
+
+  /// A report does not compare what lies before a bump.
+  private boolean mayBeOfEarlierLife(MemberDir place, long cluster) throws IOException {
+    return !successor(place).id().equals(plan.id())
+        || node.restoresFrom(cluster).stream()
+            .anyMatch(
+                record ->
+                    record.revision() < record.startRevision()
+                        && record.startRevision() <= verdict.offer().revision());
   }
 
   /// {@return whether the point may be that of a member which has left this one's cluster by force}
@@ -297,7 +327,7 @@ final class MissingWrites {
     String forced = "may have writes that were lost with --force-new-cluster: ";
     return switch (lack) {
       case AHEAD, DIFFERS ->
-          "has committed other writes than the point has, as after --force-new-cluster";
+          "has committed other writes than the point has, as after --force-new-cluster or a start on old or empty directories";
       case USERS -> "has changes of users or roles that the point lacks";
       case USERS_CHANGED -> forced + "users or roles were changed since";
       case LOGGED -> forced + "the point lacks the end of its log";

@@ -122,6 +122,9 @@ final class Rebuilding {
     }
     directories.keep(new Directories.Note(plan.id(), "", urls));
     awaitBuilt(plan, verdict);
+    List<String> missing = lacking.all(directories.findKept(plan.id()));
+    warnOf(verdict.offer().losses());
+    warnOf(missing);
     Agreement agreement = startAndAwait(cluster.id().value(), id);
     if (verdict.voters().size() > 1
         && plan.expected().size() > 1
@@ -147,7 +150,6 @@ final class Rebuilding {
               "to end the plan, bring this file of the copy into the repository: "
                   + plan.path(Step.IN, seat));
     }
-    List<String> missing = lacking.all(directories.findKept(plan.id()));
     Optional<Aftermath> aftermath = Optional.empty();
     if (node.clients().isPresent()) {
       // Until this is done the directory keeps its note, by which a second call finds the plan.
@@ -242,6 +244,11 @@ final class Rebuilding {
                 added ->
                     install(workshop.stageEmpty(new WalMetadata(added, cluster)), "", tag, urls));
     directories.keep(new Directories.Note("", "", urls));
+    List<String> missing =
+        missed.isPresent()
+            ? MissingWrites.ofLate(node, missed.get(), directories.findKept(tag))
+            : List.of();
+    warnOf(missing);
     Agreement agreement = startAndAwait(cluster, id);
     if (agreement.names().size() == 1
         && listed.stream()
@@ -254,7 +261,6 @@ final class Rebuilding {
         ForcedStart.requireNone(call, agreement);
       }
     }
-    List<String> missing = missed.isPresent() ? missingAfter(missed.get()) : List.of();
     Optional<Aftermath> aftermath = Optional.empty();
     if (node.clients().isPresent() && node.clients().get().areStopped()) {
       node.clients().get().start();
@@ -273,17 +279,10 @@ final class Rebuilding {
         Optional.empty(), Optional.empty(), Optional.of(agreement), kept, missing, aftermath);
   }
 
-  private List<String> missingAfter(Plan missed) throws IOException {
-    Optional<MemberDir> old = directories.findKept(missed.id());
-    Optional<MissingWrites> late = MissingWrites.findLate(node, missed);
-    return late.isPresent()
-        ? late.get().all(old)
-        : old.filter(_ -> node.orders().directory() != Orders.Directory.IGNORE).stream()
-            .map(
-                place ->
-                    "the old directory may have other writes than the point of plan %s, which was deleted; %s"
-                        .formatted(missed.id(), new Leftover(node, place).howToSalvage()))
-            .toList();
+  /// The start may fail or be interrupted, and the operator may go on without this command.
+  private void warnOf(List<String> losses) {
+    losses.forEach(
+        text -> node.patience().say("warning: the new cluster will lack writes: " + text));
   }
 
   /// With `--initial-cluster-state existing`, etcd takes its old id from the others and begins an

@@ -1,0 +1,165 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.Slow;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Disks whose revision the backups or a bump have passed. That does not show their writes saved.
+@Slow
+class PassedDisksIT extends Scenarios {
+  private void beginAlone() {
+    site.size = 1;
+    site.begin();
+  }
+
+  private Call recoverAlone() throws IOException {
+    m1.noteCommitted();
+    m1.kill();
+    site.awaitStaleBackup();
+    return m1.node("recover");
+  }
+
+  private Path copy() {
+    m1.noteCommitted();
+    m1.kill();
+    Path copy = m1.image("old");
+    m1.start();
+    return copy;
+  }
+
+  private void deletePoints() {
+    Site.run("sh", "-c", "cd '" + site.store() + "/plans' && rm plan-*-point* plan-*-report*");
+  }
+
+  /// The point has no row of the revisions that the copy has written otherwise.
+  @ParameterizedTest
+  @CsvSource({"own, 3", "own beat, 3", "tick beat, 0"})
+  void anOldCopyThatStaysBelowTheBackupsIsComparedWithTheirRows(String keys, int exitCode)
+      throws IOException {
+    beginAlone();
+    m1.put("tick", "beat");
+    Path copy = copy();
+    m1.put("tick");
+    site.backup();
+    m1.put("beat", "tick", "beat");
+    site.backup();
+    m1.putBack(copy);
+    m1.start();
+    m1.put(keys.split(" ", -1));
+
+    recoverAlone().ends(exitCode, exitCode == 0 ? "is at revision" : "contradicts the backups");
+  }
+
+  /// Those revisions lie before the first base, in a segment, and beyond the backups.
+  @ParameterizedTest
+  @ValueSource(ints = {2, 6, 12})
+  void anEmptyStartAfterARecoveryHasWritesOfItsOwn(int count) throws IOException {
+    beginAlone();
+    recoverAlone().ends(0);
+    site.backup();
+    m1.wipe();
+    m1.start();
+    IntStream.range(0, count).forEach(i -> m1.put("own-" + i));
+
+    recoverAlone().ends(3, "fireweed salvage");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDirectoryFromBeforeAStepBackIsToldIfItHasWrittenSince(boolean writes) throws IOException {
+    beginAlone();
+    Path copy = copy();
+    m1.fireweed("recover --at rev:5").ends(0);
+    recoverAlone().ends(0);
+    site.backup();
+    m1.putBack(copy);
+    m1.start();
+    if (writes) {
+      m1.put("own");
+    }
+
+    recoverAlone().ends(writes ? 3 : 0);
+  }
+
+  /// {@return the directory of `m3`, which alone has the last writes, and which a plan has not
+  /// seen}
+  private Path recoverWithoutTheLastDisk() throws IOException {
+    site.begin();
+    site.write("paid");
+    m3.noteCommitted();
+    site.all().forEach(Box::kill);
+    Path disk = m3.image("unmounted");
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    site.recover();
+    site.backup();
+    return disk;
+  }
+
+  @Test
+  void aDeletedPointVouchesForNoDisk() throws IOException {
+    m3.putBack(recoverWithoutTheLastDisk());
+    deletePoints();
+    m3.node("join").ends(4, "which was deleted", "fireweed salvage");
+
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
+    calls.getLast().ends(3, "fireweed salvage");
+    site.finish(calls.subList(0, 2), 0);
+  }
+
+  @Test
+  void aJoinTellsOfLateWritesEvenIfItsMemberDoesNotStart() throws IOException {
+    site.begin();
+    site.write("paid");
+    site.all().forEach(Box::kill);
+    site.lose(m1, m2);
+    site.awaitStaleBackup();
+    site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);
+    m3.launcher = "false";
+    m3.startWords = " && false";
+
+    m3.node("join").ends(6, "came too late for the point", "fireweed salvage");
+  }
+
+  @Test
+  void aRecoveryTellsOfItsLossesEvenIfItsMemberDoesNotStart() throws IOException {
+    beginAlone();
+    m1.wipe();
+    m1.start();
+    m1.put("own");
+    m1.launcher = "false";
+    m1.startWords = " && false";
+
+    recoverAlone().ends(6, "warning: the new cluster will lack");
+  }
+
+  /// If it was forced, it would tell the others that they were removed, and they would end.
+  @Test
+  void aMemberThatWasReplacedIsNotStarted() {
+    site.begin();
+    site.all().forEach(Box::kill);
+    m3.force();
+    m3.noteCommitted();
+    m3.kill();
+    Path forced = m3.image("forced");
+    List.of(m1, m2).forEach(Box::start);
+    m3.node("join --directory ignore").ends(0);
+    m3.putBack(forced);
+    m1.header();
+
+    m3.node("start --timeout 5s").ends(4, "no longer lists", "fireweed node join");
+    assertThat(m3.findPid()).isEmpty();
+    m3.node("join").ends(0);
+    site.requireOneCluster(site.all());
+  }
+}

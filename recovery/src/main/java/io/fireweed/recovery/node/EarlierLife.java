@@ -1,0 +1,58 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.point.SavedEnd;
+import io.fireweed.archive.rows.Ancestry;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.recovery.plan.Plan;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Judges a directory from before a bump. The restore may have left its writes behind on purpose,
+/// but only those that the backups or a plan knew of: its members may have run since.
+record EarlierLife(Catalog catalog, List<Plan> plans) {
+  /// {@return `CONTAINED` unless something shows writes that nobody knew of}
+  ///
+  /// @param point of the later cluster
+  Ancestry of(ReadTx directory, ReadTx point) throws IOException {
+    long revision = HashKv.currentRevision(directory);
+    Set<Boolean> answers = new HashSet<>();
+    for (Folder folder : catalog.folders()) {
+      new SavedEnd(directory, catalog).isIn(folder).ifPresent(answers::add);
+    }
+    if (!answers.isEmpty()) {
+      return answers.contains(true) ? Ancestry.CONTAINED : Ancestry.DIFFERS;
+    }
+    if (ends().stream()
+        .noneMatch(end -> end >= revision && DiskSalvage.isOfOneLife(revision, end))) {
+      return Ancestry.AHEAD;
+    }
+    // After a step back, the point has other rows by right.
+    boolean wentBack =
+        catalog.restores().values().stream()
+            .anyMatch(restore -> restore.revision() < revision && revision <= restore.reached());
+    return !wentBack && Ancestry.of(directory, point, Optional.empty()) == Ancestry.DIFFERS
+        ? Ancestry.DIFFERS
+        : Ancestry.CONTAINED;
+  }
+
+  /// {@return how far clusters are known to have come}
+  private List<Long> ends() throws IOException {
+    List<Long> ends = new ArrayList<>();
+    catalog.folders().forEach(folder -> ends.add(folder.lastRevision()));
+    catalog.restores().values().forEach(restore -> ends.add(restore.revision()));
+    for (Plan plan : plans) {
+      if (plan.hasReplaced()) {
+        plan.findVerdict()
+            .ifPresent(one -> ends.add(Math.max(one.offer().revision(), one.droppedRevision())));
+      }
+    }
+    return ends;
+  }
+}
