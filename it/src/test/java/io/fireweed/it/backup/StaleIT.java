@@ -79,7 +79,7 @@ class StaleIT {
   @ParameterizedTest
   @CsvSource({"user add fired:pw, user add hired:pw", "user grant-role u a, user grant-role u b"})
   @Slow
-  void copyThatReachesTheSameAuthRevisionByOtherChangesGivesABase(String lost, String kept)
+  void copyThatReachesTheSameAuthRevisionByOtherChangesBeginsAHistory(String lost, String kept)
       throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
       Saver saver = new Saver(folder, site.urls());
@@ -107,10 +107,9 @@ class StaleIT {
       assertThat(saver.restore("@latest").err()).contains("users or roles changed");
 
       saver.store = UnaryOperator.identity();
-      assertThat(saver.backup().base()).isPresent();
-      saver.restore("@latest").requireSuccess();
-      assertThat(saver.backup().stored()).isEmpty();
-      assertThat(saver.head().history()).isEqualTo(history);
+      assertThat(saver.backup().problems().toString()).contains(history);
+      assertThat(saver.restore("@latest").exitCode()).isEqualTo(4);
+      assertThat(saver.head().history()).isNotEqualTo(history);
     }
   }
 

@@ -663,15 +663,20 @@ class TimeTravelIT {
   }
 
   @Test
-  void aWipedClusterWithTheOldIdThatRanAfterTheRestoreIsReplaced() throws IOException {
+  void aWipedClusterWithTheOldIdThatWroteAfterTheRestoreIsReplacedByItsOwnMachine()
+      throws IOException {
     saver.backup();
     Path early = restored("@latest");
     site.lose();
     site.start();
     write("wxyz");
-    machine("wiped").backup();
+    Saver wiped = machine("wiped");
+    String written = wiped.backup().history();
     run(early);
-    requireQuiet(machine("new"));
+    Saver next = machine("new");
+    assertThat(told(next)).contains(written);
+    requireQuiet(wiped);
+    requireQuiet(next);
   }
 
   @ParameterizedTest

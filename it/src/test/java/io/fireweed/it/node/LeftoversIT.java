@@ -287,6 +287,8 @@ class LeftoversIT extends Scenarios {
     m1.addUser("other");
     join(m2).ends(4, "changes of users or roles");
     m1.addUser("more");
+    join(m2).ends(4, "changes of users or roles");
+    m1.deleteUser("more");
     join(m2).ends(4, "has changed users or roles since");
   }
 
@@ -357,7 +359,7 @@ class LeftoversIT extends Scenarios {
     site.all().forEach(Box::kill);
     site.awaitStaleBackup();
     List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
-    calls.getLast().ends(3, "committed other writes");
+    calls.getLast().ends(3, "contradicts the backups");
   }
 
   @Test

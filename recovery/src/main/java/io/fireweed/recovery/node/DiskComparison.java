@@ -81,8 +81,8 @@ abstract sealed class DiskComparison implements Workshop.Later {
     }
   }
 
-  /// With a cluster that serves. A large one is asked for a snapshot only if the backups do not
-  /// tell: they show the last revision alone, and no users.
+  /// With a cluster that serves. It is asked for a snapshot if there are users, or if it has
+  /// compacted the revision whose HashKV would tell; for that, the backups of a large one will do.
   static final class WithCluster extends DiskComparison {
     private final RollCall.Voice serving;
     private final Optional<Line> saved;
@@ -99,17 +99,10 @@ abstract sealed class DiskComparison implements Workshop.Later {
 
     @Override
     public Optional<Ancestry> of(MemberDir place, UncommittedTail tail) throws IOException {
-      if (snapshot.isEmpty() && saved.isPresent() && !isSuspect && isLarge()) {
-        Optional<Boolean> isSaved =
-            workshop.findIn(
-                place,
-                tail,
-                tx ->
-                    Ancestry.authRevisionOf(tx) <= 1
-                        && findSaved(tx, saved.get()).orElse(false)
-                        && serving.hashesAs(tx).orElse(true));
-        if (isSaved.orElse(true)) {
-          return isSaved.map(_ -> Ancestry.CONTAINED);
+      if (snapshot.isEmpty() && !isSuspect) {
+        Optional<Boolean> isShown = workshop.findIn(place, tail, this::isShownWithoutSnapshot);
+        if (isShown.orElse(true)) {
+          return isShown.map(_ -> Ancestry.CONTAINED);
         }
       }
       return compare(
@@ -124,8 +117,16 @@ abstract sealed class DiskComparison implements Workshop.Later {
                   passwords));
     }
 
-    private boolean isLarge() {
-      return serving.status().getDbSize() > HeadCheck.SMALL_DB_BYTES;
+    private boolean isShownWithoutSnapshot(ReadTx tx) throws IOException {
+      if (Ancestry.authRevisionOf(tx) > 1) {
+        return false;
+      }
+      Optional<Boolean> byHash = serving.hashesAs(tx);
+      return byHash.isPresent()
+          ? byHash.get()
+          : serving.status().getDbSize() > HeadCheck.SMALL_DB_BYTES
+              && saved.isPresent()
+              && findSaved(tx, saved.get()).orElse(false);
     }
 
     private Path fetch() throws IOException {

@@ -3,7 +3,6 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
-import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -24,7 +23,6 @@ public final class StartCheck {
   private static final Disk DISK = new LocalDisk();
 
   private final Node node;
-  private final DiskWorkshop workshop;
 
   public StartCheck(
       Machine machine, Optional<String> history, Orders.Kin kin, Backups backups, Patience patience)
@@ -40,8 +38,6 @@ public final class StartCheck {
             Orders.Access.SHARED,
             kin);
     this.node = Node.of(DISK, machine, orders, backups, patience, InstantSource.system());
-    this.workshop =
-        new DiskWorkshop(node, backups, DISK, new DiskDirectories(DISK, machine.place()));
   }
 
   /// Refuses a directory that would overwrite its running cluster, or has writes that this lacks:
@@ -58,9 +54,7 @@ public final class StartCheck {
     try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
       Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get());
       if (serving.isPresent()) {
-        if (!hasAllRows(serving.get())) {
-          new JoinCheck(node, serving.get()).requireOfDataDirectory();
-        }
+        new JoinCheck(node, serving.get()).requireOfDataDirectory();
         requireSameLog(serving.get());
       }
     }
@@ -110,21 +104,6 @@ public final class StartCheck {
                   + ". To go on alone: fireweed node start --accept-other-history")
           .refusal();
     }
-  }
-
-  /// That spares an ordinary restart the snapshot, unless there are users to compare.
-  private boolean hasAllRows(RollCall.Voice serving) throws IOException {
-    MemberDir place = node.machine().place();
-    if (node.directories().findVoters(place).size() < 2
-        || Leftover.mayBeForced(node.directories(), place, serving.voters())) {
-      return false;
-    }
-    return workshop
-        .findIn(
-            place,
-            UncommittedTail.DROP,
-            tx -> Ancestry.authRevisionOf(tx) <= 1 && serving.hashesAs(tx).orElse(false))
-        .orElse(false);
   }
 
   private void requireSameLog(RollCall.Voice serving) throws IOException {
