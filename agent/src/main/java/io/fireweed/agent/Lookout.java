@@ -108,7 +108,7 @@ final class Lookout {
       Set<Trouble.Kind> before = suspected;
       suspected = read.troubles().stream().map(Trouble::kind).collect(Collectors.toSet());
       boolean isSettled = suspected.stream().filter(PASSING::contains).allMatch(before::contains);
-      if (isSettled || !before.isEmpty()) {
+      if (isSettled || before.stream().anyMatch(PASSING::contains)) {
         coverage = read;
         hasLooked = true;
       }

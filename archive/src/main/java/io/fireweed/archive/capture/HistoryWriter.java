@@ -307,6 +307,11 @@ final class HistoryWriter {
     }
   }
 
+  /// {@return whether it has met the heads of several histories, as a clone of this machine writes}
+  boolean hasMetOtherHead() {
+    return knownHistories.size() > 1;
+  }
+
   boolean isSetBack() {
     return isSetBack;
   }

@@ -123,7 +123,7 @@ final class Lineage {
           && restore.startRevision() <= taken.revision()
           && contradicts.containsKey(restore.history())
           && (restore.startRevision() > restore.revision()
-              ? taken.compactRevision() >= restore.startRevision()
+              ? taken.wasBumpedTo(restore.startRevision())
               : hasRowsOf(restore, parent))) {
         return Optional.of(one);
       }

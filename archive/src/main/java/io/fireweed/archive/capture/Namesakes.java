@@ -52,6 +52,7 @@ final class Namesakes {
   private boolean isDue() {
     Head head = run.writer().head();
     return !owed.isEmpty()
+        || run.writer().hasMetOtherHead()
         || earlier
             .filter(last -> last.history().equals(head.history()))
             .filter(last -> last.witnessed().equals(head.witnessed()))
@@ -218,6 +219,7 @@ final class Namesakes {
             .map(HistoryRecord::id)
             .toList();
     run.writer().change(last -> last.withBeside(beside));
+    flagBeside(others);
     if (others.isEmpty()) {
       return Optional.empty();
     }
@@ -237,6 +239,18 @@ final class Namesakes {
                         .collect(Collectors.joining(", ")),
                     isReplaced ? " that was restored to take its place" : ""),
             "no restore chooses between them. Stop the backups of the cluster that you do not want, and move its folders out of the repository; see them with: fireweed points REPO"));
+  }
+
+  /// A head alone would not do: a clone with this machine's id replaces it, as a later history
+  /// does.
+  private void flagBeside(List<Folder> others) throws IOException {
+    Head head = run.writer().head();
+    for (HistoryRecord record : others.stream().flatMap(one -> one.record().stream()).toList()) {
+      if (record.replaces().containsKey(head.history()) && Lines.runsBeside(head, record)) {
+        String flag = run.job().machinePath() + head.history() + "/" + Catalog.BESIDE + record.id();
+        run.job().repository().store().put(flag, Bytes.EMPTY);
+      }
+    }
   }
 
   /// Until the new cluster is backed up, only the plan tells of it.

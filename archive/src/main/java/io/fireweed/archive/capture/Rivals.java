@@ -3,7 +3,6 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
-import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Position;
@@ -119,44 +118,6 @@ final class Rivals {
     }
   }
 
-  /// Raises an alarm for those that only the other repository has. This one may be all that is left
-  /// when it is read.
-  static void checkOther(Run run) {
-    Head head = run.writer().head();
-    if (!run.job().elsewhere().hasOtherRepository() || !head.rivals().isEmpty()) {
-      run.writer().change(last -> last.withAlarms(Alarm.Kind.RIVAL, List.of()));
-      return;
-    }
-    Optional<Head> other =
-        KeptHead.allOf(run.job().workDir(), run.job().cluster().name(), run.job().machine())
-            .stream()
-            .filter(kept -> !run.job().workspace().endsWith(kept.job()))
-            .max(KeptHead.ORDER)
-            .map(KeptHead::head);
-    if (other.isEmpty()) {
-      // A lost work directory ends no alarm.
-      return;
-    }
-    List<String> there =
-        other.get().clusterId() == head.clusterId() ? other.get().rivals() : List.of();
-    List<String> alarms =
-        there.isEmpty() || (!other.get().hasCertainRivals() && isRestored(run))
-            ? List.of()
-            : List.of(
-                "expected the cluster of history %s of the other repository, found another; it may have been wiped, or put back from old copies. This ends within two runs after those backups are deleted, or that repository is taken out of the configuration"
-                    .formatted(String.join(", ", there)));
-    run.writer().change(last -> last.withAlarms(Alarm.Kind.RIVAL, alarms));
-  }
-
-  /// The other repository may only have missed the record of that.
-  private static boolean isRestored(Run run) {
-    try {
-      return findRecord(run, run.readCatalog()).flatMap(HistoryRecord::restore).isPresent();
-    } catch (Fault | IOException unread) {
-      return false;
-    }
-  }
-
   /// {@return the clusters that were given up; none if the plans are damaged}
   static Set<Long> abandoned(Run run) throws IOException {
     try {
@@ -169,7 +130,7 @@ final class Rivals {
     }
   }
 
-  private static Optional<HistoryRecord> findRecord(Run run, Catalog catalog) {
+  static Optional<HistoryRecord> findRecord(Run run, Catalog catalog) {
     return catalog.folders().stream()
         .flatMap(folder -> folder.record().stream())
         .filter(record -> record.id().equals(run.writer().head().history()))

@@ -87,7 +87,7 @@ final class Step implements SlowWork {
     }
     new FileSaving(run).carryOut();
     Rivals.check(run);
-    Rivals.checkOther(run);
+    new OtherHead(run).check();
     namesakes.check();
     run.writer()
         .publish(

@@ -20,6 +20,9 @@ import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.schema.BumpRecord;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.verify.Examination;
 import java.io.IOException;
@@ -74,6 +77,14 @@ final class TakenSnapshot implements AutoCloseable {
 
   boolean hasOtherLiving(Keys keys, Head head) {
     return head.revision() <= revision() && LivingRows.differ(head, keys, ledger);
+  }
+
+  /// The row of a bump outlives every compaction, until another bump replaces it.
+  boolean wasBumpedTo(long revision) {
+    return tx.requireBucket(EtcdBucket.KEY.bytes())
+        .find(new BumpRecord(Revision.of(revision)).rowKey().segment())
+        .filter(value -> value.byteSize() == 0)
+        .isPresent();
   }
 
   Users users() {

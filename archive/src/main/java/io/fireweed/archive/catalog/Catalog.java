@@ -35,16 +35,22 @@ import java.util.stream.Collectors;
 /// @param repository with the link key, if an identity could tell it
 /// @param damage heads and records that could not be read
 /// @param headless by their paths, the folders whose head is lost, damaged or archived
+/// @param besideFlags the paths of the files [#BESIDE]
 public record Catalog(
     Repository repository,
     List<Folder> folders,
     List<String> damage,
-    Map<String, LostHead> headless) {
+    Map<String, LostHead> headless,
+    Set<String> besideFlags) {
   /// An empty file in a history's folder: the head of its machine was removed with a later history.
   public static final String ENDED = "ended";
 
   /// An empty file in a history's folder, for as long as its head tells of a split.
   public static final String SPLIT = "split";
+
+  /// With the id of a history that was to replace it, an empty file in a history's folder: its
+  /// cluster has run on beside that one.
+  public static final String BESIDE = "beside-";
 
   /// What is known of a head that cannot be read.
   public enum LostHead {
@@ -58,10 +64,11 @@ public record Catalog(
     folders = List.copyOf(folders);
     damage = List.copyOf(damage);
     headless = Map.copyOf(headless);
+    besideFlags = Set.copyOf(besideFlags);
   }
 
   public Catalog(Repository repository, List<Folder> folders, List<String> damage) {
-    this(repository, folders, damage, Map.of());
+    this(repository, folders, damage, Map.of(), Set.of());
   }
 
   /// Lists a place, and reads its heads and the records of its histories.
@@ -136,7 +143,15 @@ public record Catalog(
                     new TreeMap<>(ObjectName.ORDER),
                     Optional.empty(),
                     Optional.of(head))));
-    return new Catalog(opened, folders, damage, headless(folders, entries));
+    return new Catalog(
+        opened,
+        folders,
+        damage,
+        headless(folders, entries),
+        entries.stream()
+            .map(ObjectStore.Entry::name)
+            .filter(name -> Folder.lastName(name).startsWith(BESIDE))
+            .collect(Collectors.toSet()));
   }
 
   /// A machine's last history has a head, unless an operator has removed that, or copied less than
@@ -365,7 +380,8 @@ public record Catalog(
                                     && !fitting.contains(other)
                                     && text.startsWith(repository.where(other + "/"))))
             .toList(),
-        headless);
+        headless,
+        besideFlags);
   }
 
   /// {@return the restores that were recorded, the oldest first; damaged records are left out}

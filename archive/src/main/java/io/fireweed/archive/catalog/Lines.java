@@ -142,21 +142,23 @@ public final class Lines {
                     .isPresent());
   }
 
-  /// Only its head shows that an idle cluster lives on beside a trial restore. Without that, a
+  /// Only a flag or its head shows that an idle cluster lives on beside a trial. Without those, a
   /// machine of the old cluster must have gone over to the restored one.
   private boolean hasEndedBy(Folder folder, Folder next) {
+    if (catalog.besideFlags().contains(folder.path() + Catalog.BESIDE + next.history())) {
+      return false;
+    }
     if (catalog.hasLostHead(folder)) {
       return folders.stream()
           .anyMatch(old -> next.follows(old) && old.findClusterId().equals(folder.findClusterId()));
     }
-    Instant begun = next.record().orElseThrow().time();
-    return folder
-        .head()
-        .filter(
-            head ->
-                head.reached().isAfter(begun.plus(CLOCK_SLACK))
-                    || head.beside().contains(next.history()))
-        .isEmpty();
+    return folder.head().filter(head -> runsBeside(head, next.record().orElseThrow())).isEmpty();
+  }
+
+  /// {@return whether the cluster of a head was read when a restored one had begun}
+  public static boolean runsBeside(Head head, HistoryRecord restored) {
+    return head.reached().isAfter(restored.time().plus(CLOCK_SLACK))
+        || head.beside().contains(restored.id());
   }
 
   private Stream<HistoryRecord> records() {
@@ -201,7 +203,8 @@ public final class Lines {
       for (Folder folder : folders) {
         if (record.replaces().containsKey(folder.history())
             && !record.time().isAfter(time)
-            && folder.reached().isAfter(time.plus(CLOCK_SLACK))) {
+            && (folder.reached().isAfter(time.plus(CLOCK_SLACK))
+                || record.restore().filter(made -> made.time().isAfter(time)).isPresent())) {
           throw contradiction(List.of(around(folder), chosen));
         }
       }

@@ -670,13 +670,19 @@ final class Choice {
           case Moment.AtTime _ -> revision >= line.knownRevision();
           case Moment.AtRevision _, Moment.Pinned _ -> false;
         };
+    boolean mayBeSplit =
+        isNewest || (moment instanceof Moment.AtTime && revision > lastConfirmed());
     Stream<String> seen =
         Alarms.splits(line).stream()
             .filter(split -> split.standing() == Alarms.Standing.RAISED)
+            // Every revision of a wiped cluster is wrong.
+            .filter(
+                split ->
+                    mayBeSplit || (split.alarm().kind() == Alarm.Kind.RIVAL && history.isEmpty()))
             .map(Choice::told);
     return isNewest
         ? Stream.concat(seen, Alarms.unheard(catalog, line).stream()).toList()
-        : moment instanceof Moment.AtTime && revision > lastConfirmed() ? seen.toList() : List.of();
+        : seen.toList();
   }
 
   /// {@return the last revision at which a second member agreed, if any did} A split may follow it.

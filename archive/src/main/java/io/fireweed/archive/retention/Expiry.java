@@ -301,7 +301,7 @@ public final class Expiry {
               + folder.id()
               + " expected to be in no plan, found it named under "
               + repository.where(PLANS),
-          "if that recovery is over and every old machine has joined, delete the files plan-*-report* and plan-*-point* of its plan there, and keep the others; or remove that pin, which fireweed points lists");
+          "remove the pin that keeps it; see the pins with: fireweed points REPO. If it is a plan, and every old machine has joined, delete its files plan-*-report* and plan-*-point*, and keep the others");
     }
     List<ObjectName> all =
         folder.objects().descendingKeySet().stream()
@@ -387,6 +387,11 @@ public final class Expiry {
     for (String flag : List.of(Catalog.ENDED, Catalog.SPLIT)) {
       if (store.exists(removed.path() + flag)) {
         store.delete(removed.path() + flag);
+      }
+    }
+    for (String flag : catalog.besideFlags()) {
+      if (flag.startsWith(removed.path())) {
+        store.delete(flag);
       }
     }
     if (removed.head().isEmpty()) {

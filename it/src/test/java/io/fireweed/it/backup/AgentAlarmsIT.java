@@ -126,6 +126,8 @@ class AgentAlarmsIT {
         site.client().put("/shop/" + i, "");
       }
       refusals.set(1);
+      // A slow first base would raise an alarm, and be posted too.
+      saver.backup();
       try (RunningAgent agent = saver.agent().awaitWatching(25)) {
         site.client().revoke(7);
         site.etcdctl("del --prefix /cache/");
@@ -228,10 +230,9 @@ class AgentAlarmsIT {
                 isCompacted ? "at revision 291 or before" : "from revision 217 on",
                 "keys: private/217,");
         awaitPost(agent, "alarm", "members_differ");
-        assertThat(
-                page("/metrics")
-                    + page("/healthz")
-                    + Files.readString(folder.resolve("repo/prod/one/head")))
+        Path head = folder.resolve("repo/prod/one/head");
+        Eventually.within(Member.PATIENCE, agent::log, () -> Files.exists(head));
+        assertThat(page("/metrics") + page("/healthz") + Files.readString(head))
             .doesNotContain("private");
       }
     }

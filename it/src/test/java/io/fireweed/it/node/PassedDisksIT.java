@@ -3,7 +3,9 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Slow;
+import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -161,5 +163,82 @@ class PassedDisksIT extends Scenarios {
     assertThat(m3.findPid()).isEmpty();
     m3.node("join").ends(0);
     site.requireOneCluster(site.all());
+  }
+
+  @Test
+  void aMemberThatRanWithoutEndingItsRecoveryIsComparedBeforeAJoin() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    site.recover();
+    // As if its command had been killed after the start.
+    Files.delete(site.store().resolve(site.plan().path(Step.IN, "m3")));
+    m1.kill();
+    m3.put("paid");
+    m3.noteCommitted();
+    site.all().forEach(Box::kill);
+    m1.force();
+
+    m3.node("join").ends(4, "all writes of this directory");
+  }
+
+  @Test
+  void aJoinAfterARestoreCountsTheEndOfTheLog() throws IOException {
+    site.begin();
+    Box last = site.dieWithUncommitted("paid");
+    List<Box> others = List.of(site.others(last));
+    others.forEach(Box::start);
+    site.backup(others.getFirst());
+    others.forEach(Box::kill);
+    restore(site.repository, others);
+    others.getFirst().header();
+
+    last.node("join --peer-urls " + last.peerUrl).ends(4, "was restored from revision");
+    last.node("join --uncommitted drop --peer-urls " + last.peerUrl).ends(0);
+  }
+
+  @Test
+  void aDbThatIsRescuedAfterTheReportIsCompared() throws IOException {
+    site.begin();
+    site.write("paid");
+    m3.compact();
+    site.all().forEach(Box::kill);
+    Path rescued = m3.image("rescued");
+    Site.run("rm", "-r", rescued.resolve("member/wal"));
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    m3.node("recover --lost m1,m2").says("for the reports of").abandon();
+    m3.putBack(rescued);
+
+    List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
+    calls.getLast().ends(3, "fireweed salvage");
+  }
+
+  @Test
+  void aDirectoryBesideTheTargetOfALinkIsFound() throws IOException {
+    Path target = Files.createDirectories(m1.home.resolve("elsewhere/etcd"));
+    Files.createSymbolicLink(m1.data, target);
+    beginAlone();
+    site.write("paid");
+    m1.kill();
+    Files.move(target, target.resolveSibling("etcd.old"));
+    Files.createDirectory(target);
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(4, "etcd.old");
+  }
+
+  @Test
+  void doctorComparesTheMembers() {
+    site.begin();
+    m1.put("flipped-a");
+    m3.compact();
+    site.write("later");
+    m3.kill();
+    Site.run("sh", "-c", "LC_ALL=C sed -i s/flipped-a/flipped-b/g '" + m3.db() + "'");
+    m3.start();
+    m3.header();
+
+    m1.fireweed("doctor").ends(3, "expected equal", "loses");
   }
 }

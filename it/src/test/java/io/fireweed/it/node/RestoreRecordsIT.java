@@ -1,9 +1,16 @@
 package io.fireweed.it.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -210,5 +217,94 @@ class RestoreRecordsIT extends Scenarios {
 
     requireNoChoice(site.repository);
     requireNoChoice(far);
+  }
+
+  @Test
+  void aStepBackThatProductionHasOutlivedIsNotTakenInSilence() throws IOException {
+    begin();
+    restorePoint("@rev:5", List.of(m2));
+    payAndSave();
+    m1.kill();
+    m2.node("wait").ends(0, "warning: the cluster was restored from revision 5");
+
+    redateTheRestore(Duration.ofHours(-1));
+    m2.node("wait --timeout 1s").ends(6, "they have gone on to 13");
+  }
+
+  private void redateTheRestore(Duration by) throws IOException {
+    Catalog catalog = site.catalog();
+    String path = catalog.folders().getFirst().path();
+    ObjectName name = catalog.restores().firstEntry().getKey();
+    Repository repository = catalog.repository();
+    ObjectName _ =
+        repository.put(path, repository.label(path, name).with("time", name.time().plus(by)));
+    repository.store().delete(path + name);
+  }
+
+  @Test
+  void aTimeBeforeTheRestoreDoesNotGiveTheRestoredCluster() throws IOException {
+    begin();
+    m1.kill();
+    restore(site.repository, List.of(m1));
+    // As if the clock of its backups were behind.
+    redateTheRestore(Duration.ofHours(1));
+    site.backup(m1);
+
+    m1.fireweed("ls @now").ends(4, "--history");
+  }
+
+  @Test
+  void aRehearsalThatOverwritesTheHeadOfProductionEndsNoConflict() throws IOException {
+    begin();
+    Path production = site.store().resolve("prod/" + m1.id + "/" + historyOf(m1));
+    m2.id = m1.id;
+    restore(site.repository, List.of(m2));
+    site.backup(m2);
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () -> m1.fireweed("backup").exitCode() == 3 && m1.fireweed("ls @latest").exitCode() == 4);
+    m2.fireweed("backup").exitCode();
+
+    requireNoChoice(site.repository);
+    assertThat(production).isDirectoryContaining("regex:.*/beside-[0-9a-f]{16}");
+  }
+
+  @Test
+  void aTrialDoesNotExplainAnotherBumpUnderItsToken() {
+    begin();
+    Path old = site.folder.resolve("copy");
+    Site.run("cp", "-a", site.store(), old);
+    payAndSave();
+    String flags = "@latest --token one --format 3.4 --members m1=" + m1.peerUrl + " --output-dir ";
+    m1.fireweed("restore " + flags + m1.home.resolve("trial")).ends(0);
+    m2.fireweed("restore --bump 2000000000 file:" + old + flags + m1.home.resolve("out"))
+        .exitCode();
+    m1.putBack(m1.home.resolve("out/m1"));
+    m1.start();
+    m1.header();
+
+    m1.fireweed("backup").ends(3, "which no recorded restore has made");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theWorkDirectorySpeaksForALostRepository(boolean wasRestored) {
+    beginWithTwo();
+    Path copy = copyOfProduction();
+    if (wasRestored) {
+      m1.kill();
+      restore(site.repository, List.of(m1));
+    }
+    payWithout("far");
+    Site.run("rm", "-r", site.store());
+    m1.putBack(copy);
+    m1.start();
+    for (int count : List.of(1, 300)) {
+      IntStream.range(0, count).forEach(i -> m1.put("wrong-" + i));
+      m1.fireweed("backup").exitCode();
+      m1.fireweed("points --max-age 1h " + far).ends(3, "of the other repository");
+    }
+    m1.fireweed("ls " + far + "@rev:10").ends(3, "may be the wrong cluster");
   }
 }

@@ -26,6 +26,8 @@ import java.util.function.LongPredicate;
 /// @param names of those that were compared
 public record Agreement(ClusterId cluster, List<String> names, long revision, long hash) {
   private static final Duration HASH_LIMIT = Duration.ofMinutes(3);
+  private static final String REPLACE =
+      "keep clients out; stop the member that differs. This replaces it there, and loses the writes that only it has, which fireweed salvage gets from its old directory: fireweed node join --directory ignore";
 
   public Agreement {
     names = List.copyOf(names);
@@ -107,8 +109,7 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
     }
     if (Set.copyOf(hashes.values()).size() > 1) {
       throw new CorruptException(
-          "HashKV at revision " + revision + " expected equal, found " + hashes,
-          "keep clients out; stop the member that differs, and there: fireweed node join --directory ignore");
+          "HashKV at revision " + revision + " expected equal, found " + hashes, REPLACE);
     }
     return new Look.Agreed(
         new Agreement(cluster, List.copyOf(in.keySet()), revision, hashes.firstEntry().getValue()));
@@ -123,8 +124,7 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
       SortedMap<String, Long> again = revisionsOf(in);
       if (again.values().stream().anyMatch(revision -> revision < highest)) {
         throw new CorruptException(
-            "the revisions of the members expected equal, found " + again,
-            "keep clients out; stop the member that differs, and there: fireweed node join --directory ignore");
+            "the revisions of the members expected equal, found " + again, REPLACE);
       }
     }
   }

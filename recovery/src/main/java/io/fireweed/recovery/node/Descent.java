@@ -24,6 +24,7 @@ import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.UnusedReport;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,7 +50,7 @@ record Descent(
 
   /// What a look has found.
   sealed interface Finding {
-    /// @param doubt why no row could show it
+    /// @param doubt why no row could show it, or what it has left behind
     record Continues(Optional<String> doubt) implements Finding {}
 
     /// The member has stopped answering.
@@ -140,10 +141,11 @@ record Descent(
       Optional<String> outdated = findOutdated(serving.clusterId(), lines);
       Optional<String> broken =
           outdated.isPresent() ? outdated : findBreak(serving, revision.get(), lines);
+      Optional<String> passed = findPassed(serving.clusterId());
       return (broken.isPresent() ? broken : findUnstored(serving, revision.get()))
           .or(() -> findUnshown(serving, lines))
           .<Finding>map(why -> breaks(serving, revision.get(), why))
-          .orElseGet(() -> new Finding.Continues(findDoubt(serving, lines)));
+          .orElseGet(() -> new Finding.Continues(findDoubt(serving, lines).or(() -> passed)));
     } catch (UnavailableException silent) {
       return new Finding.Unknown();
     }
@@ -164,15 +166,12 @@ record Descent(
                             .isEmpty());
     for (RestoreRecord restore :
         isSettled ? List.<RestoreRecord>of() : catalog.restores().values()) {
-      long known =
-          catalog.origins(restore).stream().mapToLong(Folder::lastRevision).max().orElse(0);
-      if (restore.clusterId() == cluster && restore.lacks(known) && !isPlanned(cluster)) {
+      if (restore.clusterId() == cluster
+          && (restore.lacks(reachOf(restore)) || isForgotten(restore))
+          && !isPlanned(cluster)) {
         return Optional.of(
-            "it was restored from revision "
-                + restore.revision()
-                + ", and they have gone on to "
-                + known
-                + " since");
+            "it was restored from revision %d, and they have gone on to %d since"
+                .formatted(restore.revision(), reachOf(restore)));
       }
       if (restore.clusterId() == cluster
           && restore.revision() >= restore.reached()
@@ -183,6 +182,31 @@ record Descent(
     }
     return findLaterPlan(cluster)
         .map(plan -> "it has no backups, and plan " + plan.id() + " has made another since");
+  }
+
+  private long reachOf(RestoreRecord restore) {
+    return catalog.origins(restore).stream().mapToLong(Folder::lastRevision).max().orElse(0);
+  }
+
+  /// An earlier point may be restored while its cluster still runs, but not for long.
+  private boolean isForgotten(RestoreRecord restore) {
+    Instant late = restore.time().plus(ForgottenPlan.LONG);
+    return catalog.origins(restore).stream()
+        .flatMap(folder -> folder.data().stream())
+        .anyMatch(name -> name.to() > restore.reached() && name.time().isAfter(late));
+  }
+
+  /// {@return what was saved after the restore of a cluster, until its first backup tells of that}
+  private Optional<String> findPassed(long cluster) throws IOException {
+    return isSaved(catalog, cluster) || isPlanned(cluster)
+        ? Optional.empty()
+        : catalog.restores().values().stream()
+            .filter(one -> one.clusterId() == cluster && reachOf(one) > one.reached())
+            .findFirst()
+            .map(
+                one ->
+                    "the cluster was restored from revision %d, and also lacks what was backed up after that restore, up to revision %d; look at its keys"
+                        .formatted(one.revision(), reachOf(one)));
   }
 
   /// {@return what it lacks of writes that are in no history: in a report, or in this machine's

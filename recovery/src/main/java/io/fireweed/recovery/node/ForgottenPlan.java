@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// says may no longer hold. An operator who names it with `--plan` means it all the same.
 record ForgottenPlan(Node node, Plan plan) {
   /// A plan to go back is written while the cluster still runs.
-  private static final Duration LONG = Duration.ofMinutes(30);
+  static final Duration LONG = Duration.ofMinutes(30);
 
   /// A run that has read before a plan was written may seem later by its machine's clock.
   private static final Duration LAST_RUN = Duration.ofMinutes(1);

@@ -133,7 +133,10 @@ record JoinCheck(Node node, RollCall.Voice serving) {
             .orElse(serving.clusterId());
     Optional<RestoreRecord> restore = findRestore(cluster);
     if (restore.isPresent()) {
-      long here = node.workshop().findRevision(place.get(), UncommittedTail.DROP).orElse(0L);
+      long here =
+          node.workshop()
+              .findRevision(place.get(), node.orders().decisions().uncommitted())
+              .orElse(0L);
       // Under the old token, only the bump tells the directories of the two clusters apart.
       if (cluster == serving.clusterId()
           && (here >= restore.get().startRevision()

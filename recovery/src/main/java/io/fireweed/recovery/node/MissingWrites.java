@@ -274,7 +274,10 @@ final class MissingWrites {
       return false;
     }
     boolean adds = own.committed().revision() > own.committed().last().to();
-    return own.trace().traits().authRevision() > source.trace().traits().loggedAuthRevision()
+    // A db without its log, or another log, may have come after the report.
+    return own.trace().cluster() == 0
+        || node.directories().logEnd(place) != own.logEnd()
+        || own.trace().traits().authRevision() > source.trace().traits().loggedAuthRevision()
         || own.trace().traits().mayHaveOtherUsersThan(source.trace().traits())
         || (!seat.equals(verdict.source())
             && (!own.doubts().isEmpty()

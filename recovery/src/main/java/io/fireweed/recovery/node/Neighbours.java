@@ -30,7 +30,8 @@ final class Neighbours {
 
   private Neighbours() {}
 
-  /// {@return those beside and below it; where its parent is missing, below the nearest one}
+  /// {@return those beside and below it or its link target; where its parent is missing, below the
+  /// nearest one}
   static List<MemberDir> of(MemberDir place) throws IOException {
     Path data = place.dataDir();
     Path top = data.resolveSibling("");
@@ -47,6 +48,12 @@ final class Neighbours {
     }
     found.add(top);
     found.addAll(belowMovedParents(data));
+    if (Files.isSymbolicLink(data)) {
+      Path around = data.resolveSibling(Files.readSymbolicLink(data)).resolveSibling("");
+      if (Files.isDirectory(around) && !Files.isSameFile(around, top)) {
+        found.addAll(children(around));
+      }
+    }
     List<MemberDir> neighbours = new ArrayList<>();
     for (Path one : found) {
       if (Files.isDirectory(MemberDir.of(one).snapDir())

@@ -384,6 +384,15 @@ final class OldDirectory {
             : node.directories().hasRemains(place.get()));
   }
 
+  /// {@return whether the data directory is a new cluster's by now, has taken writes, and is
+  /// stopped}
+  boolean hasRunIn(long cluster, long startRevision) throws IOException {
+    MemberDir place = node.machine().place();
+    return findCluster(Optional.of(place)).equals(Optional.of(cluster))
+        && !node.directories().isInUse()
+        && findRevision(place).orElse(0L) > startRevision;
+  }
+
   boolean isWanted() {
     return plan.opening().at().isEmpty() && node.orders().directory() != Orders.Directory.IGNORE;
   }

@@ -246,6 +246,13 @@ public final class Readiness {
                       Part.CLUSTER,
                       State.FAILED,
                       new Flaw("expected one cluster, found " + split, RollCall.AFTER_SPLIT)));
+      attempt(
+          Part.CLUSTER,
+          () -> {
+            // It fails if the members that answer have different keys.
+            Agreement.Look _ =
+                Agreement.look(call, id -> id == serving.clusterId(), _ -> List.of());
+          });
       List<String> silent =
           Peer.names(
               voters.stream()

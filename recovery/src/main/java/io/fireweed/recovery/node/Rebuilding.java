@@ -77,7 +77,7 @@ final class Rebuilding {
     }
     NewCluster cluster = plan.opening().clusterOf(verdict.voters());
     requireAsSaved(cluster.id().value());
-    if (plan.has(Step.IN, seat)) {
+    if (plan.has(Step.IN, seat) || old.hasRunIn(cluster.id().value(), verdict.startRevision())) {
       requireOwnWrites(cluster.id().value());
     }
     List<String> urls = member.get().peerUrls();
