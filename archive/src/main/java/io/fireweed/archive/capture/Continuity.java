@@ -60,7 +60,6 @@ record Continuity(Keys keys, Reading now) {
     Optional<RangeResponse> listed =
         head.findFingerprint()
             .filter(then -> then.compactRevision() != now.compactRevision())
-            .filter(_ -> now.member().isSmall())
             .flatMap(_ -> now.member().findFirstKeys(head.revision(), COMPARED_KEYS));
     if (listed.isEmpty()) {
       return false;

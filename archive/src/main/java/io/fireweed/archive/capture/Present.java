@@ -178,10 +178,7 @@ final class Present {
       return false;
     }
     if (!now.member().isSmall()) {
-      // Rows that a witness has spoken against are followed by a base.
-      return mayHaveBeenDown()
-          && head.findBaseWanted().isEmpty()
-          && !continuity.hashesAsLedger(head, run.workspace()).orElse(true);
+      return mayHaveBeenDown() && hashesUnlikeLedger(head);
     }
     return continuity.hashesDifferently(head)
         || (!hasHashedRows() && continuity.listsDifferently(head, run.workspace()))
@@ -194,8 +191,22 @@ final class Present {
   /// members are down, and that makes a run fail or be missed, and brings an election.
   private boolean mayHaveBeenDown() throws IOException {
     return hasPassed(
-            run.job().schedule().every().multipliedBy(3).dividedBy(2), writer.head().reached())
+            run.job().schedule().every().multipliedBy(3).dividedBy(2).plus(writer.head().run()), writer.head().reached())
         || !run.workspace().find(TERM).equals(Optional.of(term()));
+  }
+
+  /// Rows that a witness has spoken against are followed by a base. While a first base is uploaded,
+  /// the ledger has no start yet, and loading it would discard the rest.
+  private boolean hashesUnlikeLedger(Head head) throws IOException {
+    try {
+      return head.findBaseWanted().isEmpty()
+          && !writer.isHolding()
+          && !run.hasTakenSnapshot()
+          && !continuity.hashesAsLedger(head, run.workspace()).orElse(true);
+    } catch (MemberFailure slow) {
+      run.note("the keys were not compared before the next witness: " + slow.getMessage());
+      return false;
+    }
   }
 
   private Bytes term() {

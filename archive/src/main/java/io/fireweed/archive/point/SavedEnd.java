@@ -1,5 +1,6 @@
 package io.fireweed.archive.point;
 
+import io.fireweed.format.fault.Fault;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
@@ -44,7 +45,11 @@ public record SavedEnd(ReadTx db, Catalog catalog) {
     Position own =
         Chain.tip(catalog.repository().keys(), new DbRows(db), revision, this::compactRevision);
     Optional<Boolean> hasTip = catalog.findPosition(folder, revision).flatMap(own::hasRowsOf);
-    return hasTip.orElse(false) ? Optional.of(!hasOtherLink(folder, revision)) : hasTip;
+    try {
+      return hasTip.orElse(false) ? Optional.of(!hasOtherLink(folder, revision)) : hasTip;
+    } catch (Fault unread) {
+      return hasTip;
+    }
   }
 
   private boolean hasOtherLink(Folder folder, long revision) throws IOException {

@@ -82,9 +82,7 @@ final class BackupVerb {
               call.terminal().out());
           code = exitCode(report.problems());
           if (isFirstContent && code != ExitCode.DONE && report.base().isPresent()) {
-            // The second may have begun a history, of which readers of the first must hear.
-            BackupReport _ =
-                run(call, settings, settings.repository(), cluster, BackupJob.Scope.WHAT_IS_DUE);
+            repeatFirst(call, settings, cluster);
           }
           isFirstContent = code == ExitCode.DONE;
         } catch (Fault | IOException failure) {
@@ -100,6 +98,16 @@ final class BackupVerb {
       }
     }
     return worst;
+  }
+
+  /// The second repository may have begun a history, of which readers of the first must hear.
+  private static void repeatFirst(Invocation call, Settings settings, Settings.Cluster cluster) {
+    try {
+      BackupReport _ =
+          run(call, settings, settings.repository(), cluster, BackupJob.Scope.WHAT_IS_DUE);
+    } catch (Fault | IOException failure) {
+      call.terminal().err().println("warning: the first repository hears of that only in the next run: " + failure.getMessage());
+    }
   }
 
   /// {@return the configured clusters, or the one that the flag names}

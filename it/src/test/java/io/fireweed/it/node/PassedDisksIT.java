@@ -142,7 +142,7 @@ class PassedDisksIT extends Scenarios {
     m1.launcher = "false";
     m1.startWords = " && false";
 
-    recoverAlone().ends(6, "warning: the new cluster will lack");
+    recoverAlone().ends(6, "warning: left out of the new cluster");
   }
 
   /// If it was forced, it would tell the others that they were removed, and they would end.

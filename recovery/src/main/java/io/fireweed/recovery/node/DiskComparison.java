@@ -1,5 +1,7 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.api.rpc.AuthStatusRequest;
+import io.fireweed.client.Rpc;
 import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.point.BuiltPoint;
@@ -68,7 +70,8 @@ abstract sealed class DiskComparison implements Workshop.Later {
                   : Ancestry.CONTAINED;
             }
             if (!DiskSalvage.isOfOneLife(revision, point.revision())) {
-              return revision == start || revision <= 1
+              // What a join has put aside, that has compared, or the operator has given up.
+              return revision == start || revision <= 1 || Neighbours.findTag(place).equals(Optional.of(Directories.JOIN_TAG))
                   ? Ancestry.CONTAINED
                   : new EarlierLife(backups.catalog(), node.plans().all()).of(tx, later);
             }
@@ -118,7 +121,7 @@ abstract sealed class DiskComparison implements Workshop.Later {
     }
 
     private boolean isShownWithoutSnapshot(ReadTx tx) throws IOException {
-      if (Ancestry.authRevisionOf(tx) > 1) {
+      if (Ancestry.authRevisionOf(tx) > 1 && !countsUsersOnly(tx)) {
         return false;
       }
       Optional<Boolean> byHash = serving.hashesAs(tx);
@@ -127,6 +130,20 @@ abstract sealed class DiskComparison implements Workshop.Later {
           : serving.status().getDbSize() > HeadCheck.SMALL_DB_BYTES
               && saved.isPresent()
               && findSaved(tx, saved.get()).orElse(false);
+    }
+
+    /// A full disk must not keep a healthy member down. Before 3.5, etcd does not tell the count.
+    private boolean countsUsersOnly(ReadTx tx) throws IOException {
+      boolean isEnough =
+          !Room.fits(backups.scratch().fresh("room"), serving.status().getDbSize())
+              && RollCall.tried(
+                      () -> serving.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()))
+                  .filter(status -> status.getAuthRevision() >= Ancestry.authRevisionOf(tx))
+                  .isPresent();
+      if (isEnough) {
+        workshop.node().patience().say("warning: TMPDIR has no room for a snapshot, so users are compared only by the count of their changes");
+      }
+      return isEnough;
     }
 
     private Path fetch() throws IOException {

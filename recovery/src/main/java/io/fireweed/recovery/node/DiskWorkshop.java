@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.archive.capture.Spool;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.ObjectName;
@@ -148,6 +149,8 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
           return Optional.of(reading.of(tx, Optional.of(inquest)));
         }
       }
+    } catch (UnavailableException ofStore) {
+      throw ofStore;
     } catch (Fault unreadable) {
       node.patience()
           .say(

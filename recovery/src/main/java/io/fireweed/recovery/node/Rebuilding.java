@@ -1,5 +1,7 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.format.fault.Fault;
+import java.io.InterruptedIOException;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
@@ -122,9 +124,8 @@ final class Rebuilding {
     }
     directories.keep(new Directories.Note(plan.id(), "", urls));
     awaitBuilt(plan, verdict);
-    List<String> missing = lacking.all(directories.findKept(plan.id()));
     warnOf(verdict.offer().losses());
-    warnOf(missing);
+    Comparison compared = tryEarly(() -> lacking.all(directories.findKept(plan.id())));
     Agreement agreement = startAndAwait(cluster.id().value(), id);
     if (verdict.voters().size() > 1
         && plan.expected().size() > 1
@@ -150,6 +151,7 @@ final class Rebuilding {
               "to end the plan, bring this file of the copy into the repository: "
                   + plan.path(Step.IN, seat));
     }
+    List<String> missing = compared.missing();
     Optional<Aftermath> aftermath = Optional.empty();
     if (node.clients().isPresent()) {
       // Until this is done the directory keeps its note, by which a second call finds the plan.
@@ -244,11 +246,7 @@ final class Rebuilding {
                 added ->
                     install(workshop.stageEmpty(new WalMetadata(added, cluster)), "", tag, urls));
     directories.keep(new Directories.Note("", "", urls));
-    List<String> missing =
-        missed.isPresent()
-            ? MissingWrites.ofLate(node, missed.get(), directories.findKept(tag))
-            : List.of();
-    warnOf(missing);
+    Comparison compared = missed.isPresent() ? compareLate(missed.get()) : List::of;
     Agreement agreement = startAndAwait(cluster, id);
     if (agreement.names().size() == 1
         && listed.stream()
@@ -261,6 +259,7 @@ final class Rebuilding {
         ForcedStart.requireNone(call, agreement);
       }
     }
+    List<String> missing = compared.missing();
     Optional<Aftermath> aftermath = Optional.empty();
     if (node.clients().isPresent() && node.clients().get().areStopped()) {
       node.clients().get().start();
@@ -279,10 +278,32 @@ final class Rebuilding {
         Optional.empty(), Optional.empty(), Optional.of(agreement), kept, missing, aftermath);
   }
 
-  /// The start may fail or be interrupted, and the operator may go on without this command.
+  /// Tells what the point lacks of this machine's old directories.
+  private interface Comparison {
+    List<String> missing() throws IOException;
+  }
+
+  private Comparison compareLate(Plan missed) throws InterruptedIOException {
+    return tryEarly(() -> MissingWrites.ofLate(node, missed, directories.findKept(missed.id())));
+  }
+
+  /// Warns before the start, which may fail, so that the operator goes on without this command. A
+  /// comparison that fails itself holds no member back, and is made again afterwards.
+  private Comparison tryEarly(Comparison comparison) throws InterruptedIOException {
+    try {
+      List<String> missing = comparison.missing();
+      warnOf(missing);
+      return () -> missing;
+    } catch (InterruptedIOException interrupted) {
+      throw interrupted;
+    } catch (Fault | IOException failure) {
+      return comparison;
+    }
+  }
+
   private void warnOf(List<String> losses) {
     losses.forEach(
-        text -> node.patience().say("warning: the new cluster will lack writes: " + text));
+        text -> node.patience().say("warning: left out of the new cluster: " + text));
   }
 
   /// With `--initial-cluster-state existing`, etcd takes its old id from the others and begins an

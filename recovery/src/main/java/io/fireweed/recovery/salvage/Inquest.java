@@ -1,5 +1,6 @@
 package io.fireweed.recovery.salvage;
 
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
@@ -239,7 +240,11 @@ public record Inquest(
   /// {@return those that any entry sets}
   public LoggedPasswords passwords() throws IOException {
     LoggedPasswords passwords = new LoggedPasswords();
-    forEachAfter(0, passwords::add);
+    try {
+      forEachAfter(0, passwords::add);
+    } catch (Fault damaged) {
+      // The others stay unknown.
+    }
     return passwords;
   }
 
