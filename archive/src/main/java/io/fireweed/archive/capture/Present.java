@@ -191,7 +191,8 @@ final class Present {
   /// members are down, and that makes a run fail or be missed, and brings an election.
   private boolean mayHaveBeenDown() throws IOException {
     return hasPassed(
-            run.job().schedule().every().multipliedBy(3).dividedBy(2).plus(writer.head().run()), writer.head().reached())
+            run.job().schedule().every().multipliedBy(3).dividedBy(2).plus(writer.head().run()),
+            writer.head().reached())
         || !run.workspace().find(TERM).equals(Optional.of(term()));
   }
 

@@ -1,6 +1,5 @@
 package io.fireweed.archive.point;
 
-import io.fireweed.format.fault.Fault;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
@@ -12,6 +11,7 @@ import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.DbRows;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.hash.HashKv;
 import java.io.IOException;

@@ -106,7 +106,11 @@ final class BackupVerb {
       BackupReport _ =
           run(call, settings, settings.repository(), cluster, BackupJob.Scope.WHAT_IS_DUE);
     } catch (Fault | IOException failure) {
-      call.terminal().err().println("warning: the first repository hears of that only in the next run: " + failure.getMessage());
+      call.terminal()
+          .err()
+          .println(
+              "warning: the first repository hears of that only in the next run: "
+                  + failure.getMessage());
     }
   }
 

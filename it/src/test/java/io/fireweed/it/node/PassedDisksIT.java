@@ -2,11 +2,14 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -240,5 +243,42 @@ class PassedDisksIT extends Scenarios {
     m3.header();
 
     m1.fireweed("doctor").ends(3, "expected equal", "loses");
+  }
+
+  @Test
+  void aDiskThatReturnsAndIsMovedAsideIsNotPassedOver() throws IOException {
+    Path disk = recoverWithoutTheLastDisk();
+    m3.wipe();
+    Files.move(disk, m3.data.resolveSibling("data.lost"));
+
+    m3.node("join").ends(4, "data.lost", "fireweed salvage");
+    m3.node("join --directory ignore").ends(0);
+  }
+
+  @Test
+  void aBumpThatWasBackedUpDoesNotHideTheLastDisk() throws IOException {
+    site.begin();
+    Path file = site.folder.resolve("saved.db");
+    m1.fireweed("extract @latest --bump 1000000000 --output " + file).ends(0);
+    site.write("paid");
+    m3.noteCommitted();
+    site.all().forEach(Box::kill);
+    for (Box box : List.of(m1, m2)) {
+      box.wipe();
+      String words =
+          "snapshot restore %s --name %s --initial-cluster %s --initial-advertise-peer-urls %s --data-dir %s"
+              .formatted(file, box.name, site.initialCluster(box), box.peerUrl, box.data);
+      site.kind.programs().etcdctl(List.of(words.split(" "))).requireSuccess();
+      box.start();
+    }
+    m1.header();
+    m1.fireweed("backup").ends(3);
+    String history =
+        " --history "
+            + Collections.max(
+                    site.catalog().folders(), Comparator.comparingLong(Folder::lastRevision))
+                .id();
+
+    m3.node("join --peer-urls " + m3.peerUrl + history).ends(4, "no backup or plan has");
   }
 }

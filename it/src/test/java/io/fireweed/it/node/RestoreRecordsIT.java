@@ -307,4 +307,27 @@ class RestoreRecordsIT extends Scenarios {
     }
     m1.fireweed("ls " + far + "@rev:10").ends(3, "may be the wrong cluster");
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFounderThatReturnsStartsNoClusterBesideARestoredOne(boolean isSaved) throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    m1.fireweed("recover --founder m1 --lost m1,m2,m3").ends(0);
+    for (Box box : List.of(m2, m3)) {
+      box.node("join").says("for the reports of").abandon();
+    }
+    m1.node("restore").ends(0);
+    m1.kill();
+    restorePoint("@rev:9", List.of(m2, m3));
+    m2.put("paid");
+    if (isSaved) {
+      m2.fireweed("backup").exitCode();
+      List.of(m2, m3).forEach(Box::kill);
+    }
+
+    m1.node("join").ends(4, "expected no cluster in its place");
+    assertThat(m1.findPid()).isEmpty();
+  }
 }

@@ -1,13 +1,13 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.AuthStatusRequest;
-import io.fireweed.client.Rpc;
 import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.SavedEnd;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Users;
+import io.fireweed.client.Rpc;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.schema.SnapshotImage;
@@ -71,7 +71,9 @@ abstract sealed class DiskComparison implements Workshop.Later {
             }
             if (!DiskSalvage.isOfOneLife(revision, point.revision())) {
               // What a join has put aside, that has compared, or the operator has given up.
-              return revision == start || revision <= 1 || Neighbours.findTag(place).equals(Optional.of(Directories.JOIN_TAG))
+              return revision == start
+                      || revision <= 1
+                      || Neighbours.findTag(place).equals(Optional.of(Directories.JOIN_TAG))
                   ? Ancestry.CONTAINED
                   : new EarlierLife(backups.catalog(), node.plans().all()).of(tx, later);
             }
@@ -141,7 +143,11 @@ abstract sealed class DiskComparison implements Workshop.Later {
                   .filter(status -> status.getAuthRevision() >= Ancestry.authRevisionOf(tx))
                   .isPresent();
       if (isEnough) {
-        workshop.node().patience().say("warning: TMPDIR has no room for a snapshot, so users are compared only by the count of their changes");
+        workshop
+            .node()
+            .patience()
+            .say(
+                "warning: TMPDIR has no room for a snapshot, so users are compared only by the count of their changes");
       }
       return isEnough;
     }

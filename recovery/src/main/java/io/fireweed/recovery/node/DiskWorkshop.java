@@ -1,6 +1,5 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.archive.capture.Spool;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.ObjectName;
@@ -15,6 +14,7 @@ import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.schema.BumpRecord;

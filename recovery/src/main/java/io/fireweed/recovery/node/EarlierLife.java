@@ -29,8 +29,7 @@ record EarlierLife(Catalog catalog, List<Plan> plans) {
     if (!answers.isEmpty()) {
       return answers.contains(true) ? Ancestry.CONTAINED : Ancestry.DIFFERS;
     }
-    if (ends().stream()
-        .noneMatch(end -> end >= revision && DiskSalvage.isOfOneLife(revision, end))) {
+    if (isBeyondAll(revision)) {
       return Ancestry.AHEAD;
     }
     // After a step back, the point has other rows by right.
@@ -42,8 +41,8 @@ record EarlierLife(Catalog catalog, List<Plan> plans) {
         : Ancestry.CONTAINED;
   }
 
-  /// {@return how far clusters are known to have come}
-  private List<Long> ends() throws IOException {
+  /// {@return whether no cluster is known to have reached a revision, other than by a bump}
+  boolean isBeyondAll(long revision) throws IOException {
     List<Long> ends = new ArrayList<>();
     catalog.folders().forEach(folder -> ends.add(folder.lastRevision()));
     catalog.restores().values().forEach(restore -> ends.add(restore.revision()));
@@ -53,6 +52,7 @@ record EarlierLife(Catalog catalog, List<Plan> plans) {
             .ifPresent(one -> ends.add(Math.max(one.offer().revision(), one.droppedRevision())));
       }
     }
-    return ends;
+    return ends.stream()
+        .noneMatch(end -> end >= revision && DiskSalvage.isOfOneLife(revision, end));
   }
 }

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Plan;
@@ -34,6 +35,28 @@ record ForgottenPlan(Node node, Plan plan) {
         requireRecent(plan.opening().at().get());
       } else {
         requireNoneBack();
+      }
+    }
+  }
+
+  /// Refuses to start the cluster of a fixed point beside one that was restored by hand meanwhile.
+  void requireNoOtherServing() throws IOException {
+    Optional<Long> made = plan.findClusterId();
+    long point = plan.findVerdict().map(verdict -> verdict.offer().revision()).orElse(0L);
+    if (made.isEmpty()) {
+      return;
+    }
+    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
+      // A member that has started empty in the middle of a recovery is no reason.
+      Optional<RollCall.Voice> other =
+          call.findServing(id -> id != made.get() && !plan.opening().oldClusters().contains(id))
+              .filter(voice -> voice.status().getHeader().getRevision() >= Math.max(2, point));
+      if (other.isPresent() && call.findServing(id -> id == made.get()).isEmpty()) {
+        throw new RefusedException(
+            "plan %s expected no cluster in its place, found %s at %s"
+                .formatted(
+                    plan.id(), new ClusterId(other.get().clusterId()), other.get().endpoint()),
+            "if that one is not wanted, stop it, and run the command again. To join it instead, first: fireweed recover cancel REPO");
       }
     }
   }

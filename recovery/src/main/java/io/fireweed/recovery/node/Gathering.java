@@ -71,6 +71,7 @@ final class Gathering {
     PlanRole seat = seat();
     if (isFixed()) {
       requireNoOldCluster();
+      new ForgottenPlan(node, plan).requireNoOtherServing();
     } else if (plan.has(Step.REPORT, seat.name())) {
       new OldDirectory(node, plan, seat.name()).requireAsReported();
       // A reboot may have started them again.

@@ -40,6 +40,8 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     for (MemberDir other : isOfTheBackups() ? directories.neighbours() : List.<MemberDir>of()) {
       if (isMovedAside(other)) {
         requireContained(Optional.of(other));
+      } else if (isOfFormerCluster(other)) {
+        requireEndKnown(other);
       }
     }
   }
@@ -109,6 +111,39 @@ record JoinCheck(Node node, RollCall.Voice serving) {
         && !directories.isInUse(other);
   }
 
+  /// {@return whether it was moved aside, and its cluster replaced without going back on purpose}
+  ///
+  /// A machine that has missed the last plan is told after its join.
+  private boolean isOfFormerCluster(MemberDir other) throws IOException {
+    Directories directories = node.directories();
+    if (Neighbours.findTag(other).isPresent()
+        || !directories.isRecent(other)
+        || directories.isInUse(other)
+        || node.plans()
+            .findMaker(serving.clusterId())
+            .filter(plan -> !plan.has(Step.IN, node.machine().name()))
+            .isPresent()) {
+      return false;
+    }
+    Optional<Long> cluster = directories.findIdentity(other).map(WalMetadata::clusterId);
+    return cluster.isPresent()
+        && node.restoresFrom(cluster.get()).stream()
+            .anyMatch(restore -> restore.revision() >= restore.reached());
+  }
+
+  /// A bump has compacted all by which a directory from before it could be compared.
+  private void requireEndKnown(MemberDir place) throws IOException {
+    long here =
+        node.workshop().findRevision(place, node.orders().decisions().uncommitted()).orElse(0L);
+    if (here > 1
+        && !DiskSalvage.isOfOneLife(here, serving.status().getHeader().getRevision())
+        && new EarlierLife(node.backups().catalog(), node.plans().all()).isBeyondAll(here)) {
+      throw lacking(
+          new Leftover(node, place),
+          "that it was restored, and that no backup or plan has this one's revision " + here);
+    }
+  }
+
   /// {@return the `fireweed restore` that has made the serving cluster from the backups of another}
   private Optional<RestoreRecord> findRestore(long cluster) throws IOException {
     return node.plans().replaced().containsKey(cluster)
@@ -150,6 +185,10 @@ record JoinCheck(Node node, RollCall.Voice serving) {
                 + ", and this is at "
                 + here);
       }
+    }
+    // `etcdutl` keeps the ids, and leaves no record.
+    if (isOfTheBackups() && node.backups().catalog().hasSeveralClusters(cluster)) {
+      requireEndKnown(place.get());
     }
     boolean mayBeForced =
         restore.isEmpty()

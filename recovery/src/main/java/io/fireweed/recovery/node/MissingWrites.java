@@ -290,6 +290,7 @@ final class MissingWrites {
   /// A report does not compare what lies before a bump.
   private boolean mayBeOfEarlierLife(MemberDir place, long cluster) throws IOException {
     return !successor(place).id().equals(plan.id())
+        || node.backups().catalog().hasSeveralClusters(cluster)
         || node.restoresFrom(cluster).stream()
             .anyMatch(
                 record ->

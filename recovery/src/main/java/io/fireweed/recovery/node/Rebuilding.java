@@ -1,13 +1,12 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.format.fault.Fault;
-import java.io.InterruptedIOException;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
@@ -21,6 +20,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -302,8 +302,7 @@ final class Rebuilding {
   }
 
   private void warnOf(List<String> losses) {
-    losses.forEach(
-        text -> node.patience().say("warning: left out of the new cluster: " + text));
+    losses.forEach(text -> node.patience().say("warning: left out of the new cluster: " + text));
   }
 
   /// With `--initial-cluster-state existing`, etcd takes its old id from the others and begins an

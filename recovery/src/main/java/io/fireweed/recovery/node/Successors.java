@@ -234,7 +234,8 @@ public record Successors(BackupView backups, Plans plans) {
     if (misnamed.isPresent() && misnamed.get().plan().hasReplaced()) {
       later = misnamed.get().plan().findClusterId();
     }
-    if (later.isPresent() && plan.having(Step.IN).isEmpty()) {
+    if (later.isPresent()
+        && (plan.having(Step.IN).isEmpty() || backups.catalog().hasBackupsOf(later.get()))) {
       throw new RefusedException(
           "plan %s expected no cluster in its place, found that %s was restored since it was opened"
               .formatted(plan.id(), new ClusterId(later.get())),

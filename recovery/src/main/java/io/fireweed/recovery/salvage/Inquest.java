@@ -1,8 +1,8 @@
 package io.fireweed.recovery.salvage;
 
-import io.fireweed.format.fault.Fault;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.ConfState;
 import io.fireweed.format.raftlog.Entry;
