@@ -50,6 +50,9 @@ public final class Evidence {
         meeting.excuses().stream()
             .filter(excuse -> excuse.folder().path().equals(folder.path()))
             .forEach(excuse -> evidence.addAll(excuse.shownBy()));
+        if (meeting.revision() < folder.savedRevision()) {
+          Kinship.findSeenEnd(other, folder).ifPresent(evidence::add);
+        }
         Clocks.findOutrunning(other, folder).ifPresent(evidence::add);
         evidence.addAll(TickDisputes.evidence(other, folder));
       }

@@ -257,10 +257,16 @@ final class Kinship {
 
   /// What a history found when it began says nothing of the revisions that came after.
   private static boolean hasSeenEnd(Folder later, Folder earlier) {
-    return later.vouchesFor(earlier)
-        && earlier.savedRevision() <= later.firstRevision()
-        && earlier.holders(earlier.savedRevision()).stream()
-            .anyMatch(name -> !name.time().isAfter(later.record().orElseThrow().time()));
+    return findSeenEnd(later, earlier).isPresent();
+  }
+
+  /// {@return an object which shows that the earlier one had reached its end by then}
+  static Optional<ObjectName> findSeenEnd(Folder later, Folder earlier) {
+    return later.vouchesFor(earlier) && earlier.savedRevision() <= later.firstRevision()
+        ? earlier.holders(earlier.savedRevision()).stream()
+            .filter(name -> !name.time().isAfter(later.record().orElseThrow().time()))
+            .max(ObjectName.ORDER)
+        : Optional.empty();
   }
 
   private static Rows compare(Reading one, Reading other) {

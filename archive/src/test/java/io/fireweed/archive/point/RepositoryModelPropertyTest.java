@@ -76,6 +76,11 @@ class RepositoryModelPropertyTest {
     play(new Random(87328320081046L), folder);
   }
 
+  @Test
+  void expiryKeepsTheObjectForWhichALaterHistoryVouches() throws IOException {
+    play(new Random(53473722776526L), folder);
+  }
+
   static void play(Random random, Path below) throws IOException {
     Path scratch = Files.createTempDirectory(below, "seed");
     Story story = new Story(random, scratch);

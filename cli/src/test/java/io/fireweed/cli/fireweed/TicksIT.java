@@ -270,15 +270,28 @@ class TicksIT extends TickScene {
     requireSound(left);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  @Slow
-  void ticksInAHoleArePointsAndExpireWithTheirChain(boolean isEncrypted) throws IOException {
-    encryptIf(isEncrypted);
+  private RecordedCluster compactBeyondTicks() throws IOException {
     RecordedCluster etcd = only("etcd").write(2);
     agent(etcd, "a").write(1, 1).close();
     agent(etcd.write(4).compact(8), "a").step().write(1).close();
     etcd.requireShown(repo.ls("rev:5").requireExit(0), 5);
+    return etcd;
+  }
+
+  @Test
+  @Slow
+  void ticksInAHoleEndTheirHistoryIfTheRunCannotDecryptThem() throws IOException {
+    encryptIf(true);
+    RecordedCluster etcd = compactBeyondTicks();
+    assertThat(repo.files("/history-")).hasSize(2);
+    repo.ls("rev:6").requireExit(5);
+    requireSound(etcd);
+  }
+
+  @Test
+  @Slow
+  void ticksInAHoleArePointsAndExpireWithTheirChain() throws IOException {
+    RecordedCluster etcd = compactBeyondTicks();
     assertThat(repo.ls("rev:6").requireExit(3).err()).contains("in a hole");
     requireSound(etcd);
 
