@@ -139,10 +139,17 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
     }
   }
 
-  /// The point is compacted, so only the backups have the deletions of its last revision.
+  /// The point is compacted, so only the backups have the deletions of its last revision. They are
+  /// worth another read where a second repository has to tell clusters with one id apart.
   private Position last() throws IOException {
     Optional<Position> saved =
         point.route().revision() == point.revision()
+                && point
+                    .route()
+                    .folder()
+                    .findClusterId()
+                    .filter(catalog::hasSeveralClusters)
+                    .isPresent()
             ? catalog.findPosition(
                 point
                     .route()
