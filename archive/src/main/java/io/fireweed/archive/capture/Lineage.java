@@ -76,8 +76,8 @@ final class Lineage {
         judge(folder);
       }
     }
-    if (removed.isPresent() && continuity.continues(removed.get(), taken).orElse(true)) {
-      carryOver(removed.get().rivals());
+    if (removed.isPresent()) {
+      judgeRemoved(removed.get());
     }
     inherit();
     long clusterId = continuity.now().member().clusterId();
@@ -192,6 +192,19 @@ final class Lineage {
 
   private void contradict(Folder folder) {
     contradicts.merge(folder.id(), folder.knownRevision(), Math::max);
+  }
+
+  /// A repository that has lost all else has nothing by which to tell a wiped cluster.
+  private void judgeRemoved(Head removed) throws IOException {
+    if (continuity.continues(removed, taken).orElse(true)) {
+      carryOver(removed.rivals());
+    } else if (alike.isEmpty() && uncompared.isEmpty() && contradicts.isEmpty()) {
+      problems.add(
+          new Problem(
+              "expected the cluster that this machine has saved up to revision %d, in history %s, found another at revision %d; that history is gone from the repository"
+                  .formatted(removed.revision(), removed.history(), taken.revision()),
+              "a backup tells this only once. If the cluster was not replaced on purpose, it was wiped or put back from old copies: look for another copy of the repository, and for the old disks"));
+    }
   }
 
   /// Removing the backups of a cluster does not make it the one that it contradicted.

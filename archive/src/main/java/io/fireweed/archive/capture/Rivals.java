@@ -87,6 +87,7 @@ final class Rivals {
               .toList();
       run.writer().change(head -> head.withRivals(left).withCertainRivals(certain));
       Set<Long> abandoned = left.isEmpty() ? Set.of() : abandoned(run);
+      Optional<Folder> successor = findSuccessor(run, catalog, standing);
       if (!left.isEmpty()
           && standing.stream()
               .allMatch(folder -> folder.findClusterId().filter(abandoned::contains).isPresent())) {
@@ -102,6 +103,8 @@ final class Rivals {
               .flatMap(folder -> folder.record().stream())
               .noneMatch(restored.get()::hasRestoreOf)) {
         run.problem(ofRestored(run, standing, restored.get()));
+      } else if (successor.isPresent()) {
+        run.problem(ofReplaced(successor.get()));
       } else if (!left.isEmpty()) {
         long highest = standing.stream().mapToLong(Folder::knownRevision).max().orElseThrow();
         long reach = standing.stream().mapToLong(Folder::lastRevision).max().orElseThrow();
@@ -162,6 +165,33 @@ final class Rivals {
         .distinct()
         .sorted()
         .toList();
+  }
+
+  /// {@return the furthest history of a cluster that was restored from one with this cluster's id}
+  private static Optional<Folder> findSuccessor(Run run, Catalog catalog, List<Folder> standing) {
+    Optional<Long> own = Optional.of(run.writer().head().clusterId());
+    List<String> former =
+        catalog.folders().stream()
+            .filter(folder -> folder.findClusterId().equals(own))
+            .map(Folder::history)
+            .toList();
+    return standing.stream()
+        .filter(folder -> !folder.findClusterId().equals(own))
+        .filter(
+            folder ->
+                folder.record().stream()
+                    .anyMatch(record -> former.stream().anyMatch(record.replaces()::containsKey)))
+        .max(Comparator.comparingLong(Folder::lastRevision));
+  }
+
+  private static Problem ofReplaced(Folder successor) {
+    return new Problem(
+        "expected the cluster of history %s, saved up to revision %d, found one with the id of the cluster that this has replaced; both are kept"
+            .formatted(successor.history(), successor.lastRevision()),
+        "it runs on old directories, or has started empty. Stop its members, and bring their machines into the restored cluster: fireweed node join\n"
+            + "hint: if the restored one is lost, stop them too, then on each machine: fireweed node recover\n"
+            + "hint: if the restored one was a rehearsal, see what the removal of its backups would delete: fireweed expire REPO --history "
+            + successor.history());
   }
 
   /// {@return the problem of a cluster that was restored, without what those histories added}

@@ -15,6 +15,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -429,11 +430,15 @@ public record Catalog(
     }
   }
 
-  /// {@return the same from any base or segment of a folder; nothing if none can be read}
+  /// {@return the same from any base or segment of a folder; nothing if each is damaged or closed}
+  ///
+  /// @throws UnavailableException if the store fails, since that shows nothing
   public Optional<Position> findPosition(Folder folder, long revision) throws IOException {
     for (ObjectName name : folder.holders(revision)) {
       try {
         return Optional.of(position(folder, name, revision));
+      } catch (UnavailableException ofStore) {
+        throw ofStore;
       } catch (Fault unread) {
         // Another object may hold it.
       }

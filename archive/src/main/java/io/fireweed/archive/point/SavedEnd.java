@@ -12,6 +12,7 @@ import io.fireweed.archive.rows.DbRows;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.hash.HashKv;
 import java.io.IOException;
@@ -47,6 +48,8 @@ public record SavedEnd(ReadTx db, Catalog catalog) {
     Optional<Boolean> hasTip = catalog.findPosition(folder, revision).flatMap(own::hasRowsOf);
     try {
       return hasTip.orElse(false) ? Optional.of(!hasOtherLink(folder, revision)) : hasTip;
+    } catch (UnavailableException ofStore) {
+      throw ofStore;
     } catch (Fault unread) {
       return hasTip;
     }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -297,6 +298,25 @@ class LinesOfHistoryIT extends BackupScene {
     Files.writeString(repo.root.resolve("test/a/head"), "");
     repo.verify().requireExit(3);
     repo.run("verify", "", "--cluster=prod").requireExit(0);
+  }
+
+  @Test
+  void theOnlySavedOneOfSeveralConfiguredClustersIsNamedToo(@TempDir Path home) throws IOException {
+    repo.save(only("prod").write(2), "a");
+    Path file =
+        Files.writeString(
+            home.resolve("fireweed.yaml"),
+            """
+            repository: 'file:%s'
+            clusters:
+              - {name: prod, endpoints: [127.0.0.1:1]}
+              - {name: events, endpoints: [127.0.0.1:2]}
+            """
+                .formatted(repo.root));
+
+    assertThat(repo.run("ls", "latest", "-c", file.toString()).requireExit(4).err())
+        .contains("prod, events", "--cluster");
+    repo.run("ls", "latest", "-c", file.toString(), "--cluster=prod").requireExit(0);
   }
 
   @Test

@@ -335,6 +335,28 @@ class HistoriesIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Slow
+  void aRepositoryThatLostAHistoryDoesNotHideAWipe(boolean isWiped) throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      write(site, "ab");
+      String lost = saver.backup().history();
+      expire(saver, lost);
+      if (isWiped) {
+        site.lose();
+        site.start();
+      }
+      write(site, "xyz");
+
+      assertThat(saver.backup().problems())
+          .hasSize(isWiped ? 1 : 0)
+          .allMatch(problem -> problem.text().contains(lost));
+      assertThat(saver.backup().problems()).isEmpty();
+    }
+  }
+
   private static void expire(Saver saver, String histories) throws IOException {
     saver.read("expire", "", "--history", histories, "--confirm").requireSuccess();
   }

@@ -331,6 +331,19 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  void aSpoolIsNotForgottenAfterAPlanAndARestore() throws IOException {
+    spoolWhileAway(m3);
+    site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);
+    site.backup(m1);
+    site.lose(m1, m2);
+    restore(site.repository, List.of(m1));
+
+    String join = "join --peer-urls " + m3.peerUrl;
+    m3.node(join).ends(4, "this machine has saved revision", "spool");
+    m3.node(join + " --directory ignore").ends(0);
+  }
+
+  @Test
   void oldCopiesThatHavePassedASpoolAreNotJoined() throws IOException {
     Files.createSymbolicLink(site.store(), Files.createDirectory(site.folder.resolve("disk")));
     begin(m1);

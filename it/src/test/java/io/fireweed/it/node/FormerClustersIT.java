@@ -2,6 +2,7 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.recovery.plan.Peer;
@@ -386,5 +387,79 @@ class FormerClustersIT extends Scenarios {
     m1.fireweed("points --max-age 1h").ends(3, "went back to revision 5");
     site.backup();
     m1.fireweed("points --max-age 1h").ends(0);
+  }
+
+  @Test
+  void aRecoveredClusterWithoutBackupsIsNotStartedBesideARestoredOne() throws IOException {
+    recoverAlone();
+    m1.kill();
+    m1.listed = Optional.of(List.of(m1));
+    m2.fireweed(
+            "restore @rev:9 --members m2=%s --format 3.4 --output-dir %s"
+                .formatted(m2.peerUrl, m2.home.resolve("out")))
+        .ends(0);
+    m2.putBack(m2.home.resolve("out/m2"));
+    m2.start();
+    m2.put("paid");
+    site.backup(m2);
+
+    m1.node("start --timeout 5s").ends(4, "another cluster id", "--accept-other-history");
+
+    assertThat(m1.findPid()).isEmpty();
+    m1.node("start --accept-other-history").ends(0);
+  }
+
+  /// The guard would have kept the old members down.
+  @Test
+  void aFounderThatNeverRanDoesNotStartBelowLaterBackups() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    m1.launcher = "false";
+    m1.startWords = " && false";
+    m1.node("restore --lost m2,m3").ends(6);
+    m1.launcher = "";
+    m1.startWords = "";
+    List.of(m2, m3).forEach(Box::start);
+    site.write("paid", List.of(m2, m3));
+    Eventually.within(Site.PATIENCE, site::lastWords, () -> m2.fireweed("backup").exitCode() != 6);
+    site.lose(m2, m3);
+    site.awaitStaleBackup();
+
+    m1.node("restore --lost m2,m3").ends(4, "fireweed recover cancel");
+
+    assertThat(m1.findPid()).isEmpty();
+    m1.fireweed("recover cancel").ends(0);
+    m1.node("restore --lost m2,m3").ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
+  void aMachineThatJoinsLateTellsThatTheOldClusterWasBackedUpSince() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    m1.node("restore --lost m2,m3").ends(0);
+    m1.kill();
+    List.of(m2, m3).forEach(Box::start);
+    long paid = site.write("paid", List.of(m2, m3));
+    Eventually.within(Site.PATIENCE, site::lastWords, () -> m2.fireweed("backup").exitCode() != 6);
+    site.lose(m2, m3);
+    m1.start();
+
+    m3.node("join").ends(3, "@rev:" + paid);
+  }
+
+  @Test
+  void theBackupOfARevivedClusterAdvisesNoDeletionOfItsSuccessor() throws IOException {
+    recoverAlone();
+    m1.put("paid");
+    site.backup();
+    m1.putBack(Files.move(m1.kept().getFirst(), site.folder.resolve("old")));
+    m1.start();
+    m1.header();
+
+    assertThat(m1.fireweed("backup").ends(3, "that this has replaced").text())
+        .doesNotContain("--confirm");
   }
 }

@@ -48,6 +48,8 @@ record Descent(
     OtherRepository other) {
   private static final Duration SETTLED = Duration.ofDays(1);
 
+  private static final String OTHER_ID = "they are of another cluster id";
+
   /// What a look has found.
   sealed interface Finding {
     /// @param doubt why no row could show it, or what it has left behind
@@ -151,6 +153,17 @@ record Descent(
     }
   }
 
+  /// {@return what speaks against a cluster by its id alone, so before a member of it has started}
+  Optional<String> findAgainst(long cluster) throws IOException {
+    if (history.isPresent() || Plans.isGivenBack(plans, cluster)) {
+      return Optional.empty();
+    }
+    List<Line> lines = candidates(cluster, Long.MAX_VALUE);
+    return lines.isEmpty() || lines.stream().anyMatch(line -> isOf(line, cluster))
+        ? findLaterPlan(cluster).map(Descent::toldLater)
+        : Optional.of(OTHER_ID);
+  }
+
   /// Directories that were restored as the newest point may be started much later. An agent backs
   /// them up within seconds, so it takes a day of backups, or the operator's choice, to settle
   /// that.
@@ -180,8 +193,11 @@ record Descent(
         return Optional.of("it was restored, and they have saved changes of users or roles since");
       }
     }
-    return findLaterPlan(cluster)
-        .map(plan -> "it has no backups, and plan " + plan.id() + " has made another since");
+    return findLaterPlan(cluster).map(Descent::toldLater);
+  }
+
+  private static String toldLater(Plan later) {
+    return "it has no backups, and plan " + later.id() + " has made another since";
   }
 
   private long reachOf(RestoreRecord restore) {
@@ -361,7 +377,7 @@ record Descent(
             .max(Comparator.comparingLong(Head::revision));
     Optional<String> why;
     if (!isOf(line, id)) {
-      why = Optional.of("they are of another cluster id");
+      why = Optional.of(OTHER_ID);
     } else if (revision < line.lastRevision()) {
       why = Optional.of("they reach revision " + line.lastRevision());
     } else if (findRemembered(id, revision)

@@ -74,17 +74,40 @@ record JoinCheck(Node node, RollCall.Voice serving) {
   /// `fireweed restore` knows the spool of its own machine only.
   private void requireNothingSpooled() throws IOException {
     for (KeptHead kept : node.files().keptHeads()) {
-      Optional<RestoreRecord> restore =
-          kept.spooled().isEmpty() ? Optional.empty() : findRestore(kept.head().clusterId());
-      if (restore.filter(one -> one.lacks(kept.revision())).isPresent()) {
+      Optional<String> found = kept.spooled().isEmpty() ? Optional.empty() : findLack(kept);
+      if (found.isPresent()) {
         throw new Flaw(
-                "expected a cluster that has all writes of this machine's spool, found that it was restored from revision %d, and this machine has saved revision %d"
-                    .formatted(restore.get().revision(), kept.revision()),
+                "expected a cluster that has all writes of this machine's spool, found that %s, and this machine has saved revision %d"
+                    .formatted(found.get(), kept.revision()),
                 "to read them, copy the content of the spool in %s over a copy of the repository. To join without them, add --directory ignore to: fireweed node join"
                     .formatted(node.machine().workDir().resolve(kept.job())))
             .refusal();
       }
     }
+  }
+
+  /// {@return what shows that the serving cluster was made without the end of a spool}
+  private Optional<String> findLack(KeptHead kept) throws IOException {
+    Optional<RestoreRecord> restore = findRestore(kept.head().clusterId());
+    if (restore.isPresent()) {
+      return restore
+          .filter(one -> one.lacks(kept.revision()))
+          .map(one -> "it was restored from revision " + one.revision());
+    }
+    // A machine that has missed only the last plan is told after its join.
+    Plan replacing = node.plans().replaced().get(kept.head().clusterId());
+    boolean isToldLater =
+        replacing != null && replacing.findClusterId().equals(Optional.of(serving.clusterId()));
+    return !isToldLater && isOfTheBackups() && isBeyondAll(kept.revision())
+        ? Optional.of("it was restored, that no backup or plan has those writes")
+        : Optional.empty();
+  }
+
+  /// {@return whether a revision is from before a bump, and no backup or plan has reached it}
+  private boolean isBeyondAll(long revision) throws IOException {
+    return revision > 1
+        && !DiskSalvage.isOfOneLife(revision, serving.status().getHeader().getRevision())
+        && new EarlierLife(node.backups().catalog(), node.plans().all()).isBeyondAll(revision);
   }
 
   private boolean isOfTheBackups() {
@@ -135,9 +158,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
   private void requireEndKnown(MemberDir place) throws IOException {
     long here =
         node.workshop().findRevision(place, node.orders().decisions().uncommitted()).orElse(0L);
-    if (here > 1
-        && !DiskSalvage.isOfOneLife(here, serving.status().getHeader().getRevision())
-        && new EarlierLife(node.backups().catalog(), node.plans().all()).isBeyondAll(here)) {
+    if (isBeyondAll(here)) {
       throw lacking(
           new Leftover(node, place),
           "that it was restored, and that no backup or plan has this one's revision " + here);

@@ -5,6 +5,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
@@ -84,6 +85,13 @@ final class MissingWrites {
     if (arrival == Arrival.LATE && place.isPresent()) {
       findUnknownToPlan(place.get()).ifPresent(missing::add);
     }
+    new Revival(node, plan)
+        .findSavedBeyondPoint()
+        .map(
+            saved ->
+                "the old cluster has been backed up since the point %d was fixed; see its writes with: fireweed diff REPO@rev:%1$d REPO@rev:%d --history %s"
+                    .formatted(reached, saved, ShellWord.of(plan.opening().history())))
+        .ifPresent(missing::add);
     new Successors(node).findMissing(plan, verdict).ifPresent(missing::add);
     return missing;
   }

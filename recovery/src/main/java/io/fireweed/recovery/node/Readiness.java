@@ -250,8 +250,15 @@ public final class Readiness {
           Part.CLUSTER,
           () -> {
             // It fails if the members that answer have different keys.
-            Agreement.Look _ =
-                Agreement.look(call, id -> id == serving.clusterId(), _ -> List.of());
+            if (Agreement.look(call, id -> id == serving.clusterId(), _ -> List.of())
+                instanceof Agreement.Look.Pending(String what)) {
+              add(
+                  Part.CLUSTER,
+                  State.WARNING,
+                  new Flaw(
+                      "the keys of the members were not compared; that waits " + what,
+                      "run the command again"));
+            }
           });
       List<String> silent =
           Peer.names(

@@ -5,11 +5,13 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.ReplacedBackups;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.plan.Verdict;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -54,11 +56,15 @@ record Revival(Node node, Plan plan) {
   ///
   /// @param call has asked the old members
   void requireNone(RollCall call) throws IOException {
-    if (plan.having(Step.REPORT).isEmpty() || plan.hasReplaced()) {
+    // Once a member is in, clients may depend on its cluster; `MissingWrites` tells instead.
+    if (plan.having(Step.REPORT).isEmpty() || !plan.having(Step.IN).isEmpty()) {
       return;
     }
     Optional<String> found = findAnswering(call);
     found = found.isPresent() ? found : findBackedUp();
+    if (found.isEmpty()) {
+      found = findSavedBeyondPoint().map(revision -> "the backups have gone on to " + revision);
+    }
     if (found.isPresent()) {
       throw new RefusedException(
           "plan "
@@ -124,6 +130,25 @@ record Revival(Node node, Plan plan) {
       }
     }
     return Optional.empty();
+  }
+
+  /// {@return the last revision of the plan's backups, if they have passed its point since}
+  ///
+  /// That needs no clock, no head and no log. Damage keeps a point below its backups too, and is
+  /// among its losses.
+  Optional<Long> findSavedBeyondPoint() throws IOException {
+    Optional<Verdict> verdict = plan.findVerdict();
+    String history = plan.opening().history();
+    if (verdict.isEmpty()
+        || plan.opening().at().isPresent()
+        || node.backups().catalog().folders().stream()
+            .noneMatch(folder -> folder.id().equals(history))) {
+      return Optional.empty();
+    }
+    Offer point = verdict.get().offer();
+    return Optional.of(node.lineOf(plan).lastRevision())
+        .filter(saved -> saved > Math.max(point.revision(), verdict.get().droppedRevision()))
+        .filter(_ -> point.losses().isEmpty());
   }
 
   /// A clone that the operator has passed over with `--history` may go on backing up. The histories

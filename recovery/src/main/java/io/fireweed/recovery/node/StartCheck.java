@@ -49,6 +49,7 @@ public final class StartCheck {
     }
     if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
       requireNotReplaced(own.get());
+      requireOfTheBackups(own.get());
       requireNotAlone(own.get());
     }
     try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
@@ -84,6 +85,19 @@ public final class StartCheck {
                   .formatted(node.machine().place().dataDir(), new ClusterId(cluster)),
               "bring this machine in with: fireweed node join. If the restored one was a rehearsal: fireweed node start --history "
                   + Collections.max(own, Comparator.comparingLong(Folder::lastRevision)).id())
+          .refusal();
+    }
+  }
+
+  /// The wait that follows would never take this cluster, and clients could write to it meanwhile.
+  private void requireOfTheBackups(long cluster) throws IOException {
+    Optional<String> against = node.descent().findAgainst(cluster);
+    if (against.isPresent()) {
+      throw new Flaw(
+              "%s: expected a member of the cluster of the backups, found one of %s, which they do not continue: %s"
+                  .formatted(
+                      node.machine().place().dataDir(), new ClusterId(cluster), against.get()),
+              "if the cluster of the backups runs: fireweed node join. If it is lost, on each machine: fireweed node recover. To start this one all the same: fireweed node start --accept-other-history")
           .refusal();
     }
   }

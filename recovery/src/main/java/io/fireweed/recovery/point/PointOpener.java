@@ -103,7 +103,7 @@ public record PointOpener(
     OpenRepository repository = repositories.open(name.location());
     try {
       Catalog all = Catalog.read(repository.repository(), "");
-      Catalog catalog = all.ofCluster(repository.cluster());
+      Catalog catalog = repository.oneOf(all);
       LaterWrites later = LaterWrites.NONE;
       Moment moment = name.moment();
       if (search.isPresent()) {

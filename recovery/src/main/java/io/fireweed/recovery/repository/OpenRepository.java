@@ -8,6 +8,7 @@ import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.RawWords;
 import java.io.IOException;
@@ -16,15 +17,26 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /// A repository with the keys to read it; its store closes with this.
 ///
 /// @param cluster the one that is meant, if that was said
-public record OpenRepository(Repository repository, Optional<String> cluster)
+/// @param configured the names that the settings have
+public record OpenRepository(
+    Repository repository, Optional<String> cluster, List<String> configured)
     implements AutoCloseable {
   private static final int MAX_IDENTITY_BYTES = 1 << 20;
+
+  public OpenRepository {
+    configured = List.copyOf(configured);
+  }
+
+  public OpenRepository(Repository repository, Optional<String> cluster) {
+    this(repository, cluster, List.of());
+  }
 
   /// {@return whether a word is a store's location, or a directory with backups}
   public static boolean isRepository(String word) throws IOException {
@@ -78,14 +90,15 @@ public record OpenRepository(Repository repository, Optional<String> cluster)
                 identity.get());
       }
     }
+    List<String> names =
+        settings.stream()
+            .flatMap(all -> all.clusters().stream())
+            .map(Settings.Cluster::name)
+            .toList();
     return new OpenRepository(
         new Repository(Stores.open(location, environment, persistence), keys),
-        cluster.or(
-            () ->
-                settings
-                    .map(Settings::clusters)
-                    .filter(all -> all.size() == 1)
-                    .map(all -> all.getFirst().name())));
+        cluster.or(() -> names.stream().findFirst().filter(_ -> names.size() == 1)),
+        names);
   }
 
   /// {@return what it holds: of the cluster that is meant, or of all}
@@ -96,7 +109,23 @@ public record OpenRepository(Repository repository, Optional<String> cluster)
 
   /// {@return what it holds of the cluster that is meant, or of its only one}
   public Catalog catalogOfOne() throws IOException {
-    return catalog().ofCluster(cluster);
+    return oneOf(catalog());
+  }
+
+  /// {@return the same from a list that was read}
+  public Catalog oneOf(Catalog all) {
+    Catalog one = all.ofCluster(cluster);
+    // The others may be meant, and have no backups.
+    if (cluster.isEmpty() && configured.containsAll(one.clusters())) {
+      throw new RefusedException(
+          "%s: expected one cluster, found %s in the configuration, and backups of %s only"
+              .formatted(
+                  repository.store().location(),
+                  String.join(", ", configured),
+                  one.clusters().getFirst()),
+          "name one with --cluster");
+    }
+    return one;
   }
 
   @Override
