@@ -107,7 +107,7 @@ record RecoveryView(List<PlanView> plans, List<Suggestions.Command> commands) {
                     "On each machine that is awaited",
                     "fireweed node recover",
                     OWN_FILES,
-                    "If one will not come, add --without and its name on the others."),
+                    "If one will not come, add --without and its name on the others; that loses the writes which only its disk holds."),
                 command(
                     listing,
                     "End this plan",

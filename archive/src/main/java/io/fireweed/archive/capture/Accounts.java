@@ -13,6 +13,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
+import io.fireweed.client.MemberMetrics;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
@@ -23,8 +24,8 @@ import java.util.Optional;
 /// A short text that changes when users or roles do.
 ///
 /// From 3.5 on that is the revision of AuthStatus. It goes through the log, where it would end a
-/// member of 3.4: so unless every member is known to be newer, the lists are compared, which do not
-/// show a changed password.
+/// member of 3.4: so unless every member is known to be newer, the lists are compared. Those do not
+/// show a changed password; a metric does, where the member serves it.
 final class Accounts {
   private static final String BY_REVISION = "revision:";
 
@@ -50,6 +51,14 @@ final class Accounts {
         ? Optional.empty()
         : Optional.of(
             member.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()).getAuthRevision());
+  }
+
+  /// {@return the auth revision by the member's metrics, where `accounts` is only the lists}
+  static Optional<Long> findCounted(String accounts, LiveCluster cluster, AnsweringMember member) {
+    return isOfLists(accounts)
+        ? new MemberMetrics(member.endpoint(), cluster.options().tls())
+            .find("etcd_debugging_auth_revision").stream().mapToObj(Math::round).findFirst()
+        : Optional.empty();
   }
 
   /// {@return a digest of the lists, where `accounts` is only a revision}

@@ -92,7 +92,14 @@ final class Present {
     this.formerMembers = known.map(Surroundings::members).orElse(List.of());
     this.leases = new Leases(cluster, now, known.map(Surroundings::leases).orElse(new TreeMap<>()));
     this.surroundings = Survey.take(cluster, now, known);
-    this.staleness = Staleness.of(accountsNow(), member, run.keys(), surroundings);
+    String accounts = accountsNow();
+    // Without users there is no password, and the first shows in the lists.
+    Optional<Long> counted =
+        firstHead
+            .flatMap(Head::findBaseUsers)
+            .filter(users -> users.areBeyond(0))
+            .flatMap(_ -> Accounts.findCounted(accounts, cluster, member));
+    this.staleness = Staleness.of(accounts, counted, member, run.keys(), surroundings);
     this.ordinal = run.countPresent();
     if (beginning.isEmpty() && staleness.isBehind(writer.head())) {
       lacksUsers();

@@ -46,7 +46,7 @@ public final class Spool {
     this.root = root.toAbsolutePath();
     this.machinePath = machinePath;
     this.target = target;
-    this.local = new Repository(Stores.open(root.toString(), Map.of()), target.keys());
+    this.local = new Repository(Stores.openDisposable(root), target.keys());
   }
 
   /// {@return that of a machine for one cluster and repository, which may be empty}

@@ -13,17 +13,28 @@ import java.util.stream.Stream;
 ///
 /// @param accounts see [Accounts]
 /// @param roster see [Accounts#findRoster]
+/// @param counted see [Accounts#findCounted]
 /// @param recipients a digest of them; nothing without encryption
 /// @param release the oldest among the members, such as `3.5`
 record Staleness(
-    String accounts, Optional<String> roster, Optional<String> recipients, String release) {
+    String accounts,
+    Optional<String> roster,
+    Optional<Long> counted,
+    Optional<String> recipients,
+    String release) {
   /// In place of a digest: no one set of recipients reads the base and all after it.
   private static final String MIXED = "mixed";
 
-  static Staleness of(String accounts, AnsweringMember member, Keys keys, Surroundings around) {
+  static Staleness of(
+      String accounts,
+      Optional<Long> counted,
+      AnsweringMember member,
+      Keys keys,
+      Surroundings around) {
     return new Staleness(
         accounts,
         Accounts.findRoster(accounts, member, keys),
+        counted,
         keys.findRecipientsDigest(),
         around.versions().values().stream()
             .map(version -> version.replaceFirst("^(\\d+\\.\\d+).*", "$1"))
@@ -33,7 +44,7 @@ record Staleness(
 
   /// {@return this for a base amid changes of users, of which the roster may have seen some}
   Staleness withoutRoster() {
-    return new Staleness(accounts, Optional.empty(), recipients, release);
+    return new Staleness(accounts, Optional.empty(), counted, recipients, release);
   }
 
   /// {@return the label of a base that is taken now}
@@ -46,14 +57,21 @@ record Staleness(
 
   /// {@return what stands for the users and roles of now, beside the base of a head}
   ///
-  /// Readers compare it among machines and releases, so it has the roster only where nothing else
-  /// would show the change.
+  /// Readers compare it among machines and releases, so it has the roster or the count only where
+  /// nothing else would show the change.
   String accountsSeen(Head head) {
-    return head.accounts().equals(accounts)
-            && head.findRoster().isPresent()
-            && !head.findRoster().equals(roster)
-        ? accounts + ":" + roster.orElse("")
-        : accounts;
+    if (!head.accounts().equals(accounts)) {
+      return accounts;
+    }
+    if (head.findRoster().isPresent() && !head.findRoster().equals(roster)) {
+      return accounts + ":" + roster.orElse("");
+    }
+    // Metrics that fail once do not take back what they have shown.
+    return counted
+        .or(head::findCountedAuthRevision)
+        .filter(now -> head.findBaseUsers().filter(base -> base.authRevision() < now).isPresent())
+        .map(now -> accounts + ":" + now)
+        .orElse(accounts);
   }
 
   /// {@return whether the auth revision went back, as when an old copy is started}

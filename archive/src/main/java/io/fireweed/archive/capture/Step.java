@@ -221,7 +221,25 @@ final class Step implements SlowWork {
 
   /// @param earlier the head before it
   private void save(Present present, Optional<Head> earlier) throws IOException {
-    new Attempt(run, present, this).carryOut();
+    try {
+      new Attempt(run, present, this).carryOut();
+    } catch (UnavailableException | InterruptedIOException passing) {
+      throw passing;
+    } catch (Fault | IOException lasting) {
+      // A base may fail for weeks, while segments go on and keep the monitoring content.
+      try {
+        if (present.goesOn()) {
+          check(present, earlier);
+        }
+      } catch (MemberFailure | Fault | IOException also) {
+        lasting.addSuppressed(also);
+      }
+      throw lasting;
+    }
+    check(present, earlier);
+  }
+
+  private void check(Present present, Optional<Head> earlier) throws IOException {
     inspect(present.cluster(), present.now().member());
     Split.check(run, present.cluster(), present.now().member(), earlier);
   }

@@ -361,7 +361,7 @@ public record Catalog(
               + Bytes.ofUtf8(name.orElseThrow())
               + ", found "
               + found,
-          "name one with --cluster");
+          "if it has no backups yet, make the first; else correct cluster.name, or name one with --cluster");
     }
     if (fitting.size() > 1) {
       throw new RefusedException(
@@ -411,6 +411,23 @@ public record Catalog(
       return canOpen(name) ? Optional.of(repository.label(folder.path(), name)) : Optional.empty();
     } catch (CorruptException | NotFoundException | RefusedException unread) {
       return Optional.empty();
+    }
+  }
+
+  /// Refuses a chain that is encrypted to others than the identity, if there is one.
+  ///
+  /// Other recipients bring a new base, so its two ends stand for all. Damage is not looked for.
+  public void requireOpens(Folder folder, List<ObjectName> chain) throws IOException {
+    for (ObjectName name : chain) {
+      try {
+        if (name.isEncrypted()
+            && canOpen(name)
+            && (name.equals(chain.getFirst()) || name.equals(chain.getLast()))) {
+          Label _ = repository.label(folder.path(), name);
+        }
+      } catch (CorruptException | NotFoundException damaged) {
+        // Whoever reads it whole tells of that.
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.archive.catalog;
 
+import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RevisionTimes;
@@ -142,7 +143,7 @@ public final class Clocks {
           diaries.stream().map(other -> lags(one, other)).toList();
       for (Stamp sighting : one.seen().reversed()) {
         if (sighting.revision() > sure
-            && !sighting.time().isAfter(time)
+            && !sighting.time().plus(lagBehindRestore(one.folder(), sighting)).isAfter(time)
             && IntStream.range(0, diaries.size())
                 .allMatch(i -> wasBy(time, sighting, diaries.get(i), lags.get(i)))) {
           sure = sighting.revision();
@@ -160,6 +161,7 @@ public final class Clocks {
         diaries.stream().map(other -> lags(own, other)).toList();
     return sightings.times().reversed().entrySet().stream()
         .map(seen -> new Stamp(seen.getKey(), seen.getValue()))
+        .filter(seen -> !seen.time().plus(lagBehindRestore(folder, seen)).isAfter(time))
         .filter(
             seen ->
                 IntStream.range(0, diaries.size())
@@ -167,6 +169,18 @@ public final class Clocks {
         .mapToLong(Stamp::revision)
         .findFirst()
         .orElse(0);
+  }
+
+  /// {@return how much later a sighting may have been that is dated before its cluster was
+  /// restored; else zero} The names prove only a part of that.
+  private static Duration lagBehindRestore(Folder folder, Stamp sighting) {
+    return folder
+        .record()
+        .flatMap(HistoryRecord::restore)
+        .map(restore -> Duration.between(sighting.time(), restore.time()))
+        .filter(lag -> lag.compareTo(DRIFT) > 0)
+        .map(SLACK::plus)
+        .orElse(Duration.ZERO);
   }
 
   /// {@return whether a sighting was made by a time on another clock too}

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -239,6 +240,11 @@ public record Overview(
     Shortfall shortfall = new Shortfall(catalog, line, route, revision);
     List<String> losses = new ArrayList<>(shortfall.losses());
     losses.addAll(Alarms.unheard(catalog, line));
+    try {
+      catalog.requireOpens(route.folder(), route.needed());
+    } catch (RefusedException otherKeys) {
+      losses.add(String.valueOf(otherKeys.getMessage()));
+    }
     disputes.strays().stream()
         .filter(stray -> stray.concerns(route, line.lastRevision()))
         .forEach(stray -> losses.add(stray.told()));

@@ -15,6 +15,7 @@ public final class Shortfall {
   /// Of two folders with one revision, that with the newer leases and users.
   public static final Comparator<Route> FURTHER =
       Comparator.comparingLong(Route::revision)
+          .thenComparingLong(route -> findAuthRevision(route).orElse(1L))
           .thenComparingLong(route -> route.folder().head().map(Head::appliedIndex).orElse(0L))
           .thenComparingLong(Route::provenByNames);
 
@@ -64,19 +65,41 @@ public final class Shortfall {
   /// {@return whether a machine saw other users or roles by that revision than those of the base}
   public boolean lacksAccounts(String baseAccounts) {
     long index = route.folder().head().map(Head::appliedIndex).orElse(Long.MAX_VALUE);
-    return Stream.concat(
-            findOwnHead().stream(),
-            line.folders().stream()
-                .flatMap(folder -> folder.head().stream())
-                .filter(
-                    head ->
-                        LongStream.of(head.revision(), head.seenRevision())
-                            .anyMatch(
-                                at ->
-                                    at == route.revision()
-                                        ? head.appliedIndex() > index
-                                        : at > route.revision() && at <= revision)))
-        .anyMatch(head -> !head.accountsSeen().equals(baseAccounts));
+    return hasLaterBaseElsewhere()
+        || Stream.concat(
+                findOwnHead().stream(),
+                line.folders().stream()
+                    .flatMap(folder -> folder.head().stream())
+                    .filter(
+                        head ->
+                            LongStream.of(head.revision(), head.seenRevision())
+                                .anyMatch(
+                                    at ->
+                                        at == route.revision()
+                                            ? head.appliedIndex() > index
+                                            : at > route.revision() && at <= revision)))
+            .anyMatch(head -> !head.accountsSeen().equals(baseAccounts));
+  }
+
+  /// With etcd 3.4, a password may show in no list, and only in the base that `save` has taken.
+  private boolean hasLaterBaseElsewhere() {
+    Optional<Long> own = findAuthRevision(route);
+    return own.isPresent()
+        && line.folders().stream()
+            .flatMap(folder -> folder.head().stream())
+            .filter(head -> head.base().to() <= revision)
+            .flatMap(head -> head.findBaseUsers().stream())
+            .anyMatch(users -> users.areBeyond(own.get()));
+  }
+
+  /// {@return that of a route's base, if a head tells it} A restore raises 0 to 1.
+  private static Optional<Long> findAuthRevision(Route route) {
+    return route
+        .folder()
+        .head()
+        .filter(head -> head.base().equals(route.base()))
+        .flatMap(Head::findBaseUsers)
+        .map(users -> Math.max(1, users.authRevision()));
   }
 
   public static String toldAccounts(Route route) {

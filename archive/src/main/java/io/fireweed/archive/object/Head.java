@@ -299,6 +299,14 @@ public final class Head {
     return BaseUsers.find(label);
   }
 
+  /// {@return the auth revision by the metrics of etcd 3.4, if only that shows a change}
+  public Optional<Long> findCountedAuthRevision() {
+    return label
+        .find("accounts-seen")
+        .filter(seen -> seen.matches("lists:\\w+:\\d{1,18}"))
+        .map(seen -> Long.parseLong(seen.substring(seen.lastIndexOf(':') + 1)));
+  }
+
   /// {@return the highest auth revision that its cluster is known to have reached}
   public Optional<Long> findKnownAuthRevision() {
     return Stream.concat(

@@ -320,6 +320,9 @@ public final class Expiry {
           "add -c FILE, or --identity KIT");
     }
 
+    if (!change.deleted().isEmpty() || !change.marks().isEmpty()) {
+      requireOpens(change);
+    }
     // Deletions first: a store that is full takes no mark.
     try {
       delete(change);
@@ -327,6 +330,18 @@ public final class Expiry {
       for (Label mark : change.marks()) {
         ObjectName _ = repository.put(change.folder().path(), mark);
       }
+    }
+  }
+
+  /// After a wrong recipient, the old chains are all that the operator's kit can restore.
+  private void requireOpens(Change change) throws IOException {
+    try {
+      catalog.requireOpens(change.folder(), change.relied());
+    } catch (RefusedException otherKeys) {
+      throw new RefusedException(
+          "nothing expires, since this identity does not open the newest chain: "
+              + otherKeys.getMessage(),
+          "name the present recovery kit with --identity; if this is it, correct encryption.recipients on that machine");
     }
   }
 

@@ -44,9 +44,15 @@ final class FileStore implements ObjectStore {
   private final Disk disk = LocalDisk.allowingShares();
   private final Set<Path> swept = ConcurrentHashMap.newKeySet();
   private final Path root;
+  private final Optional<MountWatch> mount;
 
-  private FileStore(Path root) {
+  private FileStore(Path root, Optional<MountWatch> mount) {
     this.root = root;
+    this.mount = mount;
+  }
+
+  static ObjectStore disposable(Path root) {
+    return new FileStore(root.toAbsolutePath(), Optional.empty());
   }
 
   static ObjectStore at(String path) {
@@ -58,7 +64,7 @@ final class FileStore implements ObjectStore {
     if (Files.exists(root) && !Files.isDirectory(root)) {
       throw new RefusedException(root + ": expected a directory, found a file");
     }
-    return new FileStore(root);
+    return new FileStore(root, Optional.of(new MountWatch(root)));
   }
 
   @Override
@@ -128,7 +134,11 @@ final class FileStore implements ObjectStore {
   @Override
   public boolean exists(String name) throws IOException {
     try {
-      return find(path(name)).filter(BasicFileAttributes::isRegularFile).isPresent();
+      boolean isThere = find(path(name)).filter(BasicFileAttributes::isRegularFile).isPresent();
+      if (isThere && mount.isPresent()) {
+        mount.get().sawObject();
+      }
+      return isThere;
     } catch (IOException e) {
       throw explained(path(name), e);
     }
@@ -194,6 +204,9 @@ final class FileStore implements ObjectStore {
     sweepOnce(folder);
     for (int race = 0; ; race++) {
       try {
+        if (mount.isPresent()) {
+          mount.get().requireMounted();
+        }
         makeFolder(folder);
         try (PartFile part = PartFile.create(folder)) {
           handOver(part.path(), folder);

@@ -48,6 +48,11 @@ public final class Stores {
     };
   }
 
+  /// {@return a store in a directory that may be removed, and is made again by the next write}
+  public static ObjectStore openDisposable(Path directory) {
+    return FileStore.disposable(directory);
+  }
+
   /// {@return the location of a folder within a place, with the same parameters}
   public static String below(String location, String folder) {
     String name = folder.replaceAll("^/+|/+$", "");

@@ -108,6 +108,7 @@ class RepositoryModelPropertyTest {
     private final List<String> log = new ArrayList<>();
     private final List<ModelCluster> replaced = new ArrayList<>();
     private int judgedChangeCount;
+    private boolean hadWrongClock;
 
     Story(Random random, Path scratch) throws IOException {
       this.random = new Random(random.nextLong());
@@ -250,6 +251,7 @@ class RepositoryModelPropertyTest {
         }
         case CLOCKS -> {
           machine.clockError = Duration.ofSeconds(pick(List.of(-10_800, -200, 0, 200, 10_800)));
+          hadWrongClock |= !machine.clockError.isZero();
           site.write(cluster, 1);
           save(machine, Run.USUAL);
           requireSkewTold(machine);
@@ -467,7 +469,7 @@ class RepositoryModelPropertyTest {
       boolean wasAlarm = isAlarm();
       boolean wasOfLoss = isRefusedFor("what would show it");
       site.expire(1 + random.nextInt(2), oneIn(3) ? change -> change : Expiry.Change::atOnce);
-      if (!wasOfLoss && !troubles.contains(Trouble.CLOCKS)) {
+      if (!wasOfLoss && !hadWrongClock) {
         assertThat(site.latest() instanceof Answer.Refused)
             .as("a refusal, after expiry")
             .isEqualTo(wasRefused);

@@ -95,4 +95,20 @@ class WrongClocksTest extends ModelScene {
     a.save();
     requireSound(advance(b, 1));
   }
+
+  @Test
+  void backupsThatAreDatedBeforeTheirRestoreDateNothing() throws IOException {
+    a.cluster = site.restored(point(site.latest()), 1_000);
+    site.pass(Duration.ofSeconds(1));
+    Moment beforeTheWrites = site.mark();
+    site.pass(Duration.ofSeconds(1));
+    a.clockError = Duration.ofSeconds(-15);
+    advance(a, 4);
+
+    assertThat(refusal(at(beforeTheWrites))).contains("clocks disagree");
+
+    site.pass(Duration.ofMinutes(2));
+    a.save();
+    requireWhole(at(site.mark()), a.cluster.revision);
+  }
 }

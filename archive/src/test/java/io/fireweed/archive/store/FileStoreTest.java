@@ -9,8 +9,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FileStoreTest extends ObjectStoreContract {
   private Path root;
@@ -43,6 +46,29 @@ class FileStoreTest extends ObjectStoreContract {
       store.put("left/a", ONE);
       assertThat(left).doesNotExist();
       assertThat(live.path()).exists();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void nothingIsWrittenWhereItsDiskWasMounted(boolean leavesMountPoint, @TempDir Path other)
+      throws IOException {
+    Path place = other.resolve("mounted");
+    try (ObjectStore mounted = Stores.open(place.toString(), Map.of())) {
+      mounted.put("mark", ONE);
+      assertThat(mounted.exists("mark")).isTrue();
+      Path disk = Files.move(place, other.resolve("disk"));
+      if (leavesMountPoint) {
+        Files.createDirectory(place);
+      }
+
+      assertThatThrownBy(() -> mounted.put("a/b", ONE))
+          .isInstanceOf(UnavailableException.class)
+          .hasMessageContaining("nothing in its place");
+
+      assertThat(place.resolve("a")).doesNotExist();
+      Files.copy(disk.resolve("mark"), Files.createDirectories(place).resolve("mark"));
+      mounted.put("a/b", ONE);
     }
   }
 

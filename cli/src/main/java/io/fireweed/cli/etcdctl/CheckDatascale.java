@@ -3,15 +3,8 @@ package io.fireweed.cli.etcdctl;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.client.Endpoint;
-import java.io.IOException;
+import io.fireweed.client.MemberMetrics;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
@@ -19,11 +12,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// `check datascale`: how much memory a member takes for a number of keys.
 final class CheckDatascale {
-  private static final String METRIC = "process_resident_memory_bytes ";
+  private static final String METRIC = "process_resident_memory_bytes";
   private static final int KEY_BYTES = 512;
   private static final int VALUE_BYTES = 512;
   private static final double MEBIBYTE = 1 << 20;
-  private static final Duration METRICS_LIMIT = Duration.ofSeconds(10);
 
   private record Load(int keys, int clients) {}
 
@@ -43,7 +35,10 @@ final class CheckDatascale {
       writes.requireEmpty();
       PrintStream out = online.out();
       Endpoint endpoint = online.places().getFirst().endpoint();
-      OptionalDouble before = memoryBytes(endpoint);
+      MemberMetrics metrics =
+          new MemberMetrics(
+              endpoint, Dialling.options(call, CheckLoad.answerLimit(), online.places()).tls());
+      OptionalDouble before = metrics.find(METRIC);
       if (before.isEmpty()) {
         return unread(out, "before");
       }
@@ -58,7 +53,7 @@ final class CheckDatascale {
       out.flush();
       AtomicInteger left = new AtomicInteger(load.keys());
       writes.write(load.clients(), KEY_BYTES, VALUE_BYTES, () -> left.getAndDecrement() > 0);
-      OptionalDouble after = memoryBytes(endpoint);
+      OptionalDouble after = metrics.find(METRIC);
       if (after.isEmpty()) {
         return unread(out, "after");
       }
@@ -77,38 +72,5 @@ final class CheckDatascale {
     out.println(
         "FAIL: Could not read process_resident_memory_bytes " + when + " the put operations.");
     return ExitCode.FAILED;
-  }
-
-  private static OptionalDouble memoryBytes(Endpoint endpoint) {
-    try (HttpClient http = HttpClient.newBuilder().connectTimeout(METRICS_LIMIT).build()) {
-      HttpRequest request =
-          HttpRequest.newBuilder(metricsOf(endpoint)).timeout(METRICS_LIMIT).build();
-      return http.send(request, HttpResponse.BodyHandlers.ofString())
-          .body()
-          .lines()
-          .filter(line -> line.startsWith(METRIC))
-          .mapToDouble(line -> Double.parseDouble(line.substring(METRIC.length())))
-          .findFirst();
-    } catch (IOException | URISyntaxException | IllegalArgumentException e) {
-      return OptionalDouble.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return OptionalDouble.empty();
-    }
-  }
-
-  /// The JDK's client calls no host with a name such as `stack_etcd_1`, but its address.
-  private static URI metricsOf(Endpoint endpoint) throws IOException, URISyntaxException {
-    URI named = URI.create(endpoint + "/metrics");
-    return named.getHost() != null || !named.getScheme().startsWith("http")
-        ? named
-        : new URI(
-            named.getScheme(),
-            null,
-            InetAddress.getByName(endpoint.host()).getHostAddress(),
-            endpoint.port(),
-            named.getPath(),
-            null,
-            null);
   }
 }

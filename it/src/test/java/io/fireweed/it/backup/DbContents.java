@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.schema.LeaseRow;
@@ -25,14 +26,22 @@ import java.util.TreeMap;
 /// @param keys those that live
 /// @param leases the granted seconds by id
 record DbContents(
-    long revision, Map<Bytes, Bytes> rows, Map<Bytes, KeyValue> keys, Map<Long, Long> leases) {
+    long revision,
+    Map<Bytes, Bytes> rows,
+    Map<Bytes, KeyValue> keys,
+    Map<Long, Long> leases,
+    boolean isAuthOn) {
   static DbContents of(Path db) throws IOException {
     Origin where = new Origin(db.toString(), 0);
     try (SnapshotImage image = SnapshotImage.open(new LocalDisk(), db);
         ReadTx tx = image.db().read()) {
       DbContents all =
           new DbContents(
-              HashKv.currentRevision(tx), new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+              HashKv.currentRevision(tx),
+              new TreeMap<>(),
+              new TreeMap<>(),
+              new TreeMap<>(),
+              AuthKey.isEnabled(tx));
       for (Cursor row = tx.requireBucket(EtcdBucket.KEY.bytes()).cursor(); row.next(); ) {
         all.rows.put(Bytes.of(row.key()), Bytes.of(row.value()));
         KeyValue value = KeyValue.decode(row.value(), where);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.GuardedSnapshot;
+import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.fixtures.Eventually;
@@ -25,6 +26,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -333,5 +335,51 @@ class HarmIT {
       assertThatThrownBy(saver::backup).hasMessageContaining("found nothing");
       assertThat(mountPoint).isEmptyDirectory();
     }
+  }
+
+  @Test
+  @Slow
+  void aRunWithoutRoomForItsBaseStillChecksTheSettings() throws IOException {
+    try (SmallDisk _ = SmallDisk.assume(saver.workDir, "66m")) {
+      saver.backup();
+      Files.write(saver.workDir.resolve("filler"), new byte[3 << 20]);
+      saver.inspection = (head, _) -> head.withAlarms(Alarm.Kind.SETTING, List.of("mistyped"));
+
+      assertThatThrownBy(saver.whenBaseIsDue()::backup).hasMessageContaining("not enough space");
+
+      assertThat(saver.head().alarms()).contains(new Alarm(Alarm.Kind.SETTING, "mistyped"));
+    }
+  }
+
+  @Test
+  void aCheckOfTheSettingsThatFailsKeepsNoRunFromSaving() throws IOException {
+    long revision = site.client().put("a", "1");
+    saver.inspection =
+        (_, _) -> {
+          throw new IOException("the disk is gone");
+        };
+
+    assertThat(saver.backup().revision()).isEqualTo(revision);
+
+    assertThat(saver.read("points", "", "--max-age", "1h").requireExit(3).err())
+        .contains("expected to be checked", "the disk is gone");
+  }
+
+  /// The first call is held until a second comes. Alone, it would time out and be repeated.
+  @Test
+  void severalLeasesAreAskedForAtOnce() throws IOException {
+    saver.backup();
+    site.grant(100, 900);
+    String call = "LeaseTimeToLive";
+    relay.beforeNext(
+        call,
+        () ->
+            Eventually.within(
+                Duration.ofMinutes(2), () -> "a second", () -> relay.count(call) > 1));
+
+    saver.backup();
+
+    assertThat(relay.count(call)).isEqualTo(100);
+    assertThat(saver.contents("@latest").leases()).hasSize(100);
   }
 }

@@ -70,6 +70,7 @@ final class Saver {
 
   Optional<String> second = Optional.empty();
   Elsewhere elsewhere = Elsewhere.NOTHING;
+  Inspection inspection = Inspection.NONE;
 
   /// Those of one folder share a repository.
   Saver(Path folder, List<String> urls) throws IOException {
@@ -95,7 +96,7 @@ final class Saver {
         Optional.empty(),
         FileSelection.NONE,
         BackupJob.Scope.WHAT_IS_DUE,
-        Inspection.NONE,
+        inspection,
         elsewhere);
   }
 

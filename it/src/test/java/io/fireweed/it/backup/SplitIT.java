@@ -1,6 +1,7 @@
 package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
@@ -13,6 +14,7 @@ import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.RealEtcd;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
@@ -84,6 +86,28 @@ class SplitIT {
       old.command().requireSuccess();
       all.command().requireSuccess();
       assertThat(old.contents("@latest").pairs()).containsExactly("a=1");
+    }
+  }
+
+  @Test
+  @Slow
+  void aRunWhoseBaseFailsStillFindsTheSplit() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 3)) {
+      site.client().put("a", "1");
+      Saver saver = machine("old", site.urls().subList(1, 2));
+      saver.backup();
+      split(site);
+      saver.store =
+          HookedStore.calling(
+              name -> {
+                if (name.contains("/base-")) {
+                  throw new RefusedException("over quota", "raise it");
+                }
+              });
+
+      assertThatThrownBy(saver.whenBaseIsDue()::backup).hasMessageContaining("over quota");
+
+      assertThat(saver.head().alarms()).map(Alarm::kind).contains(Alarm.Kind.SPLIT);
     }
   }
 

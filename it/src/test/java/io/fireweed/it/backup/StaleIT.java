@@ -3,6 +3,8 @@ package io.fireweed.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fireweed.api.rpc.AuthGrpc;
+import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Keys;
@@ -14,6 +16,7 @@ import io.fireweed.fixtures.Slow;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.fault.SmallDisk;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import java.io.IOException;
@@ -63,7 +66,7 @@ class StaleIT {
         assertThat(run.err()).contains("users or roles changed");
       }
       saver.restore("@" + before).requireSuccess();
-      assertThat(saver.read("points", "", "--max-age", "1h").err())
+      assertThat(saver.read("points", "", "--max-age", "1h").requireExit(3).err())
           .contains("expected a base since");
       assertThat(saver.head().alarms()).map(Alarm::kind).containsExactly(Alarm.Kind.STALE);
 
@@ -157,6 +160,110 @@ class StaleIT {
     }
   }
 
+  @Test
+  @Slow
+  void aWorkDiskThatIsTooSmallForABaseHidesNoDeletedUser() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      try (SmallDisk _ = SmallDisk.assume(saver.workDir, "66m")) {
+        site.etcdctl("user add fired:sesame");
+        saver.command().requireSuccess();
+        Files.write(saver.workDir.resolve("filler"), new byte[3 << 20]);
+        site.etcdctl("user delete fired");
+        long revision = site.client().put("a", "1");
+
+        assertThat(saver.command().requireExit(4).err()).contains("not enough space");
+
+        for (String moment : List.of("@" + Instant.now(), "@rev:" + revision, "@latest")) {
+          assertThat(saver.restore(moment).requireExit(3).err()).contains("users or roles changed");
+        }
+        saver.read("points", "", "--max-age", "1h").requireExit(3);
+      }
+    }
+  }
+
+  private static void changePassword(Site site) {
+    site.client()
+        .call(
+            AuthGrpc.getUserChangePasswordMethod(),
+            AuthUserChangePasswordRequest.newBuilder().setName("u").setPassword("new").build());
+  }
+
+  @Test
+  void aPasswordThatChangesInEtcd34GivesABaseAndUntilThenAnAlarm() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      site.etcdctl("user add u:old");
+      saver.backup();
+      assertThat(saver.backup().base()).isEmpty();
+      changePassword(site);
+
+      saver.store = HookedStore.calling(StaleIT::refuseBases);
+      assertThatThrownBy(saver::backup).hasMessageContaining("no bases");
+      assertThat(saver.restore("@latest").requireExit(3).err()).contains("users or roles changed");
+      saver.read("points", "", "--max-age", "1h").requireExit(3);
+
+      saver.store = UnaryOperator.identity();
+      assertThat(saver.backup().base()).isPresent();
+      assertThat(saver.backup().base()).isEmpty();
+      saver.restore("@latest").requireSuccess();
+      saver.read("points", "", "--max-age", "1h").requireSuccess();
+    }
+  }
+
+  /// The relay serves no metrics.
+  @Test
+  @Slow
+  void aPasswordThatOnlyOneMachineHasSavedIsNotPassedOver() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+        Relay relay = new Relay(site)) {
+      Saver saver = new Saver(folder, relay.urls());
+      Saver other = new Saver(folder, relay.urls());
+      other.id = "two";
+      site.etcdctl("user add u:old");
+      saver.backup();
+      other.backup();
+      changePassword(site);
+      saver.read("save", "").requireSuccess();
+
+      assertThat(other.backup().base()).isEmpty();
+      assertThat(other.restore("@latest").requireSuccess().err()).contains(saver.head().history());
+
+      site.client().put("a", "1");
+      other.backup();
+      assertThat(other.restore("@latest").requireExit(3).err()).contains("users or roles changed");
+      other.read("points", "", "--max-age", "1h").requireExit(3);
+    }
+  }
+
+  @Test
+  void aKitThatNoLongerOpensTheNewestPointIsAnAlarmAndKeepsItsChain() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      String link = Keys.newLinkKey();
+      Keys linked = Keys.NONE.withSecrets(link, "test");
+      Keys.Pair own = Keys.newPair();
+      String kit =
+          Files.writeString(folder.resolve("kit"), link + "\n" + own.identity()).toString();
+      saver.keys = linked.withRecipient(own.recipient(), "test");
+      site.client().put("a", "1");
+      saver.backup();
+      saver.read("points", "", "--max-age", "1h", "--identity", kit).requireSuccess();
+
+      saver.keys = linked.withRecipient(Keys.newPair().recipient(), "test");
+      site.client().put("a", "2");
+      saver.backup();
+
+      assertThat(
+              saver.read("points", "", "--max-age", "1h", "--identity", kit).requireExit(3).err())
+          .contains("one of its recipients");
+      saver
+          .read("expire", "", "--keep-last=1", "--now", "--confirm", "--identity", kit)
+          .requireExit(4);
+      saver.read("ls", "@rev:2", "--identity", kit).requireSuccess();
+    }
+  }
+
   private static void refuseBases(String name) {
     if (name.contains("/base-")) {
       throw new UnavailableException("no bases");
@@ -192,10 +299,13 @@ class StaleIT {
           .forEach(member::etcdctl);
       saver.backup();
 
-      for (String change : List.of("auth enable", "auth disable")) {
-        member.etcdctl(change);
+      // The password shows in the metrics, which ask for the certificate too.
+      for (String change :
+          List.of("auth enable", "auth disable", "user add u:a", "user delete u;user add u:b")) {
+        List.of(change.split(";", -1)).forEach(member::etcdctl);
         assertThat(saver.backup().base()).as(change).isPresent();
         assertThat(saver.backup().base()).as(change).isEmpty();
+        assertThat(saver.contents("@latest").isAuthOn()).isEqualTo(change.endsWith("enable"));
       }
     }
   }
@@ -204,7 +314,8 @@ class StaleIT {
   void otherRecipientsGiveABaseAndUntilThenAnAlarm() throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
       Saver saver = new Saver(folder, site.urls());
-      Keys linked = Keys.NONE.withSecrets(Keys.newLinkKey(), "test");
+      String link = Keys.newLinkKey();
+      Keys linked = Keys.NONE.withSecrets(link, "test");
       Keys.Pair first = Keys.newPair();
       Keys.Pair second = Keys.newPair();
       saver.keys = linked.withRecipient(first.recipient(), "test");
@@ -215,6 +326,14 @@ class StaleIT {
       saver.store = HookedStore.calling(StaleIT::refuseBases);
       assertThatThrownBy(saver::backup).hasMessageContaining("no bases");
       assertThat(saver.head().alarms()).map(Alarm::kind).containsExactly(Alarm.Kind.STALE);
+
+      Path linkKey = Files.writeString(folder.resolve("link"), link + "\n" + second.identity());
+      assertThat(
+              saver
+                  .read("points", "", "--max-age", "1h", "--identity", linkKey.toString())
+                  .requireExit(3)
+                  .err())
+          .contains("expected a base since");
 
       // The first alone cannot read what was saved meanwhile.
       saver.keys = linked.withRecipient(first.recipient(), "test");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Every scenario again, on machines with a network namespace and a disk image each.
+/// The basic scenarios again, on machines with a network namespace and a disk image each.
 ///
 /// The kinds of member share the scenarios among them, by a new draw in each run. With
 /// `-Dnode.members=KIND` that kind plays all of them, and with `-Dtimes=3` each kind does.

@@ -132,21 +132,4 @@ class QuorumIT extends Scenarios {
   }
 
   /// On loopback it is frozen.
-  private void cutOff(Box box) {
-    if (site.form == Site.Form.LOOPBACK) {
-      box.signal("STOP");
-      return;
-    }
-    for (Box other : site.others(box)) {
-      box.host().ignore(other.host());
-      other.host().ignore(box.host());
-    }
-  }
-
-  private void reconnect(Box box) {
-    box.signal("CONT");
-    if (site.form == Site.Form.MACHINES) {
-      site.all().forEach(one -> one.host().heal());
-    }
-  }
 }

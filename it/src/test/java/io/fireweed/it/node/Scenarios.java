@@ -63,6 +63,24 @@ abstract class Scenarios {
     IntStream.range(0, 8).forEach(i -> m1.put("forced-" + i));
   }
 
+  void cutOff(Box box) {
+    if (site.form == Site.Form.LOOPBACK) {
+      box.signal("STOP");
+      return;
+    }
+    for (Box other : site.others(box)) {
+      box.host().ignore(other.host());
+      other.host().ignore(box.host());
+    }
+  }
+
+  void reconnect(Box box) {
+    box.findPid().ifPresent(_ -> box.signal("CONT"));
+    if (site.form == Site.Form.MACHINES) {
+      site.all().forEach(one -> one.host().heal());
+    }
+  }
+
   /// {@return copies of the directories of `m2` and `m3`, which run on}
   List<Path> copiesOfTheOthers() {
     List<Path> images = new ArrayList<>();

@@ -133,9 +133,12 @@ class SettingsIT extends Scenarios {
   @Slow
   void roomIsCheckedBeforeAnythingIsStopped() throws IOException {
     m1.mount(m1.data, 400L << 20);
-    loseAllButTheFirst();
+    site.begin();
+    site.write("newer");
     Path ballast = m1.data.resolve("ballast");
     Site.run("fallocate", "-l", Files.getFileStore(m1.data).getUsableSpace() - 90_000_000, ballast);
+    m1.fireweed("doctor").ends(3, "FAILED   room");
+    site.lose(m2, m3);
     Call second = m2.node("recover");
     Call third = m3.node("recover");
     m1.node("recover").ends(4, "nothing was stopped", "free some");

@@ -44,12 +44,20 @@ class WrongClusterIT extends Scenarios {
   @Test
   void aSilentAddressThatNoBackupSawCountsAsAlive() throws IOException {
     growUnseen();
-    site.all().forEach(Box::kill);
     m1.wipe();
+    // On loopback the two are dead, which looks the same from `m1`.
+    if (site.form == Site.Form.MACHINES) {
+      cutOff(m1);
+      site.write("beyond", List.of(m2, m3));
+    } else {
+      site.all().forEach(Box::kill);
+    }
     site.awaitStaleBackup();
     m1.node("recover --timeout 1s").ends(4, "counts as alive", address(m2), address(m3));
     m1.node("recover --timeout 1s --lost " + m2.clientUrl).ends(4, "--lost " + address(m3));
     assertThat(m1.findPid()).isEmpty();
+    site.all().forEach(Box::kill);
+    reconnect(m1);
     site.recover();
     assertThat(site.plans().all()).hasSize(1);
     site.requireRecovered();

@@ -143,6 +143,41 @@ class WrongSettingsIT extends Scenarios {
 
   @Test
   @Slow
+  void aStopThatLeavesItsMemberRunningEndsTheRecovery() throws IOException {
+    loseAllButTheFirst();
+    Path failing =
+        Files.writeString(
+            m1.home.resolve("failing.yaml"),
+            Files.readString(m1.configure())
+                .replaceFirst("stop: '[^']*'", "stop: 'echo no such unit; exit 1'"));
+
+    m1.node("recover --lost m2,m3 -c " + failing)
+        .ends(4, "member.stop expected to stop the member", "no such unit");
+
+    assertThat(m1.findPid()).isPresent();
+    site.recover();
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void doctorTellsOfTheOtherMachinesAndOfAnOpenPlan() {
+    site.begin();
+    site.backup(m2);
+    m1.fireweed("doctor").ends(0, "expected a recent backup", "[m3]");
+
+    m1.memberSettings = ", founder: m1";
+    m2.memberSettings = ", founder: m2";
+    site.backup(m2);
+    m1.fireweed("doctor").ends(3, "the same on every machine");
+
+    m1.memberSettings = "";
+    m1.fireweed("recover --at rev:3").ends(0);
+    m1.fireweed("doctor").ends(3, "expected no open plan");
+  }
+
+  @Test
+  @Slow
   void aRepositoryOnEachMachinesOwnDiskIsAnAlarm() throws IOException {
     site.all()
         .forEach(box -> box.otherRepository = Optional.of("file:" + box.home.resolve("repo")));
@@ -232,6 +267,7 @@ class WrongSettingsIT extends Scenarios {
         .ends(0);
 
     m1.fireweed("doctor").says("the clock of machine box2 is at least");
+    m1.fireweed("points").says("the clock of machine box2 is at least");
   }
 
   @Test

@@ -25,8 +25,17 @@ class HintsInSourcesTest {
   /// Words after the program's name that are not meant as verbs: formats, and the version.
   private static final Pattern NO_CALL = Pattern.compile("fireweed (?:$|\\(|recovery 1|version:)");
 
+  /// Flags by which writes may be lost, as a hint advises them. A mistake in their use is no
+  /// advice.
+  private static final Pattern LOSING =
+      Pattern.compile(
+          "--(?:directory ignore|without|accept-other-history|uncommitted drop)(?! expected)");
+
+  private static final Pattern TELLS_LOSS =
+      Pattern.compile("\\b(?:loses?|le(?:aves?|ft) .*out|give up|ends the result)\\b");
+
   @Test
-  void verbsFlagsAndPlaceholdersAreKnown() {
+  void verbsFlagsAndPlaceholdersAreKnownAndLossesTold() {
     List<String> flaws = new ArrayList<>();
     int texts = 0;
     for (Path file : ProjectFiles.withExtension("java")) {
@@ -56,7 +65,8 @@ class HintsInSourcesTest {
         "\"see: fireweed node \" + \"leave\"",
         "\"or run fireweed node join --force there\"",
         "\"see: fireweed verify \" + path(of(\"x\")) + \" --quick\"",
-        "\"see: fireweed ls SNAPSHOT\""
+        "\"see: fireweed ls SNAPSHOT\"",
+        "\"go on with: fireweed node join --directory ignore\""
       })
   void aMistakeIsFound(String source) {
     assertThat(strings(source + ";")).flatMap(HintsInSourcesTest::flaws).isNotEmpty();
@@ -90,6 +100,9 @@ class HintsInSourcesTest {
 
   private static List<String> flaws(String text) {
     List<String> flaws = new ArrayList<>();
+    if (LOSING.matcher(text).find() && !TELLS_LOSS.matcher(text).find()) {
+      flaws.add("no word of what is lost");
+    }
     for (Matcher name = NAME.matcher(text); name.find(); ) {
       PrintedCommand command =
           PrintedCommand.read(PROGRAM, text, name.start(), PrintedCommand.PlainWords.PROSE);

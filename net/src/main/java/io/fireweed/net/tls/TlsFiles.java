@@ -3,7 +3,14 @@ package io.fireweed.net.tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 
 /// The PEM files of one who calls over TLS.
 ///
@@ -25,7 +32,24 @@ public record TlsFiles(
   }
 
   /// A certificate and its key: PKCS#8, PKCS#1 or SEC1.
-  public record Identity(Path certificate, Path key) {}
+  public record Identity(Path certificate, Path key) {
+    /// {@return it as the JDK shows it}
+    public List<KeyManager> read() throws IOException, GeneralSecurityException {
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      store.load(null, null);
+      char[] noPassword = new char[0];
+      PrivateKey found = PemFiles.privateKey(key);
+      store.setKeyEntry(
+          "own",
+          found,
+          noPassword,
+          PemFiles.chain(certificate, found).toArray(X509Certificate[]::new));
+      KeyManagerFactory factory =
+          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+      factory.init(store, noPassword);
+      return List.of(factory.getKeyManagers());
+    }
+  }
 
   /// Files for a server that must prove who it is.
   public TlsFiles(Optional<Path> authority, Optional<Identity> identity) {
@@ -68,5 +92,10 @@ public record TlsFiles(
     }
     CertificateTrust trust = CertificateTrust.read(authority);
     return serverName.map(trust::expecting).orElse(trust);
+  }
+
+  /// {@return all of it for a client of the JDK}
+  public SSLContext readContext() throws IOException, GeneralSecurityException {
+    return readTrust().context(identity.isPresent() ? identity.get().read() : List.of());
   }
 }

@@ -100,7 +100,7 @@ public record Decisions(List<String> lost, List<String> without, UncommittedTail
           "--without expected to leave a quorum of "
               + voters
               + ", for which the point is fixed, found none",
-          "end it: fireweed recover cancel REPO; then on each machine, with --lost and --without: fireweed node recover");
+          "end it: fireweed recover cancel REPO; then on each machine, with --lost and --without, which loses the writes that only those disks hold: fireweed node recover");
     }
     if (uncommitted == UncommittedTail.DROP && !plan.has(Step.DROP, "")) {
       if (plan.findVerdict()

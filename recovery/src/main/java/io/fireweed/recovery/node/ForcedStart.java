@@ -30,7 +30,7 @@ final class ForcedStart {
       throw new RefusedException(
           "expected %s among the members that had a quorum before its start, found a cluster of one, as after --force-new-cluster; it lacks their last writes, and they may have stopped"
               .formatted(agreement.names().getFirst()),
-          "take that flag out of etcd's settings, then: fireweed node stop. Start the others again, and here: fireweed node join --directory ignore. If they do not start, on each machine: fireweed node recover");
+          "take that flag out of etcd's settings, then: fireweed node stop. Start the others again; then this replaces the member here, and loses the writes that it took alone: fireweed node join --directory ignore. If they do not start, on each machine: fireweed node recover");
     }
   }
 }

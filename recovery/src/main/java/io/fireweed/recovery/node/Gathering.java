@@ -108,7 +108,8 @@ final class Gathering {
                 "for "
                     + unkept
                     + " to tell that their clients are stopped: run this command there again, with this release of Fireweed. Or stop their clients yourself, and go on with --without "
-                    + String.join(",", unkept));
+                    + String.join(",", unkept)
+                    + ", which leaves them out until they join");
       } else if (vigil.mayFix(seat().name()) && !isFixed() && counted.equals(plan.opening())) {
         fix();
       }

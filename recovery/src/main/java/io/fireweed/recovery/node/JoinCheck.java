@@ -79,7 +79,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
         throw new Flaw(
                 "expected a cluster that has all writes of this machine's spool, found that %s, and this machine has saved revision %d"
                     .formatted(found.get(), kept.revision()),
-                "to read them, copy the content of the spool in %s over a copy of the repository. To join without them, add --directory ignore to: fireweed node join"
+                "to read them, copy the content of the spool in %s over a copy of the repository. To join, and lose them, add --directory ignore to: fireweed node join"
                     .formatted(node.machine().workDir().resolve(kept.job())))
             .refusal();
       }
@@ -349,12 +349,12 @@ record JoinCheck(Node node, RollCall.Voice serving) {
             old.place().dataDir()
                 + ": expected a cluster that has all writes of this directory, found "
                 + found,
-            old.howToSalvage()
-                + ". Or stop etcd on every machine, then on each: fireweed node recover. To join, and lose what only this "
-                + (old.place().equals(node.machine().place())
-                    ? "directory has"
-                    : "machine's directories have")
-                + ", add --directory ignore to: fireweed node join")
+            "%s. Or stop etcd on every machine, then on each: fireweed node recover. To join, and lose what only this %s, add --directory ignore to: fireweed node join"
+                .formatted(
+                    old.howToSalvage(),
+                    old.place().equals(node.machine().place())
+                        ? "directory has"
+                        : "machine's directories have"))
         .refusal();
   }
 }

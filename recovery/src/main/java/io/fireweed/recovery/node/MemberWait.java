@@ -184,7 +184,7 @@ public final class MemberWait {
           return new Agreement.Look.Pending(
               "for the cluster of the backups; found "
                   + objection.get()
-                  + ". If that one is wanted, add --accept-other-history. Else stop it, and check the store, repository and cluster.name");
+                  + ". To take that one, and give up what it lacks, add --accept-other-history. Else stop it, and check the store, repository and cluster.name");
         }
         Optional<Descent.Finding> there =
             serving.isPresent() && plans.isEmpty() && wish.history().isEmpty()
@@ -306,7 +306,7 @@ public final class MemberWait {
     return new Agreement.Look.Pending(
         "for the cluster of the backups; found "
             + found
-            + ". If that one is wanted, add --accept-other-history. Else, "
+            + ". To take that one, and give up what it lacks, add --accept-other-history. Else, "
             + hint);
   }
 

@@ -109,7 +109,7 @@ public record NewMachine(
               + byMember.keySet(),
           "recover the others with --without "
               + own.name()
-              + ", and add this machine with kubeadm join");
+              + ", which loses the writes that only its disk held, and add this machine with kubeadm join");
     }
     write(own.name(), set, readdressed(set, own));
     return true;

@@ -35,7 +35,7 @@ record PlanRole(String name, Optional<Peer> voter) {
               + name
               + ", found that of "
               + held.get().name(),
-          "correct member.name; if that is right, run the command again with --directory use or --directory ignore");
+          "correct member.name; if that is right, run the command again with --directory use; or with --directory ignore, which loses the writes that only this directory has");
     }
     PlanRole seat =
         opening.moved().contains(name)

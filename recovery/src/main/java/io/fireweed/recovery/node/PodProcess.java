@@ -15,7 +15,7 @@ import java.util.Optional;
 /// Stops and starts this machine's member as a static pod.
 final class PodProcess implements MemberProcess {
   private static final String HINT =
-      "see systemctl status kubelet, and the pod's log under /var/log/pods. If its directory is damaged: fireweed node join --directory ignore";
+      "see systemctl status kubelet, and the pod's log under /var/log/pods. If its directory is damaged, this replaces it, and loses the writes that only it has: fireweed node join --directory ignore";
   private static final int STEADY_LOOKS = 3;
   private static final Duration UNLOCK_LIMIT = Duration.ofMinutes(3);
 

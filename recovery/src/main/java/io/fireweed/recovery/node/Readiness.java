@@ -35,7 +35,6 @@ import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.ReplacedBackups;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -556,18 +555,17 @@ public final class Readiness {
     }
     if (machine.findKubeadm().isPresent()) {
       examinePodGuard(machine.findKubeadm().get());
-    } else if (Stream.of("/etc", "/lib", "/usr/lib")
-        .map(top -> Path.of(top, "systemd/system"))
-        .anyMatch(
-            units -> Files.exists(units.resolve("etcd.service.wants/fireweed-guard.service")))) {
-      ok(Part.GUARD, "it runs before etcd.service, and would let this member start");
-    } else {
-      add(
-          Part.GUARD,
-          State.WARNING,
-          new Flaw(
-              "expected fireweed-guard.service before etcd.service, found it not enabled: after a recovery, nothing keeps an old or empty member from starting",
-              "systemctl enable fireweed-guard; an etcd that is not etcd.service must be started after: fireweed node guard"));
+      return;
     }
+    Optional<String> unit =
+        RunningMember.all().stream()
+            .filter(process -> process.runsOn(machine.place()))
+            .findFirst()
+            .flatMap(RunningMember::findUnit);
+    new GuardUnit(Path.of("/"))
+        .findFlaw(unit, machine.workDir())
+        .ifPresentOrElse(
+            flaw -> add(Part.GUARD, State.WARNING, flaw),
+            () -> ok(Part.GUARD, "it runs before etcd.service, and would let this member start"));
   }
 }

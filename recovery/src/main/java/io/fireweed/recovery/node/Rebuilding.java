@@ -198,7 +198,7 @@ final class Rebuilding {
           case Agreement.Look.Pending(String what) ->
               waiting.pause(
                   what
-                      + ", before the clients start; to go on without a machine: fireweed recover REPO --without NAME");
+                      + ", before the clients start; to leave a machine out until it joins: fireweed recover REPO --without NAME");
         }
       }
     }

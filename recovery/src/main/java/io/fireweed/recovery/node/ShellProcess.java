@@ -104,7 +104,7 @@ final class ShellProcess implements MemberProcess {
                 + machine.place().dataDir()
                 + ", found none running"
                 + start.output(),
-            "see its log (journalctl -u etcd), check its --data-dir and the owner of that; then run the command again. If the directory is damaged: fireweed node join --directory ignore");
+            "see its log (journalctl -u etcd), check its --data-dir and the owner of that; then run the command again. If the directory is damaged, this replaces it, and loses the writes that only it has: fireweed node join --directory ignore");
       }
     }
   }

@@ -97,7 +97,7 @@ public final class StartCheck {
               "%s: expected a member of the cluster of the backups, found one of %s, which they do not continue: %s"
                   .formatted(
                       node.machine().place().dataDir(), new ClusterId(cluster), against.get()),
-              "if the cluster of the backups runs: fireweed node join. If it is lost, on each machine: fireweed node recover. To start this one all the same: fireweed node start --accept-other-history")
+              "if the cluster of the backups runs: fireweed node join. If it is lost, on each machine: fireweed node recover. To start this one all the same, and give up what only the backups have: fireweed node start --accept-other-history")
           .refusal();
     }
   }
@@ -113,9 +113,9 @@ public final class StartCheck {
     if (lone.isPresent()) {
       throw new Flaw(
               place.dataDir() + ": expected a member of several, found " + lone.get().message(),
-              "if the others have a quorum: fireweed node join --directory ignore. If not, "
+              "if the others have a quorum, this replaces it, and loses the writes that only it has: fireweed node join --directory ignore. If not, "
                   + lone.get().hint()
-                  + ". To go on alone: fireweed node start --accept-other-history")
+                  + ". To go on alone, and lose the writes that only the others have: fireweed node start --accept-other-history")
           .refusal();
     }
   }

@@ -35,7 +35,7 @@ public final class RivalLogs {
         throw new RefusedException(
             "plan %s expected the disks of one cluster, found %s restored with a bump to revision %d under the old cluster id, and %s without that bump; each side may have writes that the other lacks"
                 .formatted(plan, bumped, bump, others),
-            "fireweed recover cancel REPO; then this command on each machine. To keep the writes of %s, add --directory ignore on %s; to keep the restored cluster, add it on %1$s instead"
+            "fireweed recover cancel REPO; then this command on each machine. To keep the writes of %s, add --directory ignore on %s; to keep the restored cluster, add it on %1$s instead. The side that gets it loses its own writes"
                 .formatted(others, bumped));
       }
     }

@@ -3,22 +3,18 @@ package io.fireweed.server.transport;
 import io.fireweed.net.tls.AnyServerName;
 import io.fireweed.net.tls.CertificateTrust;
 import io.fireweed.net.tls.FileStamp;
-import io.fireweed.net.tls.PemFiles;
 import io.fireweed.net.tls.SpokenSuites;
+import io.fireweed.net.tls.TlsFiles;
 import io.fireweed.server.config.Security;
 import io.fireweed.server.config.TlsSettings;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -168,21 +164,8 @@ public final class PeerTls {
 
   private static List<KeyManager> keys(Optional<Path> certificate, Optional<Path> key)
       throws IOException, GeneralSecurityException {
-    if (certificate.isEmpty() || key.isEmpty()) {
-      return List.of();
-    }
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    char[] noPassword = new char[0];
-    PrivateKey found = PemFiles.privateKey(key.get());
-    store.setKeyEntry(
-        "member",
-        found,
-        noPassword,
-        PemFiles.chain(certificate.get(), found).toArray(X509Certificate[]::new));
-    KeyManagerFactory factory =
-        KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    factory.init(store, noPassword);
-    return List.of(factory.getKeyManagers());
+    return certificate.isEmpty() || key.isEmpty()
+        ? List.of()
+        : new TlsFiles.Identity(certificate.get(), key.get()).read();
   }
 }
