@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.host.verify.Examination;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -84,6 +85,15 @@ public record BuiltPoint(
     return ticks.isEmpty()
         ? Optional.empty()
         : Optional.of(ticks.get().store(prefix, surroundings, scratch));
+  }
+
+  /// {@return the version of etcd at its last run, if all members that told one had the same}
+  public Optional<EtcdVersion> findMembersVersion() {
+    List<String> told =
+        surroundings.versions().isEmpty()
+            ? List.of(version)
+            : surroundings.versions().values().stream().distinct().toList();
+    return told.size() == 1 ? EtcdVersion.find(told.getFirst()) : Optional.empty();
   }
 
   /// {@return whether it is all that was asked for}

@@ -394,25 +394,37 @@ final class Choice {
     return nearest;
   }
 
-  /// A tick that was archived cannot be compared, and may be a clone's.
+  /// An object that was archived cannot be compared, and may be a clone's.
   private void requireReadableDate(List<ObjectName> marks, long revision, Instant time)
       throws IOException {
     Predicate<ObjectName> isUnread =
-        name ->
-            name.kind() == ObjectKind.TICK
-                && line.folders().stream().anyMatch(folder -> folder.archived().contains(name));
+        name -> line.folders().stream().anyMatch(folder -> folder.archived().contains(name));
     if (marks.stream().noneMatch(isUnread)) {
       return;
     }
     long sure =
         nearestFrom(findLast(marks.stream().filter(isUnread.negate()), time).orElse(0), time);
+    if (sure == 0
+        && line.folders().stream().anyMatch(folder -> holdsUndated(folder, revision, time))) {
+      throw new RefusedException(
+          "%s: expected one revision for %s, found %d only by an object that is archived, and may be a clone's"
+              .formatted(place(), time, revision),
+          "name a revision: fireweed ls REPO@rev:" + revision);
+    }
     if (sure > 0 && sure < revision) {
       throw new RefusedException(
-          "%s: expected one revision for %s, found %d by the segments, and %d by a tick that is archived, and may be a clone's"
+          "%s: expected one revision for %s, found %d by what can be read, and %d by an object that is archived, and may be a clone's"
               .formatted(place(), time, sure, revision),
           "compare them, and name a revision: fireweed diff REPO@rev:%d REPO@rev:%d"
               .formatted(sure, revision));
     }
+  }
+
+  /// {@return whether a revision can be read from a folder that has nothing from before a time}
+  private static boolean holdsUndated(Folder folder, long revision, Instant time) {
+    return !new Reach(folder.online()).routes(revision).isEmpty()
+        && folder.data().stream()
+            .noneMatch(name -> name.timeMillis() != 0 && !name.time().isAfter(time));
   }
 
   private static OptionalLong findLast(Stream<ObjectName> marks, Instant time) {

@@ -81,6 +81,11 @@ class RepositoryModelPropertyTest {
     play(new Random(53473722776526L), folder);
   }
 
+  @Test
+  void anArchivedSegmentDatesNoRevisionOfAClone() throws IOException {
+    play(new Random(173742436948118L), folder);
+  }
+
   static void play(Random random, Path below) throws IOException {
     Path scratch = Files.createTempDirectory(below, "seed");
     Story story = new Story(random, scratch);

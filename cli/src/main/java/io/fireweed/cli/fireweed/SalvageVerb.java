@@ -14,6 +14,7 @@ import io.fireweed.format.disk.FileKind;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.raftlog.EntryRange;
+import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.salvage.Inquest;
@@ -34,6 +35,8 @@ import java.util.Optional;
 /// `fireweed salvage DIR... --output FILE`.
 final class SalvageVerb implements Action {
   static final int MAX_DIRECTORIES = 64;
+
+  private static final String VERSION = "etcd-version";
 
   private static final String DETAILS =
       """
@@ -74,6 +77,7 @@ final class SalvageVerb implements Action {
                 .required(),
             Flag.string("from", "", "an older `snapshot` to start from"),
             uncommittedFlag(),
+            Flag.string(VERSION, "", "the `version` that the members ran, such as 3.5.21"),
             walDirFlag(),
             Flag.onOff("plan", "decide and print, but write nothing")),
         new Command.Body.Leaf(
@@ -100,7 +104,7 @@ final class SalvageVerb implements Action {
     SalvagePrinter printer = new SalvagePrinter(call.terminal().out(), format);
     Inquest inquest;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      inquest = salvage(progress).inquest(places(call, call.arguments().size()), from);
+      inquest = salvage(call, progress).inquest(places(call, call.arguments().size()), from);
     }
     SalvagePlan plan = decide(call, inquest, tail);
     if (call.isOn("plan")) {
@@ -111,7 +115,7 @@ final class SalvageVerb implements Action {
     requireNew(disk, call.pathFlag("output"));
     SalvageReport report;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      report = salvage(progress).carryOut(inquest, plan, call.pathFlag("output"));
+      report = salvage(call, progress).carryOut(inquest, plan, call.pathFlag("output"));
     }
     printer.print(inquest, report, RestoreCommand.after(disk, report));
     return report.isProven() ? ExitCode.DONE : ExitCode.DAMAGED;
@@ -141,7 +145,7 @@ final class SalvageVerb implements Action {
     } catch (RefusedException asked) {
       new SalvagePrinter(err, format).print(inquest);
       if (format == WriteOut.TABLE && inquest.groups().size() > 1) {
-        new HistoryChoice(salvage(Progress.NONE), call).print(inquest, err);
+        new HistoryChoice(salvage(call, Progress.NONE), call).print(inquest, err);
       }
       throw asked;
     }
@@ -160,9 +164,21 @@ final class SalvageVerb implements Action {
     }
   }
 
-  private Salvage salvage(Progress progress) {
+  private Salvage salvage(Invocation call, Progress progress) {
     return new Salvage(
-        disk, new BcryptHasher(new SecureRandom(), BcryptHasher.DEFAULT_COST), progress);
+        disk,
+        new BcryptHasher(new SecureRandom(), BcryptHasher.DEFAULT_COST),
+        progress,
+        RecoverVerb.given(call, VERSION).map(SalvageVerb::version));
+  }
+
+  private static EtcdVersion version(String text) {
+    return EtcdVersion.find(text.strip().replaceFirst("^[vV]", ""))
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.USAGE,
+                    "--" + VERSION + " expected a version such as 3.5.21, found " + text));
   }
 
   static UncommittedTail tail(String word) {

@@ -270,6 +270,10 @@ class AgentsIT extends Scenarios {
   }
 
   private void spool(Box box) throws IOException {
+    spool(box, () -> {});
+  }
+
+  private void spool(Box box, Runnable beforeTheLoss) throws IOException {
     Files.move(site.folder.resolve("disk"), site.folder.resolve("away"));
     long revision = site.write("spooled");
     Eventually.within(
@@ -281,6 +285,7 @@ class AgentsIT extends Scenarios {
                 file -> file.toString().matches(".*/spool/.*-\\d+-0*" + revision + "-.*"));
           }
         });
+    beforeTheLoss.run();
     site.lose(m1, m2, m3);
     stopAgents();
     Files.move(site.folder.resolve("away"), site.folder.resolve("disk"));
@@ -353,6 +358,64 @@ class AgentsIT extends Scenarios {
     IntStream.range(0, 40).forEach(_ -> m2.put("other"));
 
     m1.node("join").ends(4, "reads differently than this machine's spool");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSpoolThatComesAfterTheReportsIsComparedWithTheirDisks(boolean areOldCopies)
+      throws IOException {
+    Files.createSymbolicLink(site.store(), Files.createDirectory(site.folder.resolve("disk")));
+    begin(m1);
+    List.of(m2, m3).forEach(site::backup);
+    List<Path> images = copiesOfTheOthers();
+    List<Path> later = new ArrayList<>();
+    spool(
+        m1,
+        () -> {
+          m2.noteCommitted();
+          site.all().forEach(Box::kill);
+          later.addAll(List.of(m2.image("later"), m3.image("later")));
+        });
+    startOldCopies(areOldCopies ? images : later);
+    IntStream.range(0, 9).forEach(i -> m2.put("other-" + i));
+    m2.noteCommitted();
+    site.all().forEach(Box::kill);
+    List<Call> first = List.of(m2.node("recover"), m3.node("recover"));
+    Eventually.within(
+        Site.PATIENCE,
+        first::toString,
+        () -> !site.plans().all().isEmpty() && site.plan().reports().size() == 2);
+    first.forEach(Call::abandon);
+
+    if (areOldCopies) {
+      m1.node("recover").ends(4, "has not been compared", "recover cancel");
+      m1.fireweed("recover cancel").ends(0);
+    }
+
+    site.onEach(site.all(), "recover", areOldCopies ? 3 : 0);
+    assertThat(m1.keys()).containsKey("spooled");
+  }
+
+  /// Only a segment has users, so the point has those of the last.
+  @Test
+  void aUserOnADiskBehindTheTicksIsToldAlsoOnTheFirstMachine() throws IOException {
+    begin(m3);
+    m2.addUser("late");
+    m2.noteCommitted();
+    m1.header();
+    m2.noteCommitted();
+    m1.header();
+    m1.signal("STOP");
+    Path image = m1.image("image");
+    m1.signal("CONT");
+    ticked("later");
+    site.lose(m1, m2, m3);
+    stopAgents();
+    m1.putBack(image);
+
+    List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
+
+    calls.getFirst().ends(3, "users or roles");
   }
 
   @Test

@@ -281,4 +281,20 @@ class PassedDisksIT extends Scenarios {
 
     m3.node("join --peer-urls " + m3.peerUrl + history).ends(4, "no backup or plan has");
   }
+
+  /// Raft cannot tell that from the entry of a leader that was replaced.
+  @Test
+  void theEndOfALogThatALaterTermLacksIsLeftOutWithAWarning() throws IOException {
+    site.begin();
+    Box last = site.dieWithUncommitted("doubtful");
+    List<Box> others = List.of(site.others(last));
+    others.forEach(Box::start);
+    others.getFirst().noteCommitted();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+
+    assertThat(site.recover()).contains("a later leader did not have", "fireweed salvage");
+
+    site.requireRecovered();
+  }
 }

@@ -11,6 +11,7 @@ import io.fireweed.archive.point.StandbyPoint;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Plan;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +54,11 @@ public interface BackupView {
 
   /// {@return the objects of an offer, from its base on}
   List<ObjectName> objects(Offer offer);
+
+  /// {@return whether the tail of an offer is shown to have the rows with which the backups end}
+  default boolean hasSavedEnd(Plan plan, Offer offer) throws IOException {
+    return false;
+  }
 
   default OtherRepository other() {
     return OtherRepository.NONE;

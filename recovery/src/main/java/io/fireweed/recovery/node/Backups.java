@@ -10,13 +10,16 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.OpenObject;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.Shortcut;
 import io.fireweed.archive.point.StandbyPoint;
+import io.fireweed.archive.point.Way;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.EtcdVersion;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Opening;
@@ -25,6 +28,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -280,6 +284,52 @@ public final class Backups implements BackupView {
     }
     repository().store().put(to + name, copy);
     Files.delete(copy);
+  }
+
+  /// {@return the version of etcd by the last point that was built, else by the newest base}
+  Optional<EtcdVersion> findMembersVersion() throws IOException {
+    if (built.isPresent()) {
+      return built.get().findMembersVersion();
+    }
+    Optional<Folder> newest =
+        catalog.folders().stream()
+            .filter(folder -> folder.head().isPresent())
+            .max(Comparator.comparing(Folder::reached));
+    return newest.isEmpty()
+        ? Optional.empty()
+        : catalog
+            .findLabel(newest.get(), newest.get().head().orElseThrow().base())
+            .flatMap(label -> label.find("version"))
+            .flatMap(EtcdVersion::find);
+  }
+
+  @Override
+  public boolean hasSavedEnd(Plan plan, Offer offer) throws IOException {
+    Way saved = build(plan.opening()).way();
+    Optional<ObjectName> tail =
+        offer
+            .tail()
+            .filter(name -> name.kind() == ObjectKind.SEGMENT && name.to() >= saved.revision());
+    if (tail.isEmpty()) {
+      return false;
+    }
+    Position end =
+        saved.ticks().isPresent()
+            ? catalog.position(
+                saved.ticks().get().folder(), saved.ticks().get().last(), saved.revision())
+            : catalog.position(
+                saved.route().folder(), saved.route().needed().getLast(), saved.revision());
+    Folder survivors =
+        new Folder(
+            plan.tailPrefix(),
+            "",
+            new TreeMap<>(ObjectName.ORDER),
+            Optional.empty(),
+            Optional.empty());
+    Position offered = catalog.position(survivors, tail.get(), saved.revision());
+    // Within one chain the link covers every row, and a heartbeat alone does not pass.
+    boolean isOneChain = saved.ticks().isEmpty() && saved.route().needed().contains(offer.last());
+    return isOneChain ? offered.link().equals(end.link()) : offered.hasRowsOf(end).orElse(false);
   }
 
   /// {@return the base of a point as the snapshot that it was, to which a log can be joined}

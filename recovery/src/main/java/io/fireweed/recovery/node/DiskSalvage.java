@@ -115,11 +115,12 @@ final class DiskSalvage {
     }
   }
 
-  static Salvage salvage(Backups backups) {
+  static Salvage salvage(Backups backups) throws IOException {
     return new Salvage(
         new UnforcedDisk(backups.scratch().disk()),
         new BcryptHasher(new SecureRandom(), BcryptHasher.DEFAULT_COST),
-        backups.progress());
+        backups.progress(),
+        backups.findMembersVersion());
   }
 
   Report report(

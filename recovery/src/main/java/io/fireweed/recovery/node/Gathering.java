@@ -39,6 +39,9 @@ final class Gathering {
   /// The field of a report with the revision at which its whole log ends, if the ticks go further.
   private static final String BEFORE_TICKS = "before-ticks";
 
+  /// The field of a report with the revision of the backups against which its disk was held.
+  private static final String SAVED = "saved";
+
   private final Node node;
   private final Plan plan;
   private final Census census;
@@ -305,6 +308,7 @@ final class Gathering {
             Plan.stopping(
                     barrier.marked(new Revival(node, plan).stamped(report.label())), seat().voter())
                 .withAll(BEFORE_TICKS, end.stream().map(String::valueOf).toList())
+                .with(SAVED, saved.revision())
                 .with("machine", node.machine().id())
                 .with("access", node.orders().access().name().toLowerCase(Locale.ROOT)));
     node.remember();
@@ -393,7 +397,7 @@ final class Gathering {
     node.backups().refresh();
     new Successors(node).requireNotOvertaken(plan, node.now());
     requireNotUndone(verdict.offer());
-    requireAllSaved(verdict.offer());
+    requireAllSaved(verdict.offer(), verdict.source());
     requireTicksOfTheLogs(verdict.offer());
     plan.fix(
         verdict.lacking(new EarlierReports(node, plan).losses(verdict.offer().revision())),
@@ -401,13 +405,24 @@ final class Gathering {
   }
 
   /// An agent elsewhere may store its spool while the plan waits.
-  private void requireAllSaved(Offer offer) throws IOException {
+  private void requireAllSaved(Offer offer, String source) throws IOException {
     long saved = node.backups().read(plan.opening()).revision();
     if (saved > offer.revision()) {
       throw new RefusedException(
           "plan %s expected the backups as they were reported, up to revision %d, found that they reach %d now"
               .formatted(plan.id(), offer.revision(), saved),
           "the next plan has those writes: fireweed recover cancel REPO; then this command on each machine");
+    }
+    Optional<Long> compared =
+        plan.find(Step.REPORT, source)
+            .filter(label -> label.find(SAVED).isPresent())
+            .map(label -> label.number(SAVED))
+            .filter(then -> then < saved);
+    if (compared.isPresent() && !node.backups().hasSavedEnd(plan, offer)) {
+      throw new RefusedException(
+          "plan %s expected the backups as they were reported, up to revision %d, found that they reach %d now; the disk of %s has not been compared with those writes, and may have others"
+              .formatted(plan.id(), compared.get(), saved, source),
+          "the next plan compares them: fireweed recover cancel REPO; then this command on each machine");
     }
   }
 

@@ -11,6 +11,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
+import io.fireweed.recovery.salvage.LogPosition;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,6 +95,20 @@ final class MissingWrites {
         .ifPresent(missing::add);
     new Successors(node).findMissing(plan, verdict).ifPresent(missing::add);
     return missing;
+  }
+
+  /// {@return what tells of entries that raft has replaced} That happens with most elections, so it
+  /// is no loss; but old copies that have held an election look the same.
+  Optional<String> findReplacedEnd(Optional<MemberDir> place) throws IOException {
+    Report own = plan.reports().get(seat);
+    Report source = plan.reports().get(verdict.source());
+    return place
+        .filter(_ -> own != null && source != null && own.hasEndBeyond(source))
+        .filter(_ -> verdict.offer().losses().isEmpty())
+        .map(
+            kept ->
+                "this log ends with writes that a later leader did not have, and they are left out. They were not acknowledged, unless other members ran on old copies; if so, "
+                    + new Leftover(node, kept).howToSalvage());
   }
 
   /// A plan that goes back in time leaves behind what its operator could know of. The old members
@@ -282,8 +297,11 @@ final class MissingWrites {
       return false;
     }
     boolean adds = own.committed().revision() > own.committed().last().to();
+    // A disk behind the backups offers those, and may be the source without being in the point.
+    boolean isBehind = own.whole().end().equals(LogPosition.START);
     // A db without its log, or another log, may have come after the report.
     return own.trace().cluster() == 0
+        || (isBehind && !own.trace().traits().users().isEmpty())
         || node.directories().logEnd(place) != own.logEnd()
         || own.trace().traits().authRevision() > source.trace().traits().loggedAuthRevision()
         || own.trace().traits().mayHaveOtherUsersThan(source.trace().traits())

@@ -125,6 +125,9 @@ final class Rebuilding {
     directories.keep(new Directories.Note(plan.id(), "", urls));
     awaitBuilt(plan, verdict);
     warnOf(verdict.offer().losses());
+    lacking
+        .findReplacedEnd(directories.findKept(plan.id()))
+        .ifPresent(text -> node.patience().say("warning: " + text));
     Comparison compared = tryEarly(() -> lacking.all(directories.findKept(plan.id())));
     Agreement agreement = startAndAwait(cluster.id().value(), id);
     if (verdict.voters().size() > 1

@@ -118,6 +118,13 @@ public record Report(
         .told(disk, List.of(doubt));
   }
 
+  /// {@return whether its log ends with writes, not noted as committed, that another log lacks}
+  public boolean hasEndBeyond(Report other) {
+    return whole.revision() > committed.revision()
+        && (whole.revision() > other.whole.revision()
+            || trace.findParting(other.trace, whole.revision()).isPresent());
+  }
+
   /// {@return the doubts that remain when a quorum's whole logs have given that revision}
   ///
   /// @param logged the highest revision in those logs. A disk that has committed more, or was

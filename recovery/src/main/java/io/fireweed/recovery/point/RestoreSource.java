@@ -197,7 +197,12 @@ public final class RestoreSource {
       // Its log may lead somewhere without that db.
     }
     // No password is kept.
-    Salvage salvage = new Salvage(disk, _ -> Bytes.ofUtf8("unused"), Progress.NONE);
+    Salvage salvage =
+        new Salvage(
+            disk,
+            _ -> Bytes.ofUtf8("unused"),
+            Progress.NONE,
+            others.saved().built().findMembersVersion());
     Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
     try (Salvage.Trial trial =
         salvage.trial(inquest, others.saved().scratch().fresh("evidence.db"))) {

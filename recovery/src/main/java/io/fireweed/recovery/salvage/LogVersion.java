@@ -19,8 +19,8 @@ import java.util.Optional;
 
 /// Finds out which etcd wrote a db or a log. Files name the minor release only.
 ///
-/// Where the release had patches that apply entries differently, the newest patch is assumed: its
-/// rules lead to the same HashKV, and keep at most a tombstone more.
+/// Where the release had patches that apply entries differently, the newest patch is assumed: it
+/// keeps at most a tombstone more, and what only it refuses is [told][Loss.RefusedInDispute].
 ///
 /// Source: etcd 3.4.23, 3.5.30: a v2 PUT of `/0/version`; 3.6.14, 3.7.1: request 1300.
 final class LogVersion {

@@ -126,6 +126,17 @@ public sealed interface Loss {
     }
   }
 
+  /// Requests that were left out, and that earlier patches of the release have acknowledged.
+  record RefusedInDispute(long requests) implements Loss {
+    @Override
+    public String message() {
+      return requests
+          + " requests were left out, as the newest patches of etcd refuse them for permissions;"
+          + " earlier ones acknowledged them. Give fireweed salvage the members' version with"
+          + " --etcd-version";
+    }
+  }
+
   /// A db that does not belong to the logs has got further than they lead.
   ///
   /// @param revision of that db

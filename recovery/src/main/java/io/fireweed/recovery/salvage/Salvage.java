@@ -71,8 +71,16 @@ public final class Salvage {
   private final Disk disk;
   private final PasswordHasher hasher;
   private final Progress progress;
+  private final Optional<EtcdVersion> members;
 
   public Salvage(Disk disk, PasswordHasher hasher, Progress progress) {
+    this(disk, hasher, progress, Optional.empty());
+  }
+
+  /// @param members the version that they ran, if that is known; files do not name the patch
+  public Salvage(
+      Disk disk, PasswordHasher hasher, Progress progress, Optional<EtcdVersion> members) {
+    this.members = members;
     this.disk = disk;
     this.hasher = hasher;
     this.progress = progress;
@@ -200,12 +208,19 @@ public final class Salvage {
   private static SalvagePlan judged(
       Inquest inquest, SalvagePlan plan, Rebuilt rebuilt, long revision) {
     SalvagePlan judged = inquest.replayedTo(plan, revision);
-    return rebuilt.inDispute() > 0 ? judged.with(new Loss.InDispute(rebuilt.inDispute())) : judged;
+    if (rebuilt.inDispute() > 0) {
+      judged = judged.with(new Loss.InDispute(rebuilt.inDispute()));
+    }
+    return rebuilt.refused() > 0
+        ? judged.with(new Loss.RefusedInDispute(rebuilt.refused()))
+        : judged;
   }
 
   /// @param withoutReads see [Applier#revisionsWithoutReads]
   /// @param inDispute see [Applier#revisionsInDispute]
-  private record Rebuilt(List<Replayed> replayed, long withoutReads, long inDispute) {}
+  /// @param refused see [Applier#refusalsInDispute]; 0 if the patch is known
+  private record Rebuilt(
+      List<Replayed> replayed, long withoutReads, long inDispute, long refused) {}
 
   private Rebuilt rebuild(Inquest inquest, SalvagePlan plan, Path work) throws IOException {
     try (Copy copy = new Copy(inquest, plan, work, Optional.empty())) {
@@ -335,7 +350,11 @@ public final class Salvage {
         replayed.add(Salvage.this.replay(inquest, stretch, plan.limit(), applier));
       }
       applier.commit();
-      return new Rebuilt(replayed, applier.revisionsWithoutReads(), applier.revisionsInDispute());
+      return new Rebuilt(
+          replayed,
+          applier.revisionsWithoutReads(),
+          applier.revisionsInDispute(),
+          findPatch(version).isPresent() ? 0 : applier.refusalsInDispute());
     }
 
     @Override
@@ -352,8 +371,14 @@ public final class Salvage {
         .allMatch(log -> log.survey().log().lastIndex() - plan.base().index() <= FEW_ENTRIES);
   }
 
-  private static ApplyRules rules(EtcdVersion version) {
-    return ApplyRules.of(version).with(FailingReads.TAKE_OUT);
+  private ApplyRules rules(EtcdVersion version) {
+    return ApplyRules.of(findPatch(version).orElse(version)).with(FailingReads.TAKE_OUT);
+  }
+
+  /// {@return the members' version, if it is of the release that the files name}
+  private Optional<EtcdVersion> findPatch(EtcdVersion ofFiles) {
+    return members.filter(
+        known -> known.major() == ofFiles.major() && known.minor() == ofFiles.minor());
   }
 
   private Replayed replay(Inquest inquest, LogChain.Stretch stretch, long limit, Applier applier)

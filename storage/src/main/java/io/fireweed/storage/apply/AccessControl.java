@@ -64,6 +64,18 @@ final class AccessControl {
         && hasNestedPut(txn);
   }
 
+  /// Whether earlier patches of the release let through a request that these rules refuse.
+  boolean wasOncePermitted(Request request) {
+    ApplyRules first = rules.ofFirstPatch();
+    if (new AccessControl(first, alarms, auth, leases, keys).refuse(request).isPresent()) {
+      return false;
+    }
+    return refuse(request).isPresent()
+        || (request.command() instanceof Command.RoleGrant(_, var permission)
+            && permission.filter(AuthApply::isEmpty).isPresent()
+            && !first.refusesEmptyPermissions());
+  }
+
   private static boolean hasNestedPut(Command.Txn txn) {
     return Stream.concat(txn.success().stream(), txn.failure().stream())
         .anyMatch(

@@ -84,6 +84,7 @@ public final class Applier implements AutoCloseable {
   private long term;
   private long withoutReads;
   private long inDispute;
+  private long oncePermitted;
   private boolean failed;
 
   /// How the rows go that a compaction makes superfluous.
@@ -278,8 +279,19 @@ public final class Applier implements AutoCloseable {
       outcome = carryOutWithoutReads(request, refused, entry.index());
     }
     inDispute += Math.max(0, store.revision() - before);
+    if (outcome.result() instanceof ApplyResult.Rejected && wasOncePermitted(request)) {
+      oncePermitted++;
+    }
     failed = false;
     return outcome;
+  }
+
+  private boolean wasOncePermitted(Request request) {
+    return access.wasOncePermitted(
+        rules.failingReads() == FailingReads.TAKE_OUT
+                && request.command() instanceof Command.Txn all
+            ? new Request(request.caller(), all.withoutReads())
+            : request);
   }
 
   /// What fails for another reason than its reads fails again; a refused command changes nothing.
@@ -423,6 +435,11 @@ public final class Applier implements AutoCloseable {
   /// alarm. Newer patches of the same release refuse those}
   public long revisionsInDispute() {
     return inDispute;
+  }
+
+  /// {@return how many requests were refused that earlier patches of the same release permit}
+  public long refusalsInDispute() {
+    return oncePermitted;
   }
 
   /// {@return the revision of the last compaction, -1 if there was none}

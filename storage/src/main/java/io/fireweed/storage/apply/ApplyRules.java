@@ -85,6 +85,16 @@ public record ApplyRules(
     return new ApplyRules(version, minimumTtlSeconds, checkpoints, maxLearners, other);
   }
 
+  /// {@return these as the first patch of their release has them}
+  ApplyRules ofFirstPatch() {
+    return new ApplyRules(
+        new EtcdVersion(version.major(), version.minor(), 0),
+        minimumTtlSeconds,
+        checkpoints,
+        maxLearners,
+        failingReads);
+  }
+
   /// {@return how many learners the cluster may have}
   int maxLearners(Optional<EtcdVersion> clusterVersion) {
     return isBefore36(clusterVersion) ? DEFAULT_MAX_LEARNERS : maxLearners;

@@ -112,7 +112,7 @@ final class AuthApply {
   }
 
   /// A range that cannot hold any key.
-  private static boolean isEmpty(Permission permission) {
+  static boolean isEmpty(Permission permission) {
     if (permission.key().isEmpty()) {
       return true;
     }
