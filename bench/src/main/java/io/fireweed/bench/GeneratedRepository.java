@@ -112,7 +112,8 @@ final class GeneratedRepository {
                 Map.of(),
                 Map.of(),
                 Optional.empty(),
-                Optional.empty())
+                Optional.empty(),
+                List.of())
             .label());
     witness(0);
     for (int count = 1; head.revision() < last; count++) {

@@ -101,7 +101,12 @@ final class Lineage {
         contradicts,
         restore.isPresent() ? replacedBy(restore.get().getValue(), parent) : Map.of(),
         restore.map(one -> one.getValue().history()),
-        restore.map(Map.Entry::getKey));
+        restore.map(Map.Entry::getKey),
+        restore.stream()
+            .flatMap(one -> Predecessor.of(catalog, one.getValue()).stream())
+            .filter(Predecessor::hasLaterUsers)
+            .map(old -> old.restore().history())
+            .toList());
   }
 
   /// {@return whether it is an old copy, or a second start, of what a restore has made}
@@ -288,11 +293,12 @@ final class Lineage {
         && catalog.kin(old).stream().anyMatch(folder -> folder.id().equals(parent.get().history()));
   }
 
-  /// The first history that finds them tells.
+  /// The first history that finds them tells. A run that was killed before its head has not.
   private void tellOfLaterWrites(Predecessor old) {
     Folder furthest = old.furthest();
     boolean isTold =
         catalog.folders().stream()
+            .filter(folder -> folder.head().isPresent() || catalog.isContradicted(folder))
             .flatMap(folder -> folder.record().stream())
             .anyMatch(
                 record ->
@@ -304,8 +310,8 @@ final class Lineage {
                 problems.add(
                     new Problem(
                         text,
-                        "a backup tells this only once. Those writes are still in the backups; see their keys with: fireweed ls REPO"
-                            + old.point())));
+                        "a backup tells this only once. Those writes are still in the backups; see their keys with: fireweed ls REPO%1$s\nhint: read keys, users and roles with etcdctl from: fireweed serve REPO%1$s"
+                            .formatted(old.point()))));
   }
 
   /// {@return that nothing shows the cluster to be the one of the earlier backups, if that is so}

@@ -47,6 +47,10 @@ final class Namesakes {
     this.run = run;
     this.earlier = run.writer().findHead();
     this.owed = run.workspace().find(AGAIN).orElse(Bytes.EMPTY);
+    // A run that is killed may leave objects beyond its head.
+    if (owed.isEmpty()) {
+      run.workspace().keep(AGAIN, Bytes.ofLong(1));
+    }
   }
 
   private boolean isDue() {
@@ -161,8 +165,8 @@ final class Namesakes {
       Set<String> denied =
           folder.record().map(record -> record.contradicts().keySet()).orElse(Set.of());
       if (folder.id().equals(head.history())) {
-        // A clone with this machine's id leaves its ticks here.
-        if (LastTick.find(folder).filter(tick -> tick.name().to() > revision).isEmpty()) {
+        // A clone with this machine's id leaves its ticks here, and a killed run its segment.
+        if (folder.lastRevision() <= revision) {
           recorded.add(folder.id());
         }
         recorded.addAll(denied);
@@ -192,9 +196,7 @@ final class Namesakes {
         problem
             .map(one -> Bytes.ofUtf8(one.text() + "\n" + one.hint()))
             .orElse(hasFailed ? Bytes.ofLong(1) : Bytes.EMPTY);
-    if (!mark.equals(owed)) {
-      run.workspace().keep(AGAIN, mark);
-    }
+    run.workspace().keep(AGAIN, mark);
   }
 
   /// {@return what the last look has found}

@@ -65,6 +65,7 @@ final class OtherRestore {
             ends(restore, seen, own.kin(origin.get())),
             restore.reached(),
             restore.revision() < restore.reached() ? Long.MAX_VALUE : restore.reachedAuth(),
+            restore.sawAccounts(),
             restore.last());
     ObjectName _ = own.repository().put(origin.get().path(), copy.label(own.nextRestoreSerial()));
     run.note("the restore that made this cluster is known from the other repository");

@@ -258,7 +258,14 @@ public record Overview(
       accounts =
           catalog.findLabel(route.folder(), route.base()).flatMap(label -> label.find("accounts"));
     }
-    if (accounts.filter(shortfall::lacksAccounts).isPresent()) {
+    // A run that was killed has told a change in its last segment only.
+    ObjectName last = route.needed().getLast();
+    Optional<String> noted =
+        head.filter(own -> own.newest().equals(last)).isPresent()
+            ? Optional.empty()
+            : catalog.findLabel(route.folder(), last).flatMap(label -> label.find("accounts-seen"));
+    if (accounts.filter(shortfall::lacksAccounts).isPresent()
+        || (accounts.isPresent() && noted.isPresent() && !noted.equals(accounts))) {
       losses.add(Shortfall.toldAccounts(route));
     }
     head.filter(own -> !route.folder().objects().containsKey(own.base()))

@@ -18,7 +18,10 @@ import java.util.Optional;
 ///
 /// @param folders also those of machines that began to save it after the restore
 /// @param reached how far they went then
-public record Predecessor(RestoreRecord restore, List<Folder> folders, long reached) {
+/// @param hasLaterUsers whether it is the cluster that was restored, and has changed users or roles
+///     since
+public record Predecessor(
+    RestoreRecord restore, List<Folder> folders, long reached, boolean hasLaterUsers) {
   /// For so long monitoring tells of writes that a restore has left behind. Nothing mends that.
   private static final Duration NEWS = Duration.ofDays(1);
 
@@ -37,17 +40,34 @@ public record Predecessor(RestoreRecord restore, List<Folder> folders, long reac
     if (!origins.isEmpty()) {
       all.add(
           new Predecessor(
-              restore, origins, Math.max(restore.reached(), reached(restore, origins))));
+              restore,
+              origins,
+              Math.max(restore.reached(), reached(restore, origins)),
+              hasLaterUsers(catalog, restore, origins)));
     }
     for (Folder folder : catalog.folders()) {
       if (restore.ends().containsKey(folder.id())
           && folder.record().flatMap(HistoryRecord::restore).isPresent()
           && all.stream().noneMatch(known -> known.has(folder.id()))) {
         List<Folder> kin = catalog.kin(folder);
-        all.add(new Predecessor(restore, kin, reached(restore, kin)));
+        all.add(new Predecessor(restore, kin, reached(restore, kin), false));
       }
     }
     return all;
+  }
+
+  private static boolean hasLaterUsers(
+      Catalog catalog, RestoreRecord restore, List<Folder> origins) {
+    return findAuthRevision(origins).filter(known -> known > restore.reachedAuth()).isPresent()
+        || origins.stream()
+            .flatMap(folder -> folder.head().stream())
+            .anyMatch(restore::lacksSwitchOf)
+        || catalog.folders().stream()
+            .flatMap(folder -> folder.record().stream())
+            .anyMatch(
+                record ->
+                    record.clusterId() == restore.clusterId()
+                        && record.laterUsers().contains(restore.history()));
   }
 
   private static long reached(RestoreRecord restore, List<Folder> folders) {
@@ -99,12 +119,6 @@ public record Predecessor(RestoreRecord restore, List<Folder> folders, long reac
     return folders.stream()
         .max(Comparator.comparingLong(Folder::knownRevision))
         .filter(folder -> folder.knownRevision() > reached || hasLaterUsers());
-  }
-
-  /// {@return whether it is the cluster that was restored, and has changed users or roles since}
-  public boolean hasLaterUsers() {
-    return has(restore.history())
-        && findAuthRevision(folders).filter(known -> known > restore.reachedAuth()).isPresent();
   }
 
   /// {@return the highest that the heads of some folders know}

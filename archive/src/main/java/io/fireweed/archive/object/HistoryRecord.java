@@ -16,6 +16,8 @@ import java.util.Optional;
 /// @param replaces those among them that a restore has left behind
 /// @param continues the history that the cluster was restored from
 /// @param restore the name of that restore's record
+/// @param laterUsers histories that had saved changes of users since that restore. Only their
+///     heads show it, and those go when their machines come over
 public record HistoryRecord(
     String id,
     long clusterId,
@@ -27,11 +29,13 @@ public record HistoryRecord(
     Map<String, Long> contradicts,
     Map<String, Long> replaces,
     Optional<String> continues,
-    Optional<ObjectName> restore) {
+    Optional<ObjectName> restore,
+    List<String> laterUsers) {
   private static final String ID = "[0-9a-f]{16}";
 
   public HistoryRecord {
     agrees = List.copyOf(agrees);
+    laterUsers = List.copyOf(laterUsers);
     contradicts = Map.copyOf(contradicts);
     replaces = Map.copyOf(replaces);
   }
@@ -52,7 +56,8 @@ public record HistoryRecord(
         ends(label, "contradicts"),
         ends(label, "replaces"),
         label.find("continues"),
-        label.find("restore").map(_ -> label.name("restore")));
+        label.find("restore").map(_ -> label.name("restore")),
+        label.all("later-users"));
   }
 
   /// {@return whether one restore has made both clusters} It explains no difference between them.
@@ -70,7 +75,8 @@ public record HistoryRecord(
         .withAll("contradicts", lines(contradicts))
         .withAll("replaces", lines(replaces))
         .withAll("continues", continues.stream().toList())
-        .withAll("restore", restore.stream().map(ObjectName::text).toList());
+        .withAll("restore", restore.stream().map(ObjectName::text).toList())
+        .withAll("later-users", laterUsers);
   }
 
   /// An id becomes part of paths.

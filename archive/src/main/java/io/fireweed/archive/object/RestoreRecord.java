@@ -4,6 +4,7 @@ import io.fireweed.format.wire.Bytes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// A cluster that was made from a point.
 ///
@@ -12,6 +13,7 @@ import java.util.Map;
 /// @param ends the last revision of each of them then; empty if not told
 /// @param reached how far the restored one was known to go then; [Long#MAX_VALUE] if not told
 /// @param reachedAuth the same for its auth revision
+/// @param sawAccounts what stood for its users and roles in the heads then; empty if not told
 /// @param last the restored revision, by which the cluster is known again; it has no link
 public record RestoreRecord(
     String history,
@@ -23,9 +25,11 @@ public record RestoreRecord(
     Map<String, Long> ends,
     long reached,
     long reachedAuth,
+    List<String> sawAccounts,
     Position last) {
   public RestoreRecord {
     saw = List.copyOf(saw);
+    sawAccounts = List.copyOf(sawAccounts);
     ends = Map.copyOf(ends);
   }
 
@@ -40,6 +44,7 @@ public record RestoreRecord(
         HistoryRecord.ends(label, "saw-to"),
         findLimit(label, "reached"),
         findLimit(label, "reached-auth"),
+        label.all("saw-accounts"),
         new Position(
             label.number("from"),
             Bytes.EMPTY,
@@ -56,6 +61,7 @@ public record RestoreRecord(
         .withAll("saw-to", HistoryRecord.lines(ends))
         .with("reached", reached)
         .with("reached-auth", reachedAuth)
+        .withAll("saw-accounts", sawAccounts)
         .with("tip", last.tip())
         .with("tip-puts", last.tipPuts());
   }
@@ -64,6 +70,19 @@ public record RestoreRecord(
   /// since}
   public boolean lacks(long known) {
     return revision >= reached && known > reached;
+  }
+
+  /// {@return whether a head of the old cluster has seen `auth enable` since}
+  ///
+  /// That is the only change which raises no auth revision. An upgrade from 3.4 changes the form of
+  /// the text, and shows nothing.
+  public boolean lacksSwitchOf(Head head) {
+    String seen = head.accountsSeen();
+    String form = seen.substring(0, seen.indexOf(':') + 1);
+    return head.reached().isAfter(time)
+        && head.findKnownAuthRevision().equals(Optional.of(reachedAuth))
+        && sawAccounts.stream().anyMatch(known -> known.startsWith(form))
+        && !sawAccounts.contains(seen);
   }
 
   private static Bytes findBytes(Label label, String field) {

@@ -577,8 +577,29 @@ final class Choice {
     } else {
       Nearness.findChange(catalog, route, baseAccounts)
           .ifPresent(end -> losses.add(toldChange(route, end)));
+      findChangeBeforeBase(route, baseAccounts).ifPresent(losses::add);
     }
     return losses;
+  }
+
+  /// A revision after a hole is read back from the next base, and gets the users of that.
+  private Optional<String> findChangeBeforeBase(Route route, String baseAccounts)
+      throws IOException {
+    Optional<ObjectName> before =
+        route.folder().data().reversed().stream()
+            .filter(name -> name.to() <= route.revision() && route.revision() < route.base().to())
+            .findFirst();
+    if (before.isEmpty()) {
+      return Optional.empty();
+    }
+    return catalog
+        .findLabel(route.folder(), before.get())
+        .flatMap(Nearness::findAccountsSeen)
+        .filter(seen -> !seen.equals(baseAccounts))
+        .map(
+            _ ->
+                "users or roles changed between the runs at revisions %d and %d, perhaps after this point; it has those of the later run"
+                    .formatted(before.get().to(), route.base().to()));
   }
 
   private static String toldChange(Route route, ObjectName end) {

@@ -114,7 +114,7 @@ record Nearness(
     return hasChanged ? Optional.of(end) : Optional.empty();
   }
 
-  private static Optional<String> findAccountsSeen(Label label) {
+  static Optional<String> findAccountsSeen(Label label) {
     return label.find("accounts-seen").or(() -> label.find("accounts"));
   }
 }

@@ -71,6 +71,11 @@ public final class Stores {
     return usual(location).equals(usual(other));
   }
 
+  /// {@return whether a location is a folder below another}
+  public static boolean isWithin(String location, String other) {
+    return usual(location).startsWith(usual(other).replaceFirst("\\?.*", "") + "/");
+  }
+
   private static String usual(String location) {
     String scheme = scheme(location);
     String rest = scheme.isEmpty() ? location : location.substring(scheme.length() + 1);

@@ -20,6 +20,20 @@ class RestoreRecordGoldenTest {
   }
 
   @Test
+  void whatTellsOfLaterUsersIsRead() {
+    assertThat(RestoreRecord.of(OLDEST.with("saw-accounts", "revision:4:off")).sawAccounts())
+        .containsExactly("revision:4:off");
+    Label history =
+        Label.of(ObjectKind.HISTORY, 1_000_020, 1_000_020, 0, Instant.EPOCH)
+            .with("history", "00000000000000bb")
+            .with("cluster-id", "7")
+            .with("cause", "it was restored");
+    assertThat(HistoryRecord.of(history).laterUsers()).isEmpty();
+    assertThat(HistoryRecord.of(history.with("later-users", "00000000000000aa")).laterUsers())
+        .containsExactly("00000000000000aa");
+  }
+
+  @Test
   void withoutThemNothingCountsAsWrittenSince() {
     assertThat(RestoreRecord.of(OLDEST).lacks(1000)).isFalse();
     assertThat(RestoreRecord.of(OLDEST).reachedAuth()).isEqualTo(Long.MAX_VALUE);

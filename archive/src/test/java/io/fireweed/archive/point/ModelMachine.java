@@ -247,7 +247,8 @@ final class ModelMachine {
         contradicts,
         replaces,
         restore.map(one -> one.getValue().history()),
-        restore.map(Map.Entry::getKey));
+        restore.map(Map.Entry::getKey),
+        List.of());
   }
 
   private boolean hasHole() {

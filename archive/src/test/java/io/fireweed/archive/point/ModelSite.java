@@ -289,6 +289,7 @@ final class ModelSite implements AutoCloseable {
                         .collect(Collectors.toMap(Folder::id, Folder::lastRevision, Math::max)),
                     point.line().lastRevision(),
                     Long.MAX_VALUE,
+                    List.of(),
                     made.tip(writing.keys(), revision))
                 .label(fresh()));
     return made;

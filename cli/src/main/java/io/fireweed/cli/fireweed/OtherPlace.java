@@ -67,12 +67,31 @@ final class OtherPlace {
     Optional<Settings> using =
         findUsing(settings, location).filter(one -> one.second().isPresent());
     if (using.isEmpty()) {
-      return Optional.empty();
+      return readAround(call, settings, location, keys, cluster);
     }
     try (OtherRepository other =
         of(using.get(), keys, cluster, switching(call), call.terminal().err()::println)) {
       return other.findWrites(using.get().second().orElseThrow());
     }
+  }
+
+  /// {@return what a configured repository has, if the location is only a folder in that}
+  private static Optional<LaterWrites.Other> readAround(
+      Invocation call, Settings settings, Optional<String> location, Keys keys, String cluster)
+      throws IOException {
+    for (String whole : settings.repositories()) {
+      if (location.filter(part -> Stores.isWithin(part, whole)).isPresent()) {
+        try (OtherRepository other =
+            new OtherRepository(
+                () -> new Repository(Stores.open(whole, settings.environment()), keys),
+                cluster,
+                "with " + ShellWord.of(whole) + " as REPO",
+                call.terminal().err()::println)) {
+          return other.findWrites(whole).map(LaterWrites.Other::around);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private static String switching(Invocation call) {

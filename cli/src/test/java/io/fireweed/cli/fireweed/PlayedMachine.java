@@ -90,7 +90,8 @@ final class PlayedMachine {
                     Map.of(),
                     Map.of(),
                     Optional.empty(),
-                    Optional.empty())
+                    Optional.empty(),
+                    List.of())
                 .label());
     this.ticked = unlinked();
     storeBase(ticked);

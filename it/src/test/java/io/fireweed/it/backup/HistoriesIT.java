@@ -1,6 +1,7 @@
 package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.fireweed.archive.capture.BackupReport;
@@ -22,6 +23,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -434,6 +437,107 @@ class HistoriesIT {
       expire(saver, cloned);
       assertThat(saver.backup().problems()).isEmpty();
       assertThat(saver.contents("@latest").pairs()).contains("c=1", "i=1").doesNotContain("x=1");
+    }
+  }
+
+  /// An error ends the run as a kill does: nothing more is written.
+  private static void killAfter(Saver saver, String object) {
+    AtomicInteger seen = new AtomicInteger();
+    saver.store =
+        HookedStore.calling(
+            name -> {
+              if (name.contains(object) && seen.incrementAndGet() == 2) {
+                throw new UnknownError("killed");
+              }
+            });
+    assertThatThrownBy(saver::backup).isInstanceOf(UnknownError.class);
+    saver.store = UnaryOperator.identity();
+  }
+
+  @Test
+  @Slow
+  void aSegmentOfAKilledRunShowsTheCopyThatLacksIt() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      write(site, "ab");
+      String real = saver.backup().history();
+      site.close();
+      Path disk = site.member(0).directory();
+      ProgramRun.of(List.of("cp", "-a", disk.toString(), disk + ".old"), Map.of(), Member.PATIENCE)
+          .requireSuccess();
+      site.start();
+      write(site, "cde");
+      killAfter(saver, "/segment-");
+      site.lose();
+      Files.move(Path.of(disk + ".old"), disk);
+      site.start();
+
+      assertThat(saver.backup().problems()).singleElement().asString().contains(real);
+
+      saver.read("points", "", "--max-age", "1h").requireExit(3);
+    }
+  }
+
+  @Test
+  @Slow
+  void aChangeOfUsersThatAKilledRunHasNotedIsAnAlarm() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      saver.backup();
+      site.etcdctl("user add bob:secret");
+      write(site, "a");
+
+      killAfter(saver, "/segment-");
+
+      saver.restore("@latest").requireExit(3);
+      saver.read("points", "", "--max-age", "1h").requireExit(3);
+    }
+  }
+
+  @Test
+  @Slow
+  void aRunThatIsKilledAfterItsRecordDoesNotUseUpTheNewsOfARestore() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      write(site, "a");
+      saver.backup();
+      Path out = folder.resolve("out");
+      String member = site.member(0).name();
+      saver
+          .read(
+              "restore",
+              "@latest",
+              "--members",
+              member + "=" + site.member(0).place().peerUrl(),
+              "--format",
+              "3.4",
+              "--output-dir",
+              out.toString())
+          .requireSuccess();
+      write(site, "b");
+      saver.backup();
+      site.lose();
+      Files.move(out.resolve(member), site.member(0).directory());
+      site.start();
+
+      killAfter(saver, "/history-");
+
+      assertThat(saver.backup().problems().toString()).contains("went on after that restore");
+    }
+  }
+
+  @Test
+  @Slow
+  void aRevisionAfterAHoleTellsThatItsUsersAreLater() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      saver.backup();
+      write(site, "ab!cd");
+      site.etcdctl("user add late:secret");
+      saver.backup();
+
+      assertThat(saver.restore("@rev:4").requireExit(3).err()).contains("users or roles changed");
+      saver.restore("@rev:5").requireSuccess();
     }
   }
 }

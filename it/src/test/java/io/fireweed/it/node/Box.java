@@ -14,6 +14,7 @@ import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.cluster.Kind;
@@ -337,6 +338,11 @@ final class Box {
     for (String key : keys) {
       ask(client -> client.put(Bytes.ofUtf8(key), Bytes.ofUtf8("v")));
     }
+  }
+
+  /// Runs the `etcdctl` of its release.
+  ProgramRun etcdctl(String words) {
+    return kind.programs().etcdctl(List.of((words + " --endpoints " + clientUrl).split(" ")));
   }
 
   void addUser(String user) {

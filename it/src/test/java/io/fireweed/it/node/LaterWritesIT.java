@@ -449,4 +449,18 @@ class LaterWritesIT extends Scenarios {
 
     restore(m2, "@latest --plan").ends(3, "the other repository has up to 13");
   }
+
+  @Test
+  void theFolderOfOneMachineIsHeldAgainstTheRepositoryAroundIt() {
+    begin();
+    site.write("paid");
+    m2.listed = Optional.of(List.of(m1));
+    site.backup(m2);
+    String own = site.repository + "/prod/" + m1.id + "@latest";
+
+    restore(m3, own + " --plan").ends(3, "up to 13", site.repository + "@latest");
+    restore(m3, site.repository + "/prod/" + m2.id + "@latest --plan").ends(0);
+    restore(m3, "file:" + site.folder.resolve("copy/prod/" + m1.id) + "@latest --plan")
+        .ends(0, "warning", "other machines");
+  }
 }

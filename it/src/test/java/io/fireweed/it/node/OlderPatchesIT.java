@@ -22,11 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Slow
 class OlderPatchesIT extends Scenarios {
   private boolean etcdctl(String words) {
-    return m1.kind
-            .programs()
-            .etcdctl(List.of((words + " --user root:x --endpoints " + m1.clientUrl).split(" ")))
-            .exitCode()
-        == 0;
+    return m1.etcdctl(words + " --user root:x").exitCode() == 0;
   }
 
   /// {@return whether a user who may only write was let through with a put that reads}

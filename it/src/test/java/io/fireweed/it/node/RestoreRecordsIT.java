@@ -7,6 +7,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The record of a restore explains one start of one cluster. It excuses no later mistake, and
@@ -329,5 +331,34 @@ class RestoreRecordsIT extends Scenarios {
 
     m1.node("join").ends(4, "expected no cluster in its place");
     assertThat(m1.findPid()).isEmpty();
+  }
+
+  /// `auth enable` is the one change that raises no auth revision.
+  @ParameterizedTest
+  @CsvSource({"GO_3_4, auth enable", "GO_3_5, auth enable", "GO_3_5, user add bob:x"})
+  void usersThatARestoreHasMissedAreAnAlarmForADay(Kind kind, String change) {
+    site.size = 1;
+    site.etcdFlags = "--bcrypt-cost 4";
+    site.clusterSettings = ", user: root, password: x";
+    m1.kind = kind;
+    site.begin();
+    m1.addUser("root");
+    m1.etcdctl("user grant-role root root").requireSuccess();
+    site.backup();
+    Path out = site.folder.resolve("out");
+    m1.fireweed("restore @latest --format 3.4 --members m1=" + m1.peerUrl + " --output-dir " + out)
+        .ends(0);
+    m1.etcdctl(change).requireSuccess();
+    site.backup();
+    m1.putBack(out.resolve("m1"));
+    m1.start();
+    m1.header();
+
+    m1.node("wait --timeout 1s").ends(6, "changes of users or roles since");
+    m1.fireweed("backup").ends(3, "changes of users or roles", "fireweed serve");
+
+    m1.fireweed("backup").ends(0);
+    m1.fireweed("points --max-age 1h").ends(3, "changes of users or roles");
+    m1.fireweed("ls @latest").ends(0, "warning", "changes of users or roles");
   }
 }

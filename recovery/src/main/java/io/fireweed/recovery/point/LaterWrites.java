@@ -99,6 +99,12 @@ public record LaterWrites(
               .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().id())));
     }
 
+    /// {@return this for a point of one of its own folders} Whoever names that has chosen a
+    /// history, so only its backups count.
+    public Other around() {
+      return new Other(location, moment, 1, folders, List.of(), List.of(), List.of(), Map.of());
+    }
+
     /// {@return this without the clusters that were made after a time}
     Other asOf(Instant time) {
       return new Other(

@@ -148,6 +148,10 @@ public record PointOpener(
           PlanObjections.Findings found = objections.ofNewest(history, later.other());
           built = built.lacking(found.losses());
           doubts.addAll(found.doubts());
+          if (built.route().folder().machine().isEmpty() && later.other().isEmpty()) {
+            doubts.add(
+                "this is the folder of one machine or history; other machines may have saved more");
+          }
         }
         listener.hear(new PointRemark.Built(moment, built));
         Keys keys = repository.repository().keys();

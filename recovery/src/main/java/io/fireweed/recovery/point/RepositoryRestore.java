@@ -3,6 +3,7 @@ package io.fireweed.recovery.point;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Predecessor;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.RestoreRecord;
@@ -122,6 +123,11 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
                 .collect(Collectors.toMap(Folder::id, Folder::lastRevision, Math::max)),
             Math.max(undoneUpTo, Math.max(point.revision(), point.line().lastRevision())),
             reachedAuth(),
+            catalog.kin(folder).stream()
+                .flatMap(one -> one.head().stream())
+                .map(Head::accountsSeen)
+                .distinct()
+                .toList(),
             last());
     ObjectName _ =
         catalog.repository().put(folder.path(), record.label(catalog.nextRestoreSerial()));

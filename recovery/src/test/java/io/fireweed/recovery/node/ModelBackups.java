@@ -68,7 +68,8 @@ final class ModelBackups implements BackupView {
                       Map.of(),
                       Map.of(),
                       Optional.empty(),
-                      Optional.empty())
+                      Optional.empty(),
+                      List.of())
                   .label());
       earlier.add(history);
       world.store.put(path + history + "/" + base, Bytes.ofUtf8("a db"));
