@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -296,5 +297,22 @@ class PassedDisksIT extends Scenarios {
     assertThat(site.recover()).contains("a later leader did not have", "fireweed salvage");
 
     site.requireRecovered();
+  }
+
+  @Test
+  void aLogThatWasMovedAsideWithoutItsDataDirectoryIsFound() throws IOException {
+    m1.keepWalApart();
+    beginAlone();
+    site.write("paid");
+    m1.kill();
+    new LocalDisk().deleteTree(m1.data);
+    Path moved = Files.move(m1.walDir(), m1.walDir().resolveSibling("log.lost"));
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(4, "log.lost", "move it back");
+
+    Files.move(moved, m1.walDir());
+    m1.node("recover").ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
 }

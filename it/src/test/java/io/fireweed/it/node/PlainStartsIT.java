@@ -11,6 +11,7 @@ import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -426,5 +427,52 @@ class PlainStartsIT extends Scenarios {
     m1.node("stop").ends(0);
     m2.header();
     m1.node("start").ends(0);
+  }
+
+  @Test
+  void aDbFromBeforeARecoveryIsNotTheRecoveredCluster() throws IOException {
+    site.size = 1;
+    site.begin();
+    Path nightly = site.folder.resolve("nightly.db");
+    m1.etcdctl("snapshot save " + nightly).requireSuccess();
+    site.write("paid");
+    site.backup();
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(0);
+    m1.kill();
+    Files.copy(nightly, m1.db(), StandardCopyOption.REPLACE_EXISTING);
+
+    m1.node("start --timeout 5s").ends(4, "from before");
+    assertThat(m1.findPid()).isEmpty();
+
+    m1.start();
+    m1.header();
+    m1.node("wait --all --timeout 1s").ends(6, "from before");
+    m1.fireweed("doctor").ends(3, "from before");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOldCopyOfALoneMemberIsNotStartedBelowWhatIsWithinReach(boolean isSaved)
+      throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    Path copy = m1.image("old");
+    m1.start();
+    site.write("paid");
+    if (isSaved) {
+      site.backup();
+    }
+    m1.kill();
+    Files.move(m1.data, isSaved ? site.folder.resolve("far") : m1.data.resolveSibling("data.bak"));
+    Files.move(copy, m1.data);
+
+    m1.node("start --timeout 5s")
+        .ends(4, isSaved ? "they reach revision 13" : "data.bak is at revision 13");
+
+    assertThat(m1.findPid()).isEmpty();
+    m1.node("start --accept-other-history").ends(0);
   }
 }

@@ -140,7 +140,10 @@ record Descent(
                 + ": one cluster has started empty, or was replaced or cloned",
             "see them: fireweed points REPO; then run this command again with the right one as --history");
       }
-      Optional<String> outdated = findOutdated(serving.clusterId(), lines);
+      Optional<String> outdated = findBelowStart(serving.clusterId(), revision.get());
+      if (outdated.isEmpty()) {
+        outdated = findOutdated(serving.clusterId(), lines);
+      }
       Optional<String> broken =
           outdated.isPresent() ? outdated : findBreak(serving, revision.get(), lines);
       Optional<String> passed = findPassed(serving.clusterId());
@@ -151,6 +154,31 @@ record Descent(
     } catch (UnavailableException silent) {
       return new Finding.Unknown();
     }
+  }
+
+  /// {@return what shows that a plan's cluster has lost its db} The id is in the log, and stays if
+  /// an old db is copied beside that.
+  Optional<String> findBelowStart(long cluster, long revision) throws IOException {
+    Optional<Plan> maker = Plans.findMaker(plans, cluster);
+    return maker.isEmpty() || history.isPresent() || !restores(cluster, revision).isEmpty()
+        ? Optional.empty()
+        : catalog.restores().values().stream()
+            .filter(record -> record.clusterId() == cluster)
+            .findFirst()
+            .map(
+                record ->
+                    "plan %s has made it at revision %d, so its db is from before that, or was empty"
+                        .formatted(maker.get().id(), record.startRevision()));
+  }
+
+  /// {@return what a cluster of one lacks at a revision} It is its own quorum, and serves at once.
+  Optional<String> findBeyond(long cluster, long revision) throws IOException {
+    List<Line> lines = history.isPresent() ? List.of() : candidates(cluster, revision);
+    return lines.stream()
+        .filter(line -> lines.size() == 1 && isOf(line, cluster))
+        .filter(line -> line.lastRevision() > revision)
+        .findFirst()
+        .map(line -> "they reach revision " + line.lastRevision());
   }
 
   /// {@return what speaks against a cluster by its id alone, so before a member of it has started}

@@ -36,6 +36,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -151,8 +152,12 @@ final class DiskDirectories implements Directories {
 
   @Override
   public boolean isRecent(MemberDir at) throws IOException {
-    return !Files.exists(at.db())
-        || Files.getLastModifiedTime(at.db()).toInstant().plus(RECENT).isAfter(Instant.now());
+    Path written =
+        Neighbours.isLoneLog(at)
+            ? segments(disk, at).stream().max(Comparator.naturalOrder()).orElse(at.db())
+            : at.db();
+    return !Files.exists(written)
+        || Files.getLastModifiedTime(written).toInstant().plus(RECENT).isAfter(Instant.now());
   }
 
   @Override

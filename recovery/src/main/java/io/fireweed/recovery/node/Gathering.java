@@ -418,7 +418,8 @@ final class Gathering {
             .filter(label -> label.find(SAVED).isPresent())
             .map(label -> label.number(SAVED))
             .filter(then -> then < saved);
-    if (compared.isPresent() && !node.backups().hasSavedEnd(plan, offer)) {
+    // A faster machine may have fixed the point, and added its tail to the backups.
+    if (compared.isPresent() && !node.backups().hasSavedEnd(plan, offer) && !isFixed()) {
       throw new RefusedException(
           "plan %s expected the backups as they were reported, up to revision %d, found that they reach %d now; the disk of %s has not been compared with those writes, and may have others"
               .formatted(plan.id(), compared.get(), saved, source),

@@ -64,7 +64,27 @@ final class Neighbours {
         neighbours.add(MemberDir.ofRenamed(one));
       }
     }
+    for (Path log : movedLogs(place.walDir())) {
+      if (neighbours.stream().noneMatch(known -> known.walDir().equals(log))) {
+        neighbours.add(MemberDir.of(log, log));
+      }
+    }
     return neighbours;
+  }
+
+  /// {@return whether it is only a log, which stands for its data directory too}
+  static boolean isLoneLog(MemberDir other) {
+    return other.dataDir().equals(other.walDir());
+  }
+
+  /// {@return those like `wal.lost` for `wal`, but for what etcd and our commands name so}
+  private static List<Path> movedLogs(Path wal) {
+    String moved =
+        Pattern.quote(String.valueOf(wal.getFileName()))
+            + "[-._~](?!tmp$|broken\\.|%s|%s).*".formatted(Directories.BEFORE, STAGE);
+    return children(wal.resolveSibling("")).stream()
+        .filter(one -> String.valueOf(one.getFileName()).matches(moved))
+        .toList();
   }
 
   /// {@return those like `etcd.bak/default` for `etcd/default`}

@@ -188,6 +188,14 @@ final class OldDirectory {
     if (node.orders().directory() != Orders.Directory.ASK) {
       return;
     }
+    if (Neighbours.isLoneLog(other)
+        && node.directories().isRecent(other)
+        && findCluster(find()).isEmpty()) {
+      throw new RefusedException(
+          "%s: expected the log of %s, found none, and one in %s"
+              .formatted(node.machine().place().walDir(), seat, other.walDir()),
+          "move it back, and run the command again; or add --directory use, which loses the writes that only it holds");
+    }
     long revision = findRevision(other).orElse(0L);
     if (revision > reached) {
       throw new RefusedException(

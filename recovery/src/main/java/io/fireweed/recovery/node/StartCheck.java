@@ -9,6 +9,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Roster;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -57,6 +58,8 @@ public final class StartCheck {
       if (serving.isPresent()) {
         new JoinCheck(node, serving.get()).requireOfDataDirectory();
         requireSameLog(serving.get());
+      } else if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
+        requireNewestHere(own.get());
       }
     }
   }
@@ -92,6 +95,9 @@ public final class StartCheck {
   /// The wait that follows would never take this cluster, and clients could write to it meanwhile.
   private void requireOfTheBackups(long cluster) throws IOException {
     Optional<String> against = node.descent().findAgainst(cluster);
+    if (against.isEmpty()) {
+      against = findTooLow(cluster);
+    }
     if (against.isPresent()) {
       throw new Flaw(
               "%s: expected a member of the cluster of the backups, found one of %s, which they do not continue: %s"
@@ -100,6 +106,49 @@ public final class StartCheck {
               "if the cluster of the backups runs: fireweed node join. If it is lost, on each machine: fireweed node recover. To start this one all the same, and give up what only the backups have: fireweed node start --accept-other-history")
           .refusal();
     }
+  }
+
+  /// One of several members may be behind, and one that has just joined has an empty db.
+  private Optional<String> findTooLow(long cluster) throws IOException {
+    Optional<Roster> db = node.directories().findRoster().filter(own -> own.revision() > 1);
+    if (db.isEmpty()) {
+      return Optional.empty();
+    }
+    Descent descent = node.descent();
+    Optional<String> early = descent.findBelowStart(cluster, db.get().revision());
+    if (early.isPresent()
+        || db.get().voters().size() != 1
+        || descent.findBeyond(cluster, db.get().revision()).isEmpty()) {
+      return early;
+    }
+    Optional<Long> withLog = findRevision(node.machine().place());
+    return withLog.isEmpty() ? Optional.empty() : descent.findBeyond(cluster, withLog.get());
+  }
+
+  /// Without a cluster that runs, nothing else would show that this is an old copy.
+  private void requireNewestHere(long cluster) throws IOException {
+    Directories directories = node.directories();
+    MemberDir place = node.machine().place();
+    Optional<WalMetadata> own = directories.findIdentity();
+    for (MemberDir other : directories.neighbours()) {
+      if (Neighbours.findTag(other).isEmpty()
+          && directories.findIdentity(other).equals(own)
+          && directories.isRecent(other)
+          && !directories.isInUse(other)) {
+        long there = findRevision(other).orElse(0L);
+        if (there > findRevision(place).orElse(there)) {
+          throw new Flaw(
+                  "%s: expected the newest directory of this member of %s, found that %s is at revision %d, and this one is not"
+                      .formatted(place.dataDir(), new ClusterId(cluster), other.dataDir(), there),
+                  "move that one back, or start the other members first. To start this one all the same, and give up what only that has: fireweed node start --accept-other-history")
+              .refusal();
+        }
+      }
+    }
+  }
+
+  private Optional<Long> findRevision(MemberDir place) throws IOException {
+    return node.workshop().findRevision(place, UncommittedTail.KEEP);
   }
 
   private void requireNotAlone(long cluster) throws IOException {
