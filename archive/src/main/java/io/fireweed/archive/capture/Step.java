@@ -223,8 +223,8 @@ final class Step implements SlowWork {
   private void save(Present present, Optional<Head> earlier) throws IOException {
     try {
       new Attempt(run, present, this).carryOut();
-    } catch (UnavailableException | InterruptedIOException passing) {
-      throw passing;
+    } catch (InterruptedIOException interrupted) {
+      throw interrupted;
     } catch (Fault | IOException lasting) {
       // A base may fail for weeks, while segments go on and keep the monitoring content.
       try {

@@ -33,7 +33,7 @@ import java.util.Optional;
 /// | `users` | the [KeptUsers] |
 /// | `term` | the raft term of the last run |
 /// | `ledger/` | a [RowLedger]: `start`, then a piece a segment, named by the link before it |
-/// | `look-again` | empty, unless the next run must look for [Namesakes] |
+/// | `look-again` | empty, unless a run is at work or the next must look for [Namesakes] |
 /// | `compared` | the [SilentHeads] that need no further look |
 /// | `ticked` | empty, unless ticks of this machine may be in the store |
 /// | `spool/` | the [Spool], which alone is forced |

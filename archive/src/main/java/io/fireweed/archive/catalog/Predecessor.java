@@ -2,6 +2,7 @@ package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -66,7 +67,10 @@ public record Predecessor(
             .flatMap(folder -> folder.record().stream())
             .anyMatch(
                 record ->
-                    record.clusterId() == restore.clusterId()
+                    record
+                            .restore()
+                            .map(ObjectName::timeMillis)
+                            .equals(Optional.of(restore.time().toEpochMilli()))
                         && record.laterUsers().contains(restore.history()));
   }
 

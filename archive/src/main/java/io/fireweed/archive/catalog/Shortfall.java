@@ -78,7 +78,16 @@ public final class Shortfall {
                                         at == route.revision()
                                             ? head.appliedIndex() > index
                                             : at > route.revision() && at <= revision)))
-            .anyMatch(head -> !head.accountsSeen().equals(baseAccounts));
+            .anyMatch(head -> !hasAccountsSeenBy(head, baseAccounts));
+  }
+
+  /// Another machine may have only counted a change of etcd 3.4 that this base has.
+  private boolean hasAccountsSeenBy(Head head, String baseAccounts) {
+    return head.accountsSeen().equals(baseAccounts)
+        || head.findCountedAuthRevision()
+            .filter(counted -> head.accountsSeen().equals(baseAccounts + ":" + counted))
+            .flatMap(counted -> findAuthRevision(route).filter(own -> own >= counted))
+            .isPresent();
   }
 
   /// With etcd 3.4, a password may show in no list, and only in the base that `save` has taken.

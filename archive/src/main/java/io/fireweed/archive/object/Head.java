@@ -540,6 +540,12 @@ public final class Head {
     return findAuthRevision(accountsSeen());
   }
 
+  /// {@return whether two texts for users and roles can be compared} Releases differ in them, and a
+  /// base from a surviving disk has only a word.
+  public static boolean isOfOneForm(String accounts, String other) {
+    return accounts.split(":", 2)[0].equals(other.split(":", 2)[0]);
+  }
+
   public static Optional<Long> findAuthRevision(String accounts) {
     String[] parts = accounts.split(":");
     return parts.length > 1 && parts[0].equals("revision") && parts[1].matches("\\d{1,18}")

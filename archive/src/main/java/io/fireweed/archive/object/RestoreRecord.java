@@ -74,14 +74,12 @@ public record RestoreRecord(
 
   /// {@return whether a head of the old cluster has seen `auth enable` since}
   ///
-  /// That is the only change which raises no auth revision. An upgrade from 3.4 changes the form of
-  /// the text, and shows nothing.
+  /// That is the only change which raises no auth revision.
   public boolean lacksSwitchOf(Head head) {
     String seen = head.accountsSeen();
-    String form = seen.substring(0, seen.indexOf(':') + 1);
     return head.reached().isAfter(time)
         && head.findKnownAuthRevision().equals(Optional.of(reachedAuth))
-        && sawAccounts.stream().anyMatch(known -> known.startsWith(form))
+        && sawAccounts.stream().anyMatch(known -> Head.isOfOneForm(known, seen))
         && !sawAccounts.contains(seen);
   }
 

@@ -17,6 +17,7 @@ import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.catalog.Undoing;
 import io.fireweed.archive.catalog.Windows;
 import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -595,7 +596,7 @@ final class Choice {
     return catalog
         .findLabel(route.folder(), before.get())
         .flatMap(Nearness::findAccountsSeen)
-        .filter(seen -> !seen.equals(baseAccounts))
+        .filter(seen -> Head.isOfOneForm(seen, baseAccounts) && !seen.startsWith(baseAccounts))
         .map(
             _ ->
                 "users or roles changed between the runs at revisions %d and %d, perhaps after this point; it has those of the later run"

@@ -1,5 +1,6 @@
 package io.fireweed.archive.retention;
 
+import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Evidence;
 import io.fireweed.archive.catalog.Folder;
@@ -333,13 +334,22 @@ public final class Expiry {
     }
   }
 
-  /// After a wrong recipient, the old chains are all that the operator's kit can restore.
+  /// After a wrong recipient, the old chains are all that the operator's kit can restore. A folder
+  /// that has ended keeps the keys of its time.
   private void requireOpens(Change change) throws IOException {
+    Folder folder = change.folder();
+    Instant silent =
+        folder.reached().plus(Alarms.silence(folder.head().map(Head::every).orElse(Duration.ZERO)));
+    if (catalog.folders().stream()
+        .anyMatch(
+            other -> other.cluster().equals(folder.cluster()) && other.reached().isAfter(silent))) {
+      return;
+    }
     try {
-      catalog.requireOpens(change.folder(), change.relied());
+      catalog.requireOpens(folder, change.relied());
     } catch (RefusedException otherKeys) {
       throw new RefusedException(
-          "nothing expires, since this identity does not open the newest chain: "
+          "expiry ends here, since this identity does not open the newest chain: "
               + otherKeys.getMessage(),
           "name the present recovery kit with --identity; if this is it, correct encryption.recipients on that machine");
     }

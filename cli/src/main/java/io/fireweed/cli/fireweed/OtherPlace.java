@@ -80,7 +80,7 @@ final class OtherPlace {
       Invocation call, Settings settings, Optional<String> location, Keys keys, String cluster)
       throws IOException {
     for (String whole : settings.repositories()) {
-      if (location.filter(part -> Stores.isWithin(part, whole)).isPresent()) {
+      if (!cluster.isEmpty() && location.filter(part -> Stores.isWithin(part, whole)).isPresent()) {
         try (OtherRepository other =
             new OtherRepository(
                 () -> new Repository(Stores.open(whole, settings.environment()), keys),

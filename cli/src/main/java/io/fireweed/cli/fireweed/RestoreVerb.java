@@ -212,7 +212,9 @@ final class RestoreVerb implements Action {
     String cluster =
         listed.isEmpty() && settings.clusters().size() == 1
             ? settings.clusters().getFirst().name()
-            : listed;
+            : Optional.of(listed)
+                .filter(text -> !text.isEmpty())
+                .orElse(call.text(RepositoryFlags.CLUSTER));
     Optional<Path> standby = settings.agent().standby();
     return new LaterWrites(
         keptHeads(call, settings, cluster, catalog),

@@ -196,6 +196,10 @@ class StaleIT {
       site.etcdctl("user add u:old");
       saver.backup();
       assertThat(saver.backup().base()).isEmpty();
+      Saver other = new Saver(folder, site.urls());
+      other.id = "two";
+      other.backup();
+      other.store = HookedStore.calling(StaleIT::refuseBases);
       changePassword(site);
 
       saver.store = HookedStore.calling(StaleIT::refuseBases);
@@ -208,6 +212,8 @@ class StaleIT {
       assertThat(saver.backup().base()).isEmpty();
       saver.restore("@latest").requireSuccess();
       saver.read("points", "", "--max-age", "1h").requireSuccess();
+      assertThatThrownBy(other::backup).hasMessageContaining("no bases");
+      saver.restore("@latest").requireSuccess();
     }
   }
 

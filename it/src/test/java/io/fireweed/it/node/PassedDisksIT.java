@@ -315,4 +315,37 @@ class PassedDisksIT extends Scenarios {
     m1.node("recover").ends(0);
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCopyOfTheLogBesideItHoldsNoRecoveryBack(boolean isApart) throws IOException {
+    if (isApart) {
+      m1.keepWalApart();
+    }
+    beginAlone();
+    site.write("paid");
+    m1.noteCommitted();
+    m1.kill();
+    Site.run("cp", "-a", m1.walDir(), m1.walDir() + ".bak");
+    m1.node("start").ends(0);
+    m1.kill();
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(0);
+
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
+  void theRevisionsThatADiskHasAddedAfterAHoleAreWhole() throws IOException {
+    beginAlone();
+    site.write("compacted");
+    m1.compact();
+    long earlier = site.write("earlier");
+    site.write("newest");
+    recoverAlone().ends(0);
+    site.backup();
+
+    m1.fireweed("ls @rev:" + earlier).ends(0);
+  }
 }

@@ -174,11 +174,14 @@ record Descent(
   /// {@return what a cluster of one lacks at a revision} It is its own quorum, and serves at once.
   Optional<String> findBeyond(long cluster, long revision) throws IOException {
     List<Line> lines = history.isPresent() ? List.of() : candidates(cluster, revision);
+    Optional<KeptHead> kept =
+        findRemembered(cluster, revision).filter(one -> one.revision() > revision);
     return lines.stream()
         .filter(line -> lines.size() == 1 && isOf(line, cluster))
         .filter(line -> line.lastRevision() > revision)
         .findFirst()
-        .map(line -> "they reach revision " + line.lastRevision());
+        .map(line -> "they reach revision " + line.lastRevision())
+        .or(() -> kept.map(Descent::toldKept));
   }
 
   /// {@return what speaks against a cluster by its id alone, so before a member of it has started}
@@ -222,6 +225,11 @@ record Descent(
       }
     }
     return findLaterPlan(cluster).map(Descent::toldLater);
+  }
+
+  private static String toldKept(KeptHead kept) {
+    return "this machine has saved revision %d, to its spool or another repository"
+        .formatted(kept.revision());
   }
 
   private static String toldLater(Plan later) {
@@ -411,10 +419,7 @@ record Descent(
     } else if (findRemembered(id, revision)
         .filter(kept -> kept.revision() > revision)
         .isPresent()) {
-      why =
-          Optional.of(
-              "this machine has saved revision %d, to its spool or another repository"
-                  .formatted(remembered.orElseThrow().revision()));
+      why = remembered.map(Descent::toldKept);
     } else if (head.isPresent()) {
       why = findContradiction(serving, line, head.get());
       if (why.isEmpty() && serving.hasCompacted(head.get().revision())) {

@@ -413,11 +413,16 @@ final class Gathering {
               .formatted(plan.id(), offer.revision(), saved),
           "the next plan has those writes: fireweed recover cancel REPO; then this command on each machine");
     }
-    Optional<Long> compared =
-        plan.find(Step.REPORT, source)
-            .filter(label -> label.find(SAVED).isPresent())
-            .map(label -> label.number(SAVED))
-            .filter(then -> then < saved);
+    Optional<Long> compared = findCompared(source).filter(then -> then < saved);
+    for (Map.Entry<String, Report> one : plan.reports().entrySet()) {
+      // The same log on another machine may have been compared since.
+      if (List.of(one.getValue().whole().end(), one.getValue().committed().end())
+              .contains(offer.end())
+          && one.getValue().witness().isPresent()
+          && findCompared(one.getKey()).filter(then -> then >= saved).isPresent()) {
+        return;
+      }
+    }
     // A faster machine may have fixed the point, and added its tail to the backups.
     if (compared.isPresent() && !node.backups().hasSavedEnd(plan, offer) && !isFixed()) {
       throw new RefusedException(
@@ -425,6 +430,12 @@ final class Gathering {
               .formatted(plan.id(), compared.get(), saved, source),
           "the next plan compares them: fireweed recover cancel REPO; then this command on each machine");
     }
+  }
+
+  private Optional<Long> findCompared(String member) throws IOException {
+    return plan.find(Step.REPORT, member)
+        .filter(label -> label.find(SAVED).isPresent())
+        .map(label -> label.number(SAVED));
   }
 
   /// A tick holds committed writes, so of any majority some log has them.

@@ -104,7 +104,7 @@ final class MissingWrites {
     Report source = plan.reports().get(verdict.source());
     return place
         .filter(_ -> own != null && source != null && own.hasEndBeyond(source))
-        .filter(_ -> verdict.offer().losses().isEmpty())
+        .filter(_ -> verdict.offer().losses().isEmpty() && verdict.droppedRevision() == 0)
         .map(
             kept ->
                 "this log ends with writes that a later leader did not have, and they are left out. They were not acknowledged, unless other members ran on old copies; if so, "
@@ -168,7 +168,9 @@ final class MissingWrites {
 
   private static boolean isSame(MemberDir one, MemberDir other) throws IOException {
     return one.equals(other)
-        || (Files.exists(one.memberDir()) && Files.isSameFile(one.memberDir(), other.memberDir()));
+        || (Files.exists(one.memberDir())
+            && Files.exists(other.memberDir())
+            && Files.isSameFile(one.memberDir(), other.memberDir()));
   }
 
   private Optional<String> find(MemberDir place, boolean isToCompare) throws IOException {

@@ -84,7 +84,16 @@ final class Neighbours {
             + "[-._~](?!tmp$|broken\\.|%s|%s).*".formatted(Directories.BEFORE, STAGE);
     return children(wal.resolveSibling("")).stream()
         .filter(one -> String.valueOf(one.getFileName()).matches(moved))
+        .filter(Neighbours::hasSegment)
         .toList();
+  }
+
+  private static boolean hasSegment(Path folder) {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.limit(MAX_ENTRIES).anyMatch(file -> file.toString().endsWith(".wal"));
+    } catch (IOException | UncheckedIOException closed) {
+      return false;
+    }
   }
 
   /// {@return those like `etcd.bak/default` for `etcd/default`}

@@ -71,7 +71,8 @@ record Revival(Node node, Plan plan) {
               + plan.id()
               + " expected the members that have reported to stay stopped, found that "
               + found.get(),
-          "what they have written since is in no report. End the plan: fireweed recover cancel REPO; if that cluster is not to go on, stop every member, then run this command on each machine");
+          "what they have written since is in no report. End the plan: fireweed recover cancel REPO; if that cluster is not to go on, stop every member, then run this command on each machine"
+              + (plan.hasReplaced() ? ". If it is to go on: " + plan.howToAbandon() : ""));
     }
   }
 

@@ -134,7 +134,8 @@ public final class StartCheck {
       if (Neighbours.findTag(other).isEmpty()
           && directories.findIdentity(other).equals(own)
           && directories.isRecent(other)
-          && !directories.isInUse(other)) {
+          && !directories.isInUse(other)
+          && directories.logEnd(other) > directories.logEnd()) {
         long there = findRevision(other).orElse(0L);
         if (there > findRevision(place).orElse(there)) {
           throw new Flaw(
