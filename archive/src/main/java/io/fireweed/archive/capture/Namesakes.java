@@ -49,8 +49,13 @@ final class Namesakes {
     this.owed = run.workspace().find(AGAIN).orElse(Bytes.EMPTY);
     // A run that is killed may leave objects beyond its head.
     if (owed.isEmpty()) {
-      run.workspace().keep(AGAIN, Bytes.ofLong(1));
+      askFor(run);
     }
+  }
+
+  /// Has the next step look.
+  static void askFor(Run run) throws IOException {
+    run.workspace().keep(AGAIN, Bytes.ofLong(1));
   }
 
   private boolean isDue() {

@@ -134,12 +134,8 @@ public final class Spool {
     requireReadable(workDir, cluster, machine);
     List<String> restored = folders.stream().map(Folder::path).toList();
     Spool own = of(workDir, cluster, machine, target);
-    int count = own.copy();
+    int count = own.copy() + copyOfOtherAddresses(workDir, cluster, machine, target);
     for (Path job : workspaces(workDir, cluster, machine)) {
-      if (!own.root.startsWith(job.toAbsolutePath()) && !list(job.resolve(NAME)).isEmpty()) {
-        Spool other = new Spool(job.resolve(NAME), own.machinePath, target);
-        count += other.isOfTarget() ? other.copy() : 0;
-      }
       for (Path aside : asides(job)) {
         Spool other = new Spool(aside, own.machinePath, target);
         count += restored.containsAll(other.histories()) ? other.copy() : 0;
@@ -147,6 +143,21 @@ public final class Spool {
     }
     for (Spool former : ofOtherIds(workDir, cluster, machine, target, folders)) {
       count += restored.containsAll(former.histories()) ? former.copy() : 0;
+    }
+    return count;
+  }
+
+  /// Copies those that were written for a repository when that had another address. {@return how
+  /// many objects they had}
+  static int copyOfOtherAddresses(Path workDir, String cluster, String machine, Repository target)
+      throws IOException {
+    Spool own = of(workDir, cluster, machine, target);
+    int count = 0;
+    for (Path job : workspaces(workDir, cluster, machine)) {
+      if (!own.root.startsWith(job.toAbsolutePath()) && !list(job.resolve(NAME)).isEmpty()) {
+        Spool other = new Spool(job.resolve(NAME), own.machinePath, target);
+        count += other.isOfTarget() ? other.copy() : 0;
+      }
     }
     return count;
   }

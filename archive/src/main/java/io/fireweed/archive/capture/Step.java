@@ -66,6 +66,7 @@ final class Step implements SlowWork {
   /// @param spooled the ticks in the spool
   BackupReport carryOut(Spool spool, OwnTicks spooled) throws IOException {
     requireRepository();
+    boolean hasFoundSpool = adoptSpools();
     // The head of a spool hides how far behind the store its work directory was.
     boolean isBehind = spool.findHead().isPresent() && run.writer().resume(_ -> {});
     if (spool.drain(run)) {
@@ -77,6 +78,9 @@ final class Step implements SlowWork {
     }
     run.findLasting().ifPresent(_ -> run.writer().watchForClones(run::note));
     findTicks();
+    if (hasFoundSpool) {
+      Namesakes.askFor(run);
+    }
     Namesakes namesakes = new Namesakes(run);
     try {
       attempts(namesakes);
@@ -132,6 +136,27 @@ final class Step implements SlowWork {
           throw failure.fault();
         }
       }
+    }
+  }
+
+  /// A store that is back under another address has a new folder in the work directory. {@return
+  /// whether writes were waiting in the old one}
+  private boolean adoptSpools() throws IOException {
+    BackupJob job = run.job();
+    if (run.workspace().find(Head.NAME).isPresent()) {
+      return false;
+    }
+    try {
+      int count =
+          Spool.copyOfOtherAddresses(
+              job.workDir(), job.cluster().name(), job.machine(), job.repository());
+      if (count > 0) {
+        run.note("stored " + count + " objects that waited in the spool of an earlier address");
+      }
+      return count > 0;
+    } catch (CorruptException | RefusedException unread) {
+      run.note("the spool of an earlier address was not stored: " + unread.getMessage());
+      return false;
     }
   }
 

@@ -369,13 +369,7 @@ class AgentsIT extends Scenarios {
     List.of(m2, m3).forEach(site::backup);
     List<Path> images = copiesOfTheOthers();
     List<Path> later = new ArrayList<>();
-    spool(
-        m1,
-        () -> {
-          m2.noteCommitted();
-          site.all().forEach(Box::kill);
-          later.addAll(List.of(m2.image("later"), m3.image("later")));
-        });
+    spool(m1, () -> later.addAll(imagesAtTheEnd()));
     startOldCopies(areOldCopies ? images : later);
     IntStream.range(0, 9).forEach(i -> m2.put("other-" + i));
     m2.noteCommitted();
@@ -416,6 +410,29 @@ class AgentsIT extends Scenarios {
     List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
 
     calls.getFirst().ends(3, "users or roles");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBackupFindsTheSpoolOfAnEarlierAddress(boolean areOldCopies) throws IOException {
+    Files.createSymbolicLink(site.store(), Files.createDirectory(site.folder.resolve("disk")));
+    begin(m1);
+    List<Path> images = copiesOfTheOthers();
+    List<Path> later = new ArrayList<>();
+    spool(m1, () -> later.addAll(imagesAtTheEnd()));
+    startOldCopies(areOldCopies ? images : later);
+    site.repository = "file:" + site.folder.resolve("disk");
+
+    m1.fireweed("backup").ends(areOldCopies ? 3 : 0, "earlier address");
+
+    m1.fireweed("ls @latest").ends(areOldCopies ? 4 : 0);
+  }
+
+  /// {@return the directories of `m2` and `m3` with all writes}
+  private List<Path> imagesAtTheEnd() {
+    m2.noteCommitted();
+    site.all().forEach(Box::kill);
+    return List.of(m2.image("later"), m3.image("later"));
   }
 
   @Test

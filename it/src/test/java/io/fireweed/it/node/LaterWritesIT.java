@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -462,5 +463,43 @@ class LaterWritesIT extends Scenarios {
     restore(m3, site.repository + "/prod/" + m2.id + "@latest --plan").ends(0);
     restore(m3, "file:" + site.folder.resolve("copy/prod/" + m1.id) + "@latest --plan")
         .ends(0, "warning", "other machines");
+  }
+
+  /// Another machine saves an old copy that has passed what this one had saved elsewhere.
+  @ParameterizedTest
+  @ValueSource(ints = {4, 9})
+  void otherWritesAtTheRevisionsOfThisMachineAreMissed(int count) throws IOException {
+    beginWithTwo();
+    m1.kill();
+    Path copy = m1.image("old");
+    m1.start();
+    site.write("paid");
+    site.backup();
+    rollBack();
+    m1.putBack(copy);
+    m1.start();
+    IntStream.range(0, count).forEach(i -> m1.put("other-" + i));
+    Optional<String> second = site.second;
+    site.second = Optional.empty();
+    m2.listed = Optional.of(List.of(m1));
+    site.backup(m2);
+
+    restore(m1, "@latest --plan").ends(3, "this machine has saved other writes up to revision 13");
+    site.second = second;
+    restore(m3, "@latest --plan").ends(3, "the other repository has other writes");
+  }
+
+  @Test
+  void aSecondCallUnderOneTokenTellsThatItsPointHasMoved() {
+    begin();
+    String words =
+        "restore @latest --token two --bump 1000 --members m1=%s,m2=%s --output-dir %s"
+            .formatted(m1.peerUrl, m2.peerUrl, site.folder.resolve("out"));
+    m1.fireweed(words + 1).ends(0);
+    m2.fireweed(words + 2).ends(0);
+    site.write("paid");
+    site.backup();
+
+    m2.fireweed(words + 3).ends(3, "one cluster id", "never start");
   }
 }

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.point;
 
 import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
@@ -9,6 +10,9 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.StandbyPoint;
 import io.fireweed.format.schema.ClusterId;
@@ -137,6 +141,11 @@ public record LaterWrites(
     LaterWrites read(Catalog catalog) throws IOException;
   }
 
+  /// Reads a revision that only a base has. That takes as long as a point does.
+  interface InBase {
+    Optional<Position> find(long revision) throws IOException;
+  }
+
   /// Where to look, and for what.
   ///
   /// @param time one that was named; nothing for the newest state
@@ -183,7 +192,9 @@ public record LaterWrites(
   private Optional<Line> findLagging(Catalog all, String cluster, Optional<String> history)
       throws IOException {
     Line line = new Lines(all.ofCluster(Optional.of(cluster))).choose(new Moment.Latest(), history);
-    return beyond(all, line, line.lastRevision()).isEmpty() ? Optional.empty() : Optional.of(line);
+    return beyond(all, line, line.lastRevision(), _ -> Optional.empty()).isEmpty()
+        ? Optional.empty()
+        : Optional.of(line);
   }
 
   /// {@return zero unless a run is due soon}
@@ -204,9 +215,9 @@ public record LaterWrites(
   /// {@return what a revision of a line lacks, each with how to get it}
   ///
   /// @param all the whole repository, with the clusters of other names
-  public List<String> beyond(Catalog all, Line line, long revision) throws IOException {
+  List<String> beyond(Catalog all, Line line, long revision, InBase inBase) throws IOException {
     Catalog own = all.ofCluster(Optional.of(line.folders().getFirst().cluster()));
-    Comparison point = new Comparison(own, line, revision);
+    Comparison point = new Comparison(own, line, revision, inBase);
     List<String> losses = new ArrayList<>();
     if (other.isPresent()) {
       findInOther(other.get(), point).ifPresent(losses::add);
@@ -258,7 +269,7 @@ public record LaterWrites(
             .isPresent();
   }
 
-  private Optional<String> findKept(Comparison point) {
+  private Optional<String> findKept(Comparison point) throws IOException {
     List<Folder> elsewhere = other.map(Other::folders).orElse(List.of());
     Set<String> standing =
         Stream.concat(point.line().folders().stream(), elsewhere.stream())
@@ -267,29 +278,30 @@ public record LaterWrites(
                     folder.findClusterId().filter(clusterIds(point.line())::contains).isPresent())
             .map(Folder::history)
             .collect(Collectors.toSet());
-    return kept.stream()
-        // What the other repository has is told of that.
-        .filter(one -> elsewhere.stream().noneMatch(folder -> hasAllOf(folder, one)))
-        // A cluster that contradicted this one is missing only because its history was removed.
-        .filter(
-            one ->
-                point.line().folders().stream()
-                        .anyMatch(own -> own.history().equals(one.head().history()))
-                    || Collections.disjoint(one.head().rivals(), standing))
-        .sorted(Comparator.comparingLong(KeptHead::revision).reversed())
-        .flatMap(
-            one ->
-                point
-                    .findLater(one.head(), one.revision())
-                    .map(
-                        later ->
-                            "this machine has saved %s, by the folder %s of its work directory; if a spool is there, copy its content over a copy of the repository, and restore that; else this repository is an old copy, or has lost files"
-                                .formatted(later, one.job()))
-                    .stream())
-        .findFirst();
+    List<KeptHead> counting =
+        kept.stream()
+            // What the other repository has is told of that.
+            .filter(one -> elsewhere.stream().noneMatch(folder -> hasAllOf(folder, one)))
+            // A cluster that contradicted this one is missing only because its history was removed.
+            .filter(
+                one ->
+                    point.line().folders().stream()
+                            .anyMatch(own -> own.history().equals(one.head().history()))
+                        || Collections.disjoint(one.head().rivals(), standing))
+            .sorted(Comparator.comparingLong(KeptHead::revision).reversed())
+            .toList();
+    for (KeptHead one : counting) {
+      Optional<String> later = point.findLater(one.head(), one.revision(), one.spooled());
+      if (later.isPresent()) {
+        return Optional.of(
+            "this machine has saved %s, by the folder %s of its work directory; if a spool is there, copy its content over a copy of the repository, and restore that; else this repository is an old copy, or has lost files"
+                .formatted(later.get(), one.job()));
+      }
+    }
+    return Optional.empty();
   }
 
-  private static Optional<String> findIn(Other other, Comparison point) {
+  private static Optional<String> findIn(Other other, Comparison point) throws IOException {
     for (Replacing plan : other.replacing()) {
       if (plan.opening().oldClusters().stream().anyMatch(clusterIds(point.line())::contains)
           && plan.clusterId().filter(point::knows).isEmpty()) {
@@ -303,7 +315,10 @@ public record LaterWrites(
             .toList()) {
       Optional<String> later =
           folder.head().isPresent()
-              ? point.findLater(folder.head().get(), folder.lastRevision())
+              ? point.findLater(
+                  folder.head().get(),
+                  folder.lastRevision(),
+                  LastTick.find(folder).map(LastTick::name))
               : folder
                   .findClusterId()
                   .flatMap(
@@ -446,12 +461,17 @@ public record LaterWrites(
   ///
   /// What the point's repository has in another line is no loss: that was left behind by a restore,
   /// or by the operator's choice.
-  private record Comparison(Catalog catalog, Line line, long revision) {
+  private record Comparison(Catalog catalog, Line line, long revision, InBase inBase) {
     boolean knows(long clusterId) {
       return catalog.hasBackupsOf(clusterId);
     }
 
-    Optional<String> findLater(Head head, long saved) {
+    /// @param last the object with which it ends, which may be a tick beyond the head
+    Optional<String> findLater(Head head, long saved, Optional<ObjectName> last)
+        throws IOException {
+      if (saved <= revision && hasOtherRows(head, last)) {
+        return Optional.of("other writes up to revision " + saved + " than this point has");
+      }
       return findLater(head.history(), head.clusterId(), saved, head.reached())
           .or(
               () ->
@@ -479,6 +499,39 @@ public record LaterWrites(
                               rival ->
                                   rival.history().equals(history)
                                       || rival.lastRevision() >= saved));
+    }
+
+    /// An old copy or a forced member passes the revisions of writes that it has never had.
+    private boolean hasOtherRows(Head head, Optional<ObjectName> last) throws IOException {
+      if (!clusterIds(line).contains(head.clusterId())
+          || rivals(head.history(), head.clusterId()).findAny().isPresent()
+          || line.folders().stream()
+              .anyMatch(folder -> folder.objects().containsKey(last.orElse(head.newest())))) {
+        return false;
+      }
+      Optional<ObjectName> tick =
+          last.filter(name -> name.kind() == ObjectKind.TICK && name.to() > head.revision());
+      return findPosition(tick.map(ObjectName::to).orElse(head.revision()))
+          .filter(
+              here ->
+                  tick.isPresent()
+                      ? tick.get().contradicts(here.tip())
+                      : !here.hasRowsOf(head.position()).orElse(true))
+          .isPresent();
+    }
+
+    private Optional<Position> findPosition(long at) throws IOException {
+      for (Folder folder : line.folders()) {
+        Optional<Position> here = catalog.findPosition(folder, at);
+        if (here.isPresent()) {
+          return here;
+        }
+      }
+      return line.data()
+              .anyMatch(
+                  name -> name.kind() == ObjectKind.BASE && name.from() < at && at < name.to())
+          ? inBase.find(at)
+          : Optional.empty();
     }
 
     /// {@return the folders of other lines whose cluster a history may have saved}

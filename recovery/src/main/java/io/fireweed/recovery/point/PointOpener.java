@@ -1,6 +1,7 @@
 package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
@@ -13,7 +14,10 @@ import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.host.verify.Verification;
 import io.fireweed.host.verify.VerifyReport;
@@ -131,7 +135,9 @@ public record PointOpener(
           // What a clock that is ahead has dated after the time is not missing.
           long revision =
               moment instanceof Moment.Latest ? built.revision() : built.line().lastRevision();
-          built = built.lacking(later.beyond(all, built.line(), revision));
+          built =
+              built.lacking(
+                  later.beyond(all, built.line(), revision, inBase(catalog, built.line())));
         }
         PlanObjections objections =
             new PlanObjections(catalog, built.line(), built.route().folder(), built.revision());
@@ -169,6 +175,28 @@ public record PointOpener(
       repository.close();
       throw failure;
     }
+  }
+
+  private LaterWrites.InBase inBase(Catalog catalog, Line line) {
+    return revision -> {
+      PointRequest request =
+          new PointRequest(
+              new Moment.AtRevision(revision),
+              Optional.of(line.id()),
+              PointRequest.Shape.WITH_HISTORY,
+              PointRequest.Dissent.ACCEPTED);
+      try (Scratch scratch = folders.newScratch()) {
+        return Optional.of(
+            new RepositoryRestore(catalog, build(catalog, request, scratch, Optional.empty()))
+                .last());
+      } catch (CorruptException | NotFoundException | RefusedException unbuilt) {
+        listener.hear(
+            new PointRemark.BackupInDoubt(
+                "revision %d, which was also saved elsewhere, was not compared: %s"
+                    .formatted(revision, unbuilt.getMessage())));
+        return Optional.empty();
+      }
+    };
   }
 
   private BuiltPoint build(

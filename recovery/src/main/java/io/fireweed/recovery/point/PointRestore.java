@@ -92,8 +92,11 @@ public final class PointRestore implements AutoCloseable {
               ? source.beyond(point, opener.listener())
               : List.of();
       later.forEach(text -> opener.listener().hear(new PointRemark.Missing(text)));
-      return new PointRestore(
-          opener, restore.plan(members, bump), Optional.of(point.lacking(later)));
+      RestorePlan plan = restore.plan(members, bump);
+      List<String> twin =
+          search.isPresent() ? restore.findTwin(plan, Instant.now()).stream().toList() : List.of();
+      twin.forEach(text -> opener.listener().hear(new PointRemark.BackupInDoubt(text)));
+      return new PointRestore(opener, plan, Optional.of(point.lacking(later).lacking(twin)));
     } catch (IOException | RuntimeException failure) {
       point.close();
       throw failure;

@@ -28,6 +28,7 @@ import io.fireweed.recovery.restore.RestorePlan;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -73,6 +74,31 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
                         + ", so that both make one cluster; if that one has already run, restore with another --token"))
         .findFirst()
         .orElseGet(() -> AutoBump.of(catalog, surviving, now));
+  }
+
+  /// {@return what tells that a recent call for the newest point has given other data the same id}
+  ///
+  /// Members of both would form one cluster, and never find out that they differ.
+  Optional<String> findTwin(RestorePlan plan, Instant now) throws IOException {
+    long cluster = plan.cluster().id().value();
+    return catalog.restores().reversed().values().stream()
+        .filter(last -> last.clusterId() == cluster && plan.cluster().members().size() > 1)
+        .limit(1)
+        .filter(
+            last ->
+                last.revision() >= last.reached()
+                    && last.revision() < point.revision()
+                    && point.line().folders().stream()
+                        .anyMatch(one -> one.id().equals(last.history()))
+                    && Duration.between(last.time(), now).abs().compareTo(REPEAT_WINDOW) < 0)
+        .map(
+            last ->
+                "the restore of %s has made members from revision %d, and this one from %d, with one cluster id; never start members of both: take all from this call"
+                    .formatted(
+                        last.time().truncatedTo(ChronoUnit.SECONDS),
+                        last.revision(),
+                        point.revision()))
+        .findFirst();
   }
 
   /// {@return the plan that restores the point with a bump} A token that was not given is one that
@@ -147,7 +173,7 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
 
   /// The point is compacted, so only the backups have the deletions of its last revision. They are
   /// worth another read where a second repository has to tell clusters with one id apart.
-  private Position last() throws IOException {
+  Position last() throws IOException {
     Optional<Position> saved =
         point.route().revision() == point.revision()
                 && point
