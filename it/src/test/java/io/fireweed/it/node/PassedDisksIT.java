@@ -348,4 +348,30 @@ class PassedDisksIT extends Scenarios {
 
     m1.fireweed("ls @rev:" + earlier).ends(0);
   }
+
+  /// The plan stays open, since the others never join. Users change no revision.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCancelledClusterThatHasOnlyChangedUsersHasNotRunInVain(boolean hasRival)
+      throws IOException {
+    site.begin();
+    if (hasRival) {
+      m3.addUser("old");
+      m3.noteCommitted();
+    }
+    site.all().forEach(Box::kill);
+    site.lose(m1, m2);
+    site.awaitStaleBackup();
+    m1.node("restore --lost m2,m3").ends(0);
+    m1.addUser("new");
+    m1.noteCommitted();
+    m1.kill();
+    m1.fireweed("recover cancel").ends(0);
+
+    List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
+
+    assertThat(calls).extracting(Call::exitCode).as(calls::toString).isSubsetOf(0, 3);
+    assertThat(m1.etcdctl("user list").out()).contains("new");
+    assertThat(calls.getLast().exitCode()).as(calls::toString).isEqualTo(hasRival ? 3 : 0);
+  }
 }

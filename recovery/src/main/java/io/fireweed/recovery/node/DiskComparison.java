@@ -66,6 +66,7 @@ abstract sealed class DiskComparison implements Workshop.Later {
             // What was restored, and has taken no write, is only ahead by its bump.
             if (revision == start && revision > point.revision()) {
               return Ancestry.hasLaterUsers(tx, later)
+                      || !Users.of(tx).mayLeadTo(Users.of(later), passwords)
                   ? Ancestry.HAS_OTHER_USERS
                   : Ancestry.CONTAINED;
             }

@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -14,6 +15,7 @@ import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
@@ -170,6 +172,19 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   @Override
   public Later later(RollCall.Voice serving, Optional<Line> saved, boolean isSuspect) {
     return new DiskComparison.WithCluster(this, serving, saved, isSuspect);
+  }
+
+  @Override
+  public boolean hasLaterUsers(MemberDir built, Plan plan, Verdict verdict) throws IOException {
+    if (findIn(built, UncommittedTail.KEEP, Ancestry::authRevisionOf).orElse(0L) <= 1) {
+      return false;
+    }
+    try (Later point = later(plan, verdict)) {
+      return point.of(built, UncommittedTail.KEEP).equals(Optional.of(Ancestry.HAS_OTHER_USERS));
+    } catch (CorruptException | NotFoundException unbuilt) {
+      // It is compared with the next point all the same.
+      return false;
+    }
   }
 
   @Override

@@ -33,6 +33,8 @@ final class OldDirectory {
   /// Each takes a salvage.
   private final Map<Stopped, Optional<Long>> revisions;
 
+  private final Map<Stopped, Boolean> changedUsers = new HashMap<>();
+
   /// A directory as it was left. A member that runs on it lengthens its log.
   private record Stopped(MemberDir place, Optional<Long> cluster, long logEnd) {}
 
@@ -83,7 +85,19 @@ final class OldDirectory {
     Optional<Long> revision = findRevision(built);
     return revision.isEmpty()
         ? !earlier.hasReplaced()
-        : revision.equals(earlier.findVerdict().map(Verdict::startRevision));
+        : revision.equals(earlier.findVerdict().map(Verdict::startRevision))
+            && !hasChangedUsers(earlier, built);
+  }
+
+  /// Those change no revision.
+  private boolean hasChangedUsers(Plan earlier, MemberDir built) throws IOException {
+    Stopped stopped = new Stopped(built, earlier.findClusterId(), node.directories().logEnd(built));
+    if (!changedUsers.containsKey(stopped)) {
+      changedUsers.put(
+          stopped,
+          node.workshop().hasLaterUsers(built, earlier, earlier.findVerdict().orElseThrow()));
+    }
+    return changedUsers.getOrDefault(stopped, false);
   }
 
   /// Refuses the directory of a new cluster without backups, if the cluster that it has replaced

@@ -83,4 +83,9 @@ interface Workshop {
 
   /// Records the new cluster once, so that its backups continue this history.
   void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException;
+
+  /// {@return whether a directory that a plan has built has changed users or roles since}
+  default boolean hasLaterUsers(MemberDir built, Plan plan, Verdict verdict) throws IOException {
+    return false;
+  }
 }
