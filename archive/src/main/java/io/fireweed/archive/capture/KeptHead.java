@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 ///
 /// @param job the name of its folder there: the cluster's name and the machine's id come first
 /// @param spooled the last object of its history that waits in a spool
-public record KeptHead(String job, Head head, Optional<ObjectName> spooled) {
+/// @param keyId of the link key that made its digests, if its repository is encrypted
+public record KeptHead(
+    String job, Head head, Optional<ObjectName> spooled, Optional<String> keyId) {
   private static final int MAX_HEAD_BYTES = 1 << 20;
 
   /// By when they last saw their cluster: a run that fails writes its head again.
@@ -47,11 +49,10 @@ public record KeptHead(String job, Head head, Optional<ObjectName> spooled) {
   private static List<KeptHead> of(Path job) {
     List<Path> spooled = spooled(job);
     return Stream.concat(
-            find(() -> Workspace.find(job.resolve(Head.NAME))).stream(),
+            find(job, spooled, () -> Workspace.find(job.resolve(Head.NAME))).stream(),
             spooled.stream()
                 .filter(file -> file.endsWith(Head.NAME))
-                .flatMap(file -> find(() -> Optional.of(head(file))).stream()))
-        .map(head -> new KeptHead(String.valueOf(job.getFileName()), head, findLast(head, spooled)))
+                .flatMap(file -> find(job, spooled, () -> Optional.of(head(file))).stream()))
         .toList();
   }
 
@@ -89,11 +90,20 @@ public record KeptHead(String job, Head head, Optional<ObjectName> spooled) {
     Optional<Bytes> read() throws IOException;
   }
 
-  private static Optional<Head> find(Source source) {
+  private static Optional<KeptHead> find(Path job, List<Path> spooled, Source source) {
     try {
       return source
           .read()
-          .map(bytes -> Head.of(Label.decode(bytes, Head.NAME, Keys.NONE, Head.NAME)));
+          .map(bytes -> Label.decode(bytes, Head.NAME, Keys.NONE, Head.NAME))
+          .map(
+              label -> {
+                Head head = Head.of(label);
+                return new KeptHead(
+                    String.valueOf(job.getFileName()),
+                    head,
+                    findLast(head, spooled),
+                    label.findKeyId());
+              });
     } catch (Fault | IOException unread) {
       return Optional.empty();
     }

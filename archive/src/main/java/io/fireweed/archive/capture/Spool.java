@@ -134,7 +134,10 @@ public final class Spool {
     requireReadable(workDir, cluster, machine);
     List<String> restored = folders.stream().map(Folder::path).toList();
     Spool own = of(workDir, cluster, machine, target);
-    int count = own.copy() + copyOfOtherAddresses(workDir, cluster, machine, target);
+    int count = own.copy();
+    for (Spool other : ofOtherAddresses(workDir, cluster, machine, target)) {
+      count += other.copy();
+    }
     for (Path job : workspaces(workDir, cluster, machine)) {
       for (Path aside : asides(job)) {
         Spool other = new Spool(aside, own.machinePath, target);
@@ -147,19 +150,37 @@ public final class Spool {
     return count;
   }
 
-  /// Copies those that were written for a repository when that had another address. {@return how
-  /// many objects they had}
-  static int copyOfOtherAddresses(Path workDir, String cluster, String machine, Repository target)
-      throws IOException {
-    Spool own = of(workDir, cluster, machine, target);
+  /// Copies those of other addresses, unless their history has ended. {@return how many objects
+  /// they had}
+  static int adopt(Run run) throws IOException {
+    BackupJob job = run.job();
     int count = 0;
-    for (Path job : workspaces(workDir, cluster, machine)) {
-      if (!own.root.startsWith(job.toAbsolutePath()) && !list(job.resolve(NAME)).isEmpty()) {
-        Spool other = new Spool(job.resolve(NAME), own.machinePath, target);
-        count += other.isOfTarget() ? other.copy() : 0;
+    for (Spool other :
+        ofOtherAddresses(job.workDir(), job.cluster().name(), job.machine(), job.repository())) {
+      Set<String> paths = other.objects().keySet();
+      if (!other.hasEnded(run, paths)) {
+        count += other.copy();
+      } else if (!other.isStored(paths)) {
+        run.problem(toldAside(other.root));
       }
     }
     return count;
+  }
+
+  /// {@return those that were written for a repository when that had another address}
+  private static List<Spool> ofOtherAddresses(
+      Path workDir, String cluster, String machine, Repository target) throws IOException {
+    Spool own = of(workDir, cluster, machine, target);
+    List<Spool> spools = new ArrayList<>();
+    for (Path job : workspaces(workDir, cluster, machine)) {
+      if (!own.root.startsWith(job.toAbsolutePath()) && !list(job.resolve(NAME)).isEmpty()) {
+        Spool other = new Spool(job.resolve(NAME), own.machinePath, target);
+        if (other.isOfTarget()) {
+          spools.add(other);
+        }
+      }
+    }
+    return spools;
   }
 
   /// {@return the spools with which other ids of this machine have saved some folders}
@@ -304,17 +325,24 @@ public final class Spool {
 
   private void putAside(Run run, Set<String> paths) throws IOException {
     Disk disk = run.workspace().disk();
+    if (isStored(paths)) {
+      disk.deleteTree(root);
+      return;
+    }
+    keepHead(run);
+    Path aside = root.resolveSibling(ASIDE + run.clock().millis());
+    disk.rename(root, aside);
+    disk.forceDirectory(aside.resolveSibling("."));
+    run.problem(toldAside(aside));
+  }
+
+  private boolean isStored(Set<String> paths) throws IOException {
     for (String path : paths) {
       if (!target.store().exists(path)) {
-        keepHead(run);
-        Path aside = root.resolveSibling(ASIDE + run.clock().millis());
-        disk.rename(root, aside);
-        disk.forceDirectory(aside.resolveSibling("."));
-        run.problem(toldAside(aside));
-        return;
+        return false;
       }
     }
-    disk.deleteTree(root);
+    return true;
   }
 
   /// Ticks alone have no head, and the work directory's is about to be the new cluster's. A

@@ -142,14 +142,11 @@ final class Step implements SlowWork {
   /// A store that is back under another address has a new folder in the work directory. {@return
   /// whether writes were waiting in the old one}
   private boolean adoptSpools() throws IOException {
-    BackupJob job = run.job();
     if (run.workspace().find(Head.NAME).isPresent()) {
       return false;
     }
     try {
-      int count =
-          Spool.copyOfOtherAddresses(
-              job.workDir(), job.cluster().name(), job.machine(), job.repository());
+      int count = Spool.adopt(run);
       if (count > 0) {
         run.note("stored " + count + " objects that waited in the spool of an earlier address");
       }

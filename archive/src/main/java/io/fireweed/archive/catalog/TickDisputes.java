@@ -104,7 +104,8 @@ public final class TickDisputes {
         .toList();
   }
 
-  /// In a hole, only the folder's own ticks have those revisions.
+  /// In a hole, only the folder's own ticks have those revisions. Runs that only touch are
+  /// compared too: a tick knows the rows that it goes on from.
   private static Stream<ObjectName> evidence(TickRun run, Folder folder) {
     long revision = meeting(run, folder);
     return Stream.concat(
@@ -112,8 +113,9 @@ public final class TickDisputes {
         TickRun.newest(folder, MAX_RUNS).stream()
             .filter(
                 own ->
-                    own.last().to() > Math.max(revision, run.from())
-                        && own.from() < run.last().to())
+                    own.last().to() > revision
+                        && own.last().to() >= run.from()
+                        && own.from() <= run.last().to())
             .flatMap(own -> own.ticks().stream()));
   }
 

@@ -183,7 +183,7 @@ public final class Keys {
   }
 
   /// {@return what tells one link key from another, and nothing of it}
-  String id() {
+  public String id() {
     return digest("key", Bytes.EMPTY).slice(0, 4).toHex();
   }
 

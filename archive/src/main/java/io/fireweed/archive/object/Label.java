@@ -35,19 +35,23 @@ public final class Label {
   private final String kind;
   private final Map<String, List<String>> fields;
   private final String where;
-  private final boolean isSealed;
+  private final Optional<String> keyId;
 
   private Label(
-      int format, String kind, Map<String, List<String>> fields, String where, boolean isSealed) {
+      int format,
+      String kind,
+      Map<String, List<String>> fields,
+      String where,
+      Optional<String> keyId) {
     this.format = format;
     this.kind = kind;
     this.fields = fields;
     this.where = where;
-    this.isSealed = isSealed;
+    this.keyId = keyId;
   }
 
   public static Label of(String kind) {
-    return new Label(FORMAT, kind, Map.of(), kind, false);
+    return new Label(FORMAT, kind, Map.of(), kind, Optional.empty());
   }
 
   /// {@return the label of an object with a name of its own}
@@ -100,7 +104,7 @@ public final class Label {
             .add(parts[1].replace("%0a", "\n").replace("%25", "%"));
       }
     }
-    return new Label(format, kind, fields, where, last.group(2) != null);
+    return new Label(format, kind, fields, where, Optional.ofNullable(last.group(2)));
   }
 
   private static void requireSeal(Matcher last, Bytes digest, Keys keys, String where) {
@@ -159,7 +163,7 @@ public final class Label {
   public Label withAll(String field, List<String> values) {
     Map<String, List<String>> changed = new LinkedHashMap<>(fields);
     changed.put(field, List.copyOf(values));
-    return new Label(format, kind, changed, where, isSealed);
+    return new Label(format, kind, changed, where, keyId);
   }
 
   public Label with(String field, String value) {
@@ -180,7 +184,7 @@ public final class Label {
   }
 
   public Label inFormat(int other) {
-    return new Label(other, kind, fields, where, isSealed);
+    return new Label(other, kind, fields, where, keyId);
   }
 
   public int format() {
@@ -193,7 +197,12 @@ public final class Label {
 
   /// {@return whether it was read with a seal, checked or not}
   boolean isSealed() {
-    return isSealed;
+    return keyId.isPresent();
+  }
+
+  /// {@return the [Keys#id] in the seal that it was read with, checked or not}
+  public Optional<String> findKeyId() {
+    return keyId;
   }
 
   public List<String> all(String field) {

@@ -86,6 +86,11 @@ class RepositoryModelPropertyTest {
     play(new Random(173742436948118L), folder);
   }
 
+  @Test
+  void expiryKeepsTicksThatOnlyTouchThoseOfAClone() throws IOException {
+    play(new Random(249240892821492L), folder);
+  }
+
   static void play(Random random, Path below) throws IOException {
     Path scratch = Files.createTempDirectory(below, "seed");
     Story story = new Story(random, scratch);

@@ -428,6 +428,19 @@ class AgentsIT extends Scenarios {
     m1.fireweed("ls @latest").ends(areOldCopies ? 4 : 0);
   }
 
+  @Test
+  void theSpoolOfAnEarlierAddressRevivesNoHistory() throws IOException {
+    spoolWhileAway(m2);
+    restore(site.repository, List.of(m1));
+    site.backup(m1);
+    site.repository = "file:" + site.folder.resolve("disk");
+    m2.listed = Optional.of(List.of(m1));
+
+    m2.fireweed("backup").ends(3, "its cluster was restored meanwhile");
+
+    m1.fireweed("ls @latest").ends(0);
+  }
+
   /// {@return the directories of `m2` and `m3` with all writes}
   private List<Path> imagesAtTheEnd() {
     m2.noteCommitted();

@@ -502,4 +502,17 @@ class LaterWritesIT extends Scenarios {
 
     m2.fireweed(words + 3).ends(3, "one cluster id", "never start");
   }
+
+  /// Rows are compared by digests, which the link key changes.
+  @Test
+  void theHeadOfARepositoryWithOtherKeysIsNoOtherWrite() {
+    begin();
+    Path kit = site.folder.resolve("kit.txt");
+    site.repository = "file:" + site.folder.resolve("encrypted");
+    m1.fireweed("init --encrypt --output " + kit).ends(0);
+    site.settings = Site.run("sed", "-n", "s/^#> //p", kit);
+    site.backup();
+
+    restore(m1, "@latest --plan --identity " + kit).ends(0);
+  }
 }

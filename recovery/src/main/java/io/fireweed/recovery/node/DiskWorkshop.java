@@ -16,6 +16,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
@@ -181,7 +182,7 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
     }
     try (Later point = later(plan, verdict)) {
       return point.of(built, UncommittedTail.KEEP).equals(Optional.of(Ancestry.HAS_OTHER_USERS));
-    } catch (CorruptException | NotFoundException unbuilt) {
+    } catch (CorruptException | NotFoundException | RefusedException unbuilt) {
       // It is compared with the next point all the same.
       return false;
     }

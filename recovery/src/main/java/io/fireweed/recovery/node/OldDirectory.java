@@ -33,25 +33,31 @@ final class OldDirectory {
   /// Each takes a salvage.
   private final Map<Stopped, Optional<Long>> revisions;
 
-  private final Map<Stopped, Boolean> changedUsers = new HashMap<>();
+  private final Map<Stopped, Boolean> changedUsers;
 
   /// A directory as it was left. A member that runs on it lengthens its log.
   private record Stopped(MemberDir place, Optional<Long> cluster, long logEnd) {}
 
   OldDirectory(Node node, Plan plan, String seat) {
-    this(node, plan, seat, new HashMap<>());
+    this(node, plan, seat, new HashMap<>(), new HashMap<>());
   }
 
-  private OldDirectory(Node node, Plan plan, String seat, Map<Stopped, Optional<Long>> revisions) {
+  private OldDirectory(
+      Node node,
+      Plan plan,
+      String seat,
+      Map<Stopped, Optional<Long>> revisions,
+      Map<Stopped, Boolean> changedUsers) {
     this.node = node;
     this.plan = plan;
     this.seat = seat;
     this.revisions = revisions;
+    this.changedUsers = changedUsers;
   }
 
   /// {@return this for another seat, with what it has read}
   OldDirectory as(String other) {
-    return new OldDirectory(node, plan, other, revisions);
+    return new OldDirectory(node, plan, other, revisions, changedUsers);
   }
 
   /// {@return the directory that a report is about}

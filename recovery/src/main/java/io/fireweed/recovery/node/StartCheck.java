@@ -135,7 +135,7 @@ public final class StartCheck {
           && directories.findIdentity(other).equals(own)
           && directories.isRecent(other)
           && !directories.isInUse(other)
-          && directories.logEnd(other) > directories.logEnd()) {
+          && directories.logEnd(other) != directories.logEnd()) {
         long there = findRevision(other).orElse(0L);
         if (there > findRevision(place).orElse(there)) {
           throw new Flaw(

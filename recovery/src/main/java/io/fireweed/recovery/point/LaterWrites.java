@@ -10,6 +10,7 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
@@ -291,7 +292,7 @@ public record LaterWrites(
             .sorted(Comparator.comparingLong(KeptHead::revision).reversed())
             .toList();
     for (KeptHead one : counting) {
-      Optional<String> later = point.findLater(one.head(), one.revision(), one.spooled());
+      Optional<String> later = point.findLater(one);
       if (later.isPresent()) {
         return Optional.of(
             "this machine has saved %s, by the folder %s of its work directory; if a spool is there, copy its content over a copy of the repository, and restore that; else this repository is an old copy, or has lost files"
@@ -466,12 +467,31 @@ public record LaterWrites(
       return catalog.hasBackupsOf(clusterId);
     }
 
+    /// Digests of rows differ with the link key.
+    Optional<String> findLater(KeptHead kept) throws IOException {
+      Keys keys = catalog.repository().keys();
+      boolean hasSameKey =
+          keys.hasLinkKey()
+              ? kept.keyId().equals(Optional.of(keys.id()))
+              : kept.keyId().isPresent() == isEncrypted();
+      return hasSameKey
+          ? findLater(kept.head(), kept.revision(), kept.spooled())
+          : findBeyond(kept.head(), kept.revision());
+    }
+
+    private boolean isEncrypted() {
+      return line.data().anyMatch(ObjectName::isEncrypted);
+    }
+
     /// @param last the object with which it ends, which may be a tick beyond the head
     Optional<String> findLater(Head head, long saved, Optional<ObjectName> last)
         throws IOException {
-      if (saved <= revision && hasOtherRows(head, last)) {
-        return Optional.of("other writes up to revision " + saved + " than this point has");
-      }
+      return saved <= revision && hasOtherRows(head, last)
+          ? Optional.of("other writes up to revision " + saved + " than this point has")
+          : findBeyond(head, saved);
+    }
+
+    private Optional<String> findBeyond(Head head, long saved) {
       return findLater(head.history(), head.clusterId(), saved, head.reached())
           .or(
               () ->
@@ -506,6 +526,9 @@ public record LaterWrites(
       if (!clusterIds(line).contains(head.clusterId())
           || rivals(head.history(), head.clusterId()).findAny().isPresent()
           || line.folders().stream()
+              .flatMap(folder -> folder.record().stream())
+              .anyMatch(record -> record.replaces().containsKey(head.history()))
+          || line.folders().stream()
               .anyMatch(folder -> folder.objects().containsKey(last.orElse(head.newest())))) {
         return false;
       }
@@ -527,9 +550,10 @@ public record LaterWrites(
           return here;
         }
       }
-      return line.data()
-              .anyMatch(
-                  name -> name.kind() == ObjectKind.BASE && name.from() < at && at < name.to())
+      return (catalog.repository().keys().hasLinkKey() || !isEncrypted())
+              && line.data()
+                  .anyMatch(
+                      name -> name.kind() == ObjectKind.BASE && name.from() < at && at < name.to())
           ? inBase.find(at)
           : Optional.empty();
     }

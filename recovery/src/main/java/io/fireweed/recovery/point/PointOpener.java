@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Position;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
@@ -14,10 +15,7 @@ import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
-import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
-import io.fireweed.format.fault.NotFoundException;
-import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.host.verify.Verification;
 import io.fireweed.host.verify.VerifyReport;
@@ -25,10 +23,13 @@ import io.fireweed.recovery.directory.DirectoryState;
 import io.fireweed.recovery.history.History;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -177,26 +178,40 @@ public record PointOpener(
     }
   }
 
+  /// The heads of an idle cluster all name one revision, which is built once.
   private LaterWrites.InBase inBase(Catalog catalog, Line line) {
+    Map<Long, Optional<Position>> known = new HashMap<>();
     return revision -> {
-      PointRequest request =
-          new PointRequest(
-              new Moment.AtRevision(revision),
-              Optional.of(line.id()),
-              PointRequest.Shape.WITH_HISTORY,
-              PointRequest.Dissent.ACCEPTED);
-      try (Scratch scratch = folders.newScratch()) {
-        return Optional.of(
-            new RepositoryRestore(catalog, build(catalog, request, scratch, Optional.empty()))
-                .last());
-      } catch (CorruptException | NotFoundException | RefusedException unbuilt) {
-        listener.hear(
-            new PointRemark.BackupInDoubt(
-                "revision %d, which was also saved elsewhere, was not compared: %s"
-                    .formatted(revision, unbuilt.getMessage())));
-        return Optional.empty();
+      if (!known.containsKey(revision)) {
+        known.put(revision, findInBase(catalog, line, revision));
       }
+      return known.getOrDefault(revision, Optional.empty());
     };
+  }
+
+  /// A failure, such as a full disk, must not cost the point that is already built.
+  private Optional<Position> findInBase(Catalog catalog, Line line, long revision)
+      throws IOException {
+    PointRequest request =
+        new PointRequest(
+            new Moment.AtRevision(revision),
+            Optional.of(line.id()),
+            PointRequest.Shape.WITH_HISTORY,
+            PointRequest.Dissent.ACCEPTED);
+    try (Scratch scratch = folders.newScratch()) {
+      return Optional.of(
+          new RepositoryRestore(catalog, build(catalog, request, scratch, Optional.empty()))
+              .last());
+    } catch (Fault | IOException unbuilt) {
+      if (Thread.currentThread().isInterrupted() || unbuilt instanceof InterruptedIOException) {
+        throw unbuilt;
+      }
+      listener.hear(
+          new PointRemark.BackupInDoubt(
+              "revision %d, which was also saved elsewhere, was not compared: %s"
+                  .formatted(revision, unbuilt.getMessage())));
+      return Optional.empty();
+    }
   }
 
   private BuiltPoint build(
