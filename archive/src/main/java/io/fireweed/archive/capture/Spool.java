@@ -154,6 +154,7 @@ public final class Spool {
   /// they had}
   static int adopt(Run run) throws IOException {
     BackupJob job = run.job();
+    requireReadable(job.workDir(), job.cluster().name(), job.machine());
     int count = 0;
     for (Spool other :
         ofOtherAddresses(job.workDir(), job.cluster().name(), job.machine(), job.repository())) {

@@ -152,7 +152,10 @@ final class Step implements SlowWork {
       }
       return count > 0;
     } catch (CorruptException | RefusedException unread) {
-      run.note("the spool of an earlier address was not stored: " + unread.getMessage());
+      run.problem(
+          new Problem(
+              "the spool of an earlier address was not stored: " + unread.getMessage(),
+              "a backup tells this only once. It may have writes that the repository lacks; to read them, copy its content over a copy of the repository"));
       return false;
     }
   }

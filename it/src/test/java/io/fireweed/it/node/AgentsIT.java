@@ -429,6 +429,19 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  void theSpoolOfAnEarlierAddressThatCannotBeReadIsAnAlarm() throws IOException {
+    spoolWhileAway(m2);
+    restore(site.repository, List.of(m1));
+    site.repository = "file:" + site.folder.resolve("disk");
+    m2.listed = Optional.of(List.of(m1));
+    Path spool = Path.of(Site.run("find", m2.home.resolve("work"), "-name", "spool").strip());
+    Files.move(spool, site.folder.resolve("spool"));
+    Files.createSymbolicLink(spool, spool);
+
+    m2.fireweed("backup").ends(3, "spool of an earlier address");
+  }
+
+  @Test
   void theSpoolOfAnEarlierAddressRevivesNoHistory() throws IOException {
     spoolWhileAway(m2);
     restore(site.repository, List.of(m1));
