@@ -183,7 +183,10 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
     try (Later point = later(plan, verdict)) {
       return point.of(built, UncommittedTail.KEEP).equals(Optional.of(Ancestry.HAS_OTHER_USERS));
     } catch (CorruptException | NotFoundException | RefusedException unbuilt) {
-      // It is compared with the next point all the same.
+      node.patience()
+          .say(
+              "warning: the users in %s were not compared with those that plan %s gave it: %s"
+                  .formatted(built.dataDir(), plan.id(), unbuilt.getMessage()));
       return false;
     }
   }
