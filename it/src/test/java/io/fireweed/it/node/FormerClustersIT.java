@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// That a restore or a plan has once made a cluster does not make it the right one for ever.
 @Slow
@@ -276,6 +278,59 @@ class FormerClustersIT extends Scenarios {
     m1.fireweed(at).ends(4, "expected backups up to", "--at rev:9");
     site.backup();
     m1.fireweed(at).ends(0, "revisions 10 to 17 were first saved at", "fireweed changes");
+  }
+
+  /// A plan names a revision, and users change without one.
+  @ParameterizedTest
+  @ValueSource(strings = {"user add later:x", "auth enable"})
+  void aPlanDoesNotGiveAnEarlierMomentLaterUsers(String change) {
+    site.size = 1;
+    site.etcdFlags = "--bcrypt-cost 4";
+    site.clusterSettings = ", user: root, password: x";
+    site.begin();
+    m1.addUser("root");
+    m1.etcdctl("user grant-role root root").requireSuccess();
+    site.backup();
+    m1.fireweed("pin " + site.repository + "@latest --name good").ends(0);
+    String time = Instant.now().toString();
+    site.backup();
+    m1.fireweed("save " + site.repository).ends(0);
+    m1.fireweed("recover --plan --at pin:good").ends(0);
+    m1.etcdctl(change).requireSuccess();
+    site.backup();
+
+    for (String at : List.of("pin:good", time)) {
+      m1.fireweed("recover --at " + at).ends(4, "users", "fireweed restore", "--at rev:9");
+    }
+
+    m1.fireweed("recover --at rev:9").ends(0);
+  }
+
+  @Test
+  void theHintForATimeNamesItsHistoryWhereAnotherHasThatRevision() throws IOException {
+    site.size = 1;
+    site.begin();
+    site.awaitStaleBackup();
+    String at = "recover --at " + Instant.now();
+    m1.wipe();
+    Path out = site.folder.resolve("out");
+    m1.fireweed(
+            "restore @rev:2 --bump none --format 3.4 --members m1=%s --output-dir %s"
+                .formatted(m1.peerUrl, out))
+        .ends(0);
+    m1.putBack(out.resolve("m1"));
+    m1.start();
+    m1.header();
+    site.backup();
+    IntStream.range(0, 9).forEach(i -> m1.put("other-" + i));
+    site.backup();
+
+    String hint = m1.fireweed(at).ends(4, "--at rev:9 --history").text().strip();
+
+    m1.fireweed("recover " + hint.substring(hint.lastIndexOf("--at rev:9"))).ends(0);
+    m1.kill();
+    m1.node("recover").ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
 
   @Test

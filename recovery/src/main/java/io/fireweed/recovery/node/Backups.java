@@ -18,8 +18,13 @@ import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.Shortcut;
 import io.fireweed.archive.point.StandbyPoint;
 import io.fireweed.archive.point.Way;
+import io.fireweed.archive.rows.Ancestry;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.EtcdVersion;
+import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Opening;
@@ -284,6 +289,45 @@ public final class Backups implements BackupView {
     }
     repository().store().put(to + name, copy);
     Files.delete(copy);
+  }
+
+  /// Refuses the plan for the point that was built last, if its revision alone gives other users.
+  ///
+  /// A plan names no base, and the newest at its revision counts.
+  ///
+  /// @param moment of that point, as it follows the `@`
+  public void requireUsersOfTheMoment(Opening opening, String moment) throws IOException {
+    BuiltPoint meant = built.orElseThrow();
+    long revision = meant.revision();
+    if (meant
+        .line()
+        .data()
+        .noneMatch(
+            name ->
+                name.kind() == ObjectKind.BASE
+                    && name.to() == revision
+                    && !name.equals(meant.route().base()))) {
+      return;
+    }
+    AuthState then = authOf(meant);
+    BuiltPoint planned =
+        build(catalog, new Moment.AtRevision(revision), Optional.of(opening.history()));
+    if (!then.equals(authOf(planned))) {
+      throw new RefusedException(
+          "--at expected a point that its revision names, found that users, roles or authentication changed later at revision %d; a plan would have the later ones"
+              .formatted(revision),
+          "for those of that moment: fireweed restore REPO@%s --members MEMBERS --output-dir DIR\nhint: for its keys with the later users, run the command again with --at %s"
+              .formatted(moment, TimeGap.point(catalog, meant.line(), revision)));
+    }
+  }
+
+  private record AuthState(long revision, boolean isOn) {}
+
+  private AuthState authOf(BuiltPoint point) throws IOException {
+    try (SnapshotImage image = SnapshotImage.open(scratch.disk(), point.file());
+        ReadTx tx = image.db().read()) {
+      return new AuthState(Math.max(1, Ancestry.authRevisionOf(tx)), AuthKey.isEnabled(tx));
+    }
   }
 
   /// {@return the version of etcd by the last point that was built, else by the newest base}

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,8 +34,9 @@ public record TimeGap(Line line, Instant time, long revision) {
                     revision,
                     restore.time().truncatedTo(ChronoUnit.SECONDS),
                     restore.revision()),
-            "for what that restore began with, run the command again with --at rev:%d; for the writes that it left out too, with --at rev:%d. For all that the disks have, leave --at out"
-                .formatted(restore.revision(), revision));
+            "for what that restore began with, run the command again with --at %s; for the writes that it left out too, with --at %s. For all that the disks have, leave --at out"
+                .formatted(
+                    point(catalog, line, restore.revision()), point(catalog, line, revision)));
       }
     }
     Duration twoRuns =
@@ -47,9 +49,21 @@ public record TimeGap(Line line, Instant time, long revision) {
       throw new RefusedException(
           "--at expected backups up to %s, found that they end at %s, with revision %d; disks or spools may have writes from between"
               .formatted(time, line.reached().truncatedTo(ChronoUnit.SECONDS), revision),
-          "if the cluster runs, first: fireweed backup. For all that the disks have, leave --at out. For the end of the backups, run the command again with --at rev:"
-              + revision);
+          "if the cluster runs, first: fireweed backup. For all that the disks have, leave --at out. For the end of the backups, run the command again with --at "
+              + point(catalog, line, revision));
     }
+  }
+
+  /// {@return what follows `--at` for a revision of a line} After a restore without a bump, a
+  /// revision alone stands for that of the later cluster.
+  static String point(Catalog catalog, Line line, long at) {
+    boolean isShared =
+        catalog.folders().stream()
+            .filter(
+                folder -> line.folders().stream().noneMatch(own -> own.id().equals(folder.id())))
+            .flatMap(folder -> folder.data().stream())
+            .anyMatch(name -> name.from() <= at && at <= name.to());
+    return "rev:" + at + (isShared ? " --history " + ShellWord.of(line.id()) : "");
   }
 
   /// {@return which later revisions may be from before the time}
