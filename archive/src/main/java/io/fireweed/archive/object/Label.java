@@ -195,11 +195,6 @@ public final class Label {
     return kind;
   }
 
-  /// {@return whether it was read with a seal, checked or not}
-  boolean isSealed() {
-    return keyId.isPresent();
-  }
-
   /// {@return the [Keys#id] in the seal that it was read with, checked or not}
   public Optional<String> findKeyId() {
     return keyId;

@@ -61,7 +61,7 @@ public record Repository(ObjectStore store, Keys keys) {
   }
 
   private void requireKeysOf(Label label) {
-    if (label.isSealed() && !keys.hasRecipient()) {
+    if (label.findKeyId().isPresent() && !keys.hasRecipient()) {
       throw new RefusedException(
           store.location() + " is encrypted; expected recipients and a link key, found none",
           "add them from the recovery kit: sed -n 's/^#> //p' KIT >>CONFIGURATION");

@@ -586,9 +586,12 @@ final class Choice {
   /// A revision after a hole is read back from the next base, and gets the users of that.
   private Optional<String> findChangeBeforeBase(Route route, String baseAccounts)
       throws IOException {
+    if (route.revision() >= route.base().to()) {
+      return Optional.empty();
+    }
     Optional<ObjectName> before =
         route.folder().data().reversed().stream()
-            .filter(name -> name.to() <= route.revision() && route.revision() < route.base().to())
+            .filter(name -> name.to() <= route.revision())
             .findFirst();
     if (before.isEmpty()) {
       return Optional.empty();

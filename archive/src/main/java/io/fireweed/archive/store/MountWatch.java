@@ -29,8 +29,11 @@ final class MountWatch {
 
   /// Another directory will do if it has content: a disk that is mounted again may be a new device.
   void requireMounted() throws IOException {
+    if (known.isEmpty()) {
+      return;
+    }
     Optional<Object> now = findKey();
-    if (known.isEmpty() || known.equals(now)) {
+    if (known.equals(now)) {
       return;
     }
     if (now.isEmpty() || isEmpty()) {

@@ -209,12 +209,11 @@ final class RestoreVerb implements Action {
       throws IOException {
     // A copy of less than a cluster's folder has no name.
     String listed = catalog.clusters().getFirst();
-    String cluster =
-        listed.isEmpty() && settings.clusters().size() == 1
+    String configured =
+        settings.clusters().size() == 1
             ? settings.clusters().getFirst().name()
-            : Optional.of(listed)
-                .filter(text -> !text.isEmpty())
-                .orElse(call.text(RepositoryFlags.CLUSTER));
+            : call.text(RepositoryFlags.CLUSTER);
+    String cluster = listed.isEmpty() ? configured : listed;
     Optional<Path> standby = settings.agent().standby();
     return new LaterWrites(
         keptHeads(call, settings, cluster, catalog),

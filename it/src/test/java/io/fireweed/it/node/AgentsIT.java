@@ -367,10 +367,7 @@ class AgentsIT extends Scenarios {
     Files.createSymbolicLink(site.store(), Files.createDirectory(site.folder.resolve("disk")));
     begin(m1);
     List.of(m2, m3).forEach(site::backup);
-    List<Path> images = copiesOfTheOthers();
-    List<Path> later = new ArrayList<>();
-    spool(m1, () -> later.addAll(imagesAtTheEnd()));
-    startOldCopies(areOldCopies ? images : later);
+    spoolAndStartTheOthers(areOldCopies);
     IntStream.range(0, 9).forEach(i -> m2.put("other-" + i));
     m2.noteCommitted();
     site.all().forEach(Box::kill);
@@ -417,10 +414,7 @@ class AgentsIT extends Scenarios {
   void aBackupFindsTheSpoolOfAnEarlierAddress(boolean areOldCopies) throws IOException {
     Files.createSymbolicLink(site.store(), Files.createDirectory(site.folder.resolve("disk")));
     begin(m1);
-    List<Path> images = copiesOfTheOthers();
-    List<Path> later = new ArrayList<>();
-    spool(m1, () -> later.addAll(imagesAtTheEnd()));
-    startOldCopies(areOldCopies ? images : later);
+    spoolAndStartTheOthers(areOldCopies);
     site.repository = "file:" + site.folder.resolve("disk");
 
     m1.fireweed("backup").ends(areOldCopies ? 3 : 0, "earlier address");
@@ -452,6 +446,14 @@ class AgentsIT extends Scenarios {
     m2.fireweed("backup").ends(3, "its cluster was restored meanwhile");
 
     m1.fireweed("ls @latest").ends(0);
+  }
+
+  /// Only `m1` has a spool. The others start on directories from before its writes, or after.
+  private void spoolAndStartTheOthers(boolean areOldCopies) throws IOException {
+    List<Path> images = copiesOfTheOthers();
+    List<Path> later = new ArrayList<>();
+    spool(m1, () -> later.addAll(imagesAtTheEnd()));
+    startOldCopies(areOldCopies ? images : later);
   }
 
   /// {@return the directories of `m2` and `m3` with all writes}

@@ -130,6 +130,4 @@ class QuorumIT extends Scenarios {
       Files.delete(pipe);
     }
   }
-
-  /// On loopback it is frozen.
 }

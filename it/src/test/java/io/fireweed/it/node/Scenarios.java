@@ -63,6 +63,7 @@ abstract class Scenarios {
     IntStream.range(0, 8).forEach(i -> m1.put("forced-" + i));
   }
 
+  /// On loopback it is frozen.
   void cutOff(Box box) {
     if (site.form == Site.Form.LOOPBACK) {
       box.signal("STOP");

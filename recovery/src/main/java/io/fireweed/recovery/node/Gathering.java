@@ -413,7 +413,15 @@ final class Gathering {
               .formatted(plan.id(), offer.revision(), saved),
           "the next plan has those writes: fireweed recover cancel REPO; then this command on each machine");
     }
+    requireCompared(offer, source, saved);
+  }
+
+  /// A disk whose revision has passed that spool may hold other writes.
+  private void requireCompared(Offer offer, String source, long saved) throws IOException {
     Optional<Long> compared = findCompared(source).filter(then -> then < saved);
+    if (compared.isEmpty()) {
+      return;
+    }
     for (Map.Entry<String, Report> one : plan.reports().entrySet()) {
       // The same log on another machine may have been compared since.
       if (List.of(one.getValue().whole().end(), one.getValue().committed().end())
@@ -424,7 +432,7 @@ final class Gathering {
       }
     }
     // A faster machine may have fixed the point, and added its tail to the backups.
-    if (compared.isPresent() && !node.backups().hasSavedEnd(plan, offer) && !isFixed()) {
+    if (!node.backups().hasSavedEnd(plan, offer) && !isFixed()) {
       throw new RefusedException(
           "plan %s expected the backups as they were reported, up to revision %d, found that they reach %d now; the disk of %s has not been compared with those writes, and may have others"
               .formatted(plan.id(), compared.get(), saved, source),
