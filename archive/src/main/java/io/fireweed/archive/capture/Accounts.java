@@ -9,6 +9,7 @@ import io.fireweed.api.rpc.AuthUserGetRequest;
 import io.fireweed.api.rpc.AuthUserListRequest;
 import io.fireweed.api.rpc.AuthenticateRequest;
 import io.fireweed.api.rpc.AuthenticateResponse;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.client.CallWords;
@@ -37,12 +38,34 @@ final class Accounts {
   static String of(LiveCluster cluster, AnsweringMember member, Surroundings around, Keys keys) {
     if (around.members().stream()
         .allMatch(one -> hasAuthStatus(around.versions().getOrDefault(one.id().value(), "")))) {
-      AuthStatusResponse status =
-          member.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance());
-      return BY_REVISION + status.getAuthRevision() + (status.getEnabled() ? ":on" : ":off");
+      return byStatus(member);
     }
-    ProtoWriter all = new ProtoWriter().varint(1, isOn(cluster.options(), member) ? 1 : 0);
-    return "lists:" + digest(all, member, keys, Integer.MAX_VALUE);
+    return byLists(isOn(cluster.options(), member), lists(member, Integer.MAX_VALUE), keys);
+  }
+
+  private static String byStatus(AnsweringMember member) {
+    AuthStatusResponse status = member.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance());
+    return BY_REVISION + status.getAuthRevision() + (status.getEnabled() ? ":on" : ":off");
+  }
+
+  static String byLists(boolean isOn, Bytes lists, Keys keys) {
+    return "lists:" + digest(new ProtoWriter().varint(1, isOn ? 1 : 0).toBytes().plus(lists), keys);
+  }
+
+  /// {@return whether a member from 3.5 on lacks changes that a head has seen}
+  ///
+  /// Only `auth enable` leaves the auth revision as it is. The lists are read first, so that a
+  /// change meanwhile shows in the revision.
+  static boolean areLost(Head head, long savedRevision, AnsweringMember member, Keys keys) {
+    boolean hasOtherRoster =
+        head.accountsSeen().equals(head.accounts())
+            && head.findRoster().isPresent()
+            && !head.findRoster().equals(findRoster(head.accounts(), member, keys));
+    String now = byStatus(member);
+    long revision = Head.findAuthRevision(now).orElseThrow();
+    return revision < savedRevision
+        || (revision == savedRevision
+            && (hasOtherRoster || (head.accountsSeen().contains(":on") && now.endsWith(":off"))));
   }
 
   /// {@return the auth revision of this moment, if `known` shows that the cluster may be asked}
@@ -67,12 +90,12 @@ final class Accounts {
   static Optional<String> findRoster(String accounts, AnsweringMember member, Keys keys) {
     return isOfLists(accounts)
         ? Optional.empty()
-        : Optional.of(digest(new ProtoWriter(), member, keys, MAX_DETAILED));
+        : Optional.of(digest(lists(member, MAX_DETAILED), keys));
   }
 
   /// @param maxDetailed of more users and roles than this, only the names are asked for
-  private static String digest(
-      ProtoWriter all, AnsweringMember member, Keys keys, int maxDetailed) {
+  static Bytes lists(AnsweringMember member, int maxDetailed) {
+    ProtoWriter all = new ProtoWriter();
     List<String> users =
         member.ask(Rpc.USER_LIST, AuthUserListRequest.getDefaultInstance()).getUsersList();
     List<String> roles =
@@ -97,7 +120,11 @@ final class Accounts {
             .forEach(right -> all.bytes(5, Bytes.of(right.toByteArray())));
       }
     }
-    return keys.digest("accounts", all.toBytes()).slice(0, 16).toHex();
+    return all.toBytes();
+  }
+
+  private static String digest(Bytes lists, Keys keys) {
+    return keys.digest("accounts", lists).slice(0, 16).toHex();
   }
 
   /// {@return why the users and roles of a base may not be those of now}

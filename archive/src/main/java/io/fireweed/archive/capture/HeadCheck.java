@@ -43,7 +43,7 @@ public final class HeadCheck {
         now -> {
           Continuity continuity = new Continuity(keys, now);
           Optional<String> plain = continuity.findContradiction(head);
-          if (plain.isEmpty() && lacksUsers(now.member(), head)) {
+          if (plain.isEmpty() && lacksUsers(now.member(), head, keys)) {
             return Optional.of(USERS_GONE);
           }
           if (plain.isPresent()) {
@@ -115,11 +115,10 @@ public final class HeadCheck {
     }
   }
 
-  private static boolean lacksUsers(AnsweringMember member, Head head) {
+  private static boolean lacksUsers(AnsweringMember member, Head head, Keys keys) {
     return head.findAuthRevision()
         .filter(saved -> saved > 1 && !member.status().getVersion().startsWith("3.4."))
-        .flatMap(
-            saved -> Accounts.findRevision(head.accountsSeen(), member).filter(now -> now < saved))
+        .filter(saved -> Accounts.areLost(head, saved, member, keys))
         .isPresent();
   }
 

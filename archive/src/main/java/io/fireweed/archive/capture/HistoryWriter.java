@@ -4,6 +4,7 @@ import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Reach;
+import io.fireweed.archive.catalog.UnreadUsers;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
@@ -463,6 +464,7 @@ final class HistoryWriter {
         .with("index-before", first.getRaftAppliedIndex())
         .with("term", last.getRaftTerm())
         .with("index", last.getRaftAppliedIndex())
+        .with(UnreadUsers.RUN_BEFORE, head().reached())
         .with("accounts", head().accounts())
         .with(
             "accounts-seen",

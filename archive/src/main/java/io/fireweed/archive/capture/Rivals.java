@@ -12,6 +12,7 @@ import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnsupportedException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -109,7 +110,12 @@ final class Rivals {
         long highest = standing.stream().mapToLong(Folder::knownRevision).max().orElseThrow();
         long reach = standing.stream().mapToLong(Folder::lastRevision).max().orElseThrow();
         run.problem(
-            problem(run, left, reach, mayBeBack(run, catalog, highest), ownAmong(run, standing)));
+            problem(
+                run,
+                left,
+                reach,
+                mayBeBack(run, catalog, highest),
+                withForebears(run, catalog, standing)));
       }
     } catch (Fault | IOException unread) {
       run.note("the other histories could not be read: " + unread.getMessage());
@@ -214,16 +220,32 @@ final class Rivals {
             + removal(histories, ownAmong(run, standing)));
   }
 
-  /// @param own those that this machine has written, or may have
+  /// {@return some folders, and those that would contradict the cluster once these are gone}
+  private static List<Folder> withForebears(Run run, Catalog catalog, List<Folder> standing)
+      throws IOException {
+    List<String> contradicted = findRecord(run, catalog).map(Rivals::of).orElse(List.of());
+    List<Folder> all = new ArrayList<>();
+    for (List<Folder> next = standing; !next.isEmpty(); ) {
+      all.addAll(next);
+      List<Folder> rest =
+          catalog.folders().stream().filter(folder -> !all.contains(folder)).toList();
+      next = standing(new Catalog(catalog.repository(), rest, List.of()), contradicted);
+    }
+    return all;
+  }
+
+  /// @param old all that must go if the new cluster is to keep its name
   private static Problem problem(
-      Run run, List<String> histories, long reach, String also, List<String> own) {
+      Run run, List<String> histories, long reach, String also, List<Folder> old) {
     return new Problem(
         "expected the cluster of history %s, saved up to revision %d, found another at revision %d, which no recorded restore has made; both are kept"
             .formatted(String.join(", ", histories), reach, run.writer().head().revision()),
         "if it was wiped, stop its members and restore, which leaves out what it has written since; see what there is with: fireweed points REPO\n"
             + also
-            + "hint: if you want the new cluster, give it another cluster.name; or delete the old backups for good: "
-            + removal(histories, own));
+            + "hint: if you want the new cluster, give it another cluster.name, and name that with --cluster wherever you monitor; or delete the old backups for good: "
+            + removal(
+                old.stream().map(Folder::history).distinct().sorted().toList(),
+                ownAmong(run, old)));
   }
 
   private static String removal(List<String> histories, List<String> own) {

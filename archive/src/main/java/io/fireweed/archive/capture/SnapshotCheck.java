@@ -1,9 +1,12 @@
 package io.fireweed.archive.capture;
 
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.rows.Users;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.host.TemporaryFolders;
 import java.io.IOException;
@@ -11,6 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /// Holds the snapshot of a small db against a head, where no call tells enough: after a compaction,
 /// and for the users of etcd 3.4. A command that waits asks often, so answers are remembered.
@@ -44,6 +48,11 @@ public final class SnapshotCheck {
 
   private static Optional<String> compare(Continuity continuity, Head head) throws IOException {
     AnsweringMember member = continuity.now().member();
+    // Before the snapshot, whose auth revision then shows a change meanwhile.
+    Optional<Bytes> lists =
+        head.findBaseUsers()
+            .filter(users -> users.areBeyond(0) && Accounts.isOfLists(head.accounts()))
+            .map(_ -> Accounts.lists(member, Integer.MAX_VALUE));
     try (Scratch scratch = new Scratch(TemporaryFolders.withRoom(2 * member.first().getDbSize()))) {
       LiveSnapshot live =
           LiveSnapshot.save(
@@ -58,14 +67,22 @@ public final class SnapshotCheck {
       }
       try (TakenSnapshot taken =
           new TakenSnapshot(live, scratch.disk(), continuity.now().asked())) {
-        if (head.findBaseUsers()
-            .filter(users -> users.areBeyond(taken.authRevision()))
-            .isPresent()) {
+        if (head.findBaseUsers().filter(users -> users.areBeyond(taken.authRevision())).isPresent()
+            || lists
+                .filter(now -> hasOtherLists(head, now, taken.users(), continuity.keys()))
+                .isPresent()) {
           return Optional.of(HeadCheck.USERS_GONE);
         }
         return Optional.of("it has other keys or values at revision " + head.revision())
             .filter(_ -> taken.hasOtherLiving(continuity.keys(), head));
       }
     }
+  }
+
+  /// {@return whether as many changes have led to other users} Only `auth enable` is not counted.
+  private static boolean hasOtherLists(Head head, Bytes lists, Users now, Keys keys) {
+    return head.findBaseUsers().orElseThrow().authRevision() == now.revision()
+        && Stream.of(false, now.isEnabled())
+            .noneMatch(isOn -> Accounts.byLists(isOn, lists, keys).equals(head.accounts()));
   }
 }

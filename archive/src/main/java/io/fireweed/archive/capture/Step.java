@@ -98,10 +98,7 @@ final class Step implements SlowWork {
             run.report().problems().stream().map(Problem::text).collect(Collectors.joining("; ")));
     sweep(
         run.findLasting().isPresent() ? OwnTicks.Haste.AT_THE_NEXT_SWEEP : OwnTicks.Haste.AT_ONCE);
-    new Renewal(
-            run.job().repository(), run.job().workspace().resolve("records"), run.clock().instant())
-        .run(run.job().machinePath() + run.report().history() + "/")
-        .forEach(run::note);
+    renew(run.writer().head());
     if (run.report().base().isPresent() && run.job().keep().isPresent()) {
       expire(run.job().keep().get());
     }
@@ -352,6 +349,8 @@ final class Step implements SlowWork {
     try {
       run.job().requireMounted();
       run.writer().publish(stored.substring(0, Math.min(stored.length(), MAX_FAILURE_LENGTH)));
+      // The store answers, and its rules go on while runs fail.
+      run.writer().findHead().ifPresent(this::renew);
     } catch (Fault | IOException also) {
       failure.addSuppressed(also);
     }
@@ -381,6 +380,13 @@ final class Step implements SlowWork {
       case ConflictException _, NotFoundException _, UnavailableException _ ->
           new UnavailableException(message, hint);
     };
+  }
+
+  private void renew(Head head) {
+    new Renewal(
+            run.job().repository(), run.job().workspace().resolve("records"), run.clock().instant())
+        .run(run.job().machinePath() + head.history() + "/")
+        .forEach(run::note);
   }
 
   private void expire(Keep keep) throws IOException {

@@ -315,7 +315,7 @@ public record Catalog(
             .anyMatch(ObjectName::isEncrypted)) {
       throw new RefusedException(
           repository.store().location() + " is encrypted; expected its keys, found none",
-          "name the recovery kit: --identity FILE");
+          "name the recovery kit with --identity, or a machine's configuration with -c");
     }
     return this;
   }

@@ -34,6 +34,17 @@ public sealed interface Moment {
   /// The newest revision that was known to exist by then.
   record AtTime(Instant time) implements Moment {}
 
+  /// {@return what names it whenever it is parsed}
+  default String word() {
+    return switch (this) {
+      case Latest _ -> "latest";
+      case Proven _ -> "proven";
+      case AtRevision(long revision) -> "rev:" + revision;
+      case Pinned(String name) -> "pin:" + name;
+      case AtTime(Instant time) -> time.toString();
+    };
+  }
+
   /// {@return the moment that a text names, if it names one}
   ///
   static Optional<Moment> parse(String text) {

@@ -233,13 +233,13 @@ public record Overview(
     }
     Route route = best.get();
     TickDisputes disputes = new TickDisputes(catalog, line);
-    long revision =
-        TickRun.findAfter(withTrustedTicks(line, routes, disputes), route.revision())
-            .map(run -> run.last().to())
-            .orElse(route.revision());
+    Optional<TickRun> ticks =
+        TickRun.findAfter(withTrustedTicks(line, routes, disputes), route.revision());
+    long revision = ticks.map(run -> run.last().to()).orElse(route.revision());
     Shortfall shortfall = new Shortfall(catalog, line, route, revision);
     List<String> losses = new ArrayList<>(shortfall.losses());
     losses.addAll(Alarms.unheard(catalog, line));
+    ticks.flatMap(new UnreadUsers(catalog, line)::findInTicks).ifPresent(losses::add);
     try {
       catalog.requireOpens(route.folder(), route.needed());
     } catch (RefusedException otherKeys) {

@@ -127,7 +127,13 @@ public record ObjectName(
   }
 
   public boolean hasDigest(Bytes sha256) {
-    return text.startsWith(sha256.toHex().substring(0, DIGEST_DIGITS), text.lastIndexOf('-') + 1);
+    return sha256.toHex().startsWith(digest());
+  }
+
+  /// {@return the first digits of the SHA-256 of its stored bytes}
+  public String digest() {
+    int start = text.lastIndexOf('-') + 1;
+    return text.substring(start, start + DIGEST_DIGITS);
   }
 
   /// {@return whether those are the stored bytes of this object}

@@ -30,8 +30,8 @@ public record Bearing(Line line, long revision, List<String> losses, List<String
     PointRequest plain =
         new PointRequest(
                 moment, history, PointRequest.Shape.WITH_HISTORY, PointRequest.Dissent.REFUSED)
-            .withPinnedHistory(catalog);
-    Choice choice = new Choice(catalog, lines, plain.moment(), plain.history());
+            .withPin(catalog);
+    Choice choice = new Choice(catalog, lines, plain);
     long found = choice.way().revision();
     Line line = choice.line();
     List<ObjectName> names = Stream.concat(line.data(), line.ticks()).toList();

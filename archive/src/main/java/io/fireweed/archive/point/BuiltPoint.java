@@ -59,7 +59,7 @@ public record BuiltPoint(
         provenRevision,
         agreedRevision,
         splits,
-        Stream.concat(losses.stream(), more.stream()).toList(),
+        Stream.concat(losses.stream(), more.stream()).distinct().toList(),
         warnings,
         checkpoint,
         sourceChecksum);

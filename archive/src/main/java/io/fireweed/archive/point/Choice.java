@@ -15,6 +15,7 @@ import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.catalog.TickRun;
 import io.fireweed.archive.catalog.Undoing;
+import io.fireweed.archive.catalog.UnreadUsers;
 import io.fireweed.archive.catalog.Windows;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
@@ -74,14 +75,15 @@ final class Choice {
 
   private final List<String> findings = new ArrayList<>();
 
-  /// @param history the id of a folder, where histories contradict each other
+  /// @param request whose pin has been looked up
   /// @throws RefusedException if several lines could be meant
-  Choice(Catalog catalog, Lines lines, Moment moment, Optional<String> history) throws IOException {
+  Choice(Catalog catalog, Lines lines, PointRequest request) throws IOException {
     this.lines = lines;
     this.catalog = catalog;
-    this.pin = PointRequest.findPin(catalog, moment);
-    this.asked = pin.<Moment>map(one -> new Moment.AtRevision(one.revision())).orElse(moment);
-    this.history = history;
+    this.pin = request.pin();
+    this.asked =
+        pin.<Moment>map(one -> new Moment.AtRevision(one.revision())).orElse(request.moment());
+    this.history = request.history();
     begin(lines.choose(asked, history));
   }
 
@@ -246,7 +248,7 @@ final class Choice {
             .filter(name -> name.kind() != ObjectKind.WITNESS && name.to() == pinned.revision())
             .mapToLong(ObjectName::serial)
             .max()
-            .orElse(Long.MAX_VALUE);
+            .orElse(0);
     Predicate<ObjectName> isOther =
         name ->
             name.kind() == ObjectKind.BASE
@@ -261,7 +263,9 @@ final class Choice {
             without(isOther).stream()
                 .filter(folder -> folder.id().equals(pinned.history()))
                 .toList());
-    return route.isPresent() ? Way.of(route.get()) : to(pinned.revision());
+    Optional<Way> way =
+        route.map(Way::of).or(() -> findByTicks(pinned.revision(), without(isOther)));
+    return way.isPresent() ? way.get() : to(pinned.revision());
   }
 
   /// {@return why a base that stands in for that of a pin may have other users or roles}
@@ -579,6 +583,11 @@ final class Choice {
       Nearness.findChange(catalog, route, baseAccounts)
           .ifPresent(end -> losses.add(toldChange(route, end)));
       findChangeBeforeBase(route, baseAccounts).ifPresent(losses::add);
+    }
+    UnreadUsers unread = new UnreadUsers(catalog, line);
+    way.ticks().flatMap(unread::findInTicks).ifPresent(losses::add);
+    if (losses.isEmpty() && moment instanceof Moment.AtTime(Instant time)) {
+      unread.findAt(time, revision, baseAccounts).ifPresent(losses::add);
     }
     return losses;
   }

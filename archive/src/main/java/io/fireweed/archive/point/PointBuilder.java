@@ -11,8 +11,10 @@ import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.host.Progress;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Builds the snapshot of a point, offline, from the objects that hold.
 public final class PointBuilder {
@@ -40,7 +42,7 @@ public final class PointBuilder {
   public PointBuilder(Catalog catalog, PointRequest request, Scratch scratch, Progress progress)
       throws IOException {
     this.catalog = catalog;
-    this.request = request.withPinnedHistory(catalog);
+    this.request = request.withPin(catalog);
     this.scratch = scratch;
     this.progress = progress;
     this.lines = new Lines(catalog);
@@ -81,18 +83,32 @@ public final class PointBuilder {
 
   /// {@return the way that [#build] tries first, which names alone tell}
   public static Way locate(Catalog catalog, PointRequest request) throws IOException {
-    PointRequest plain = request.withPinnedHistory(catalog);
-    return new Choice(catalog, new Lines(catalog), plain.moment(), plain.history()).way();
+    PointRequest plain = request.withPin(catalog);
+    return new Choice(catalog, new Lines(catalog), plain).way();
+  }
+
+  /// {@return why that way may not be the moment that was asked for, by names and labels}
+  ///
+  /// What a run is still saving does not count against the newest point.
+  public static List<String> doubts(Catalog catalog, PointRequest request) throws IOException {
+    Choice choice = new Choice(catalog, new Lines(catalog), request.withPin(catalog));
+    Way way = choice.way();
+    if (request.moment() instanceof Moment.AtTime(Instant time)
+        && !choice.line().endsBefore(time)) {
+      Optional<String> accounts =
+          catalog
+              .findLabel(way.route().folder(), way.route().base())
+              .flatMap(label -> label.find("accounts"));
+      return choice.losses(way, accounts.orElse(""), false);
+    }
+    return Stream.concat(
+            choice.splits(way.revision()).stream(), choice.elsewhere(way.revision()).stream())
+        .toList();
   }
 
   private Assembly begin() throws IOException {
     return new Assembly(
-        catalog,
-        lines,
-        request,
-        new Choice(catalog, lines, request.moment(), request.history()),
-        scratch,
-        progress);
+        catalog, lines, request, new Choice(catalog, lines, request), scratch, progress);
   }
 
   private <T> T build(int listCount, Ending<T> ending) throws IOException {

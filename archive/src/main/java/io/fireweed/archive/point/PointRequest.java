@@ -10,17 +10,22 @@ import java.util.Optional;
 /// What to build.
 ///
 /// @param history the id of a folder, where histories contradict each other
-public record PointRequest(Moment moment, Optional<String> history, Shape shape, Dissent dissent) {
-  /// {@return this with the history of its pin, if it names one}
-  PointRequest withPinnedHistory(Catalog catalog) throws IOException {
-    Optional<String> pinned = findPin(catalog, moment).map(Pin::history);
-    return new PointRequest(moment, history.or(() -> pinned), shape, dissent);
+/// @param pin stands for the moment, where the caller has it
+public record PointRequest(
+    Moment moment, Optional<String> history, Shape shape, Dissent dissent, Optional<Pin> pin) {
+  public PointRequest(Moment moment, Optional<String> history, Shape shape, Dissent dissent) {
+    this(moment, history, shape, dissent, Optional.empty());
   }
 
-  static Optional<Pin> findPin(Catalog catalog, Moment moment) throws IOException {
-    return moment instanceof Moment.Pinned(String name)
-        ? Optional.of(new Pins(catalog.repository()).require(catalog.clusters().getFirst(), name))
-        : Optional.empty();
+  /// {@return this with its pin and the history of that, if it names one}
+  PointRequest withPin(Catalog catalog) throws IOException {
+    Optional<Pin> found =
+        pin.isEmpty() && moment instanceof Moment.Pinned(String name)
+            ? Optional.of(
+                new Pins(catalog.repository()).require(catalog.clusters().getFirst(), name))
+            : pin;
+    return new PointRequest(
+        moment, history.or(() -> found.map(Pin::history)), shape, dissent, found);
   }
 
   /// How much of the past the db holds.

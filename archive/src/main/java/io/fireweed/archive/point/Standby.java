@@ -234,7 +234,7 @@ public final class Standby implements AutoCloseable {
     State advance(Catalog catalog) throws IOException {
       Lines lines = new Lines(catalog);
       Scrutiny scrutiny = new Scrutiny(catalog, lines, NEWEST, scratch);
-      Choice choice = new Choice(catalog, lines, NEWEST.moment(), NEWEST.history());
+      Choice choice = new Choice(catalog, lines, NEWEST);
       Way way = choice.way();
       Line line = choice.line();
       if (!idsOf(line).equals(folders)) {

@@ -203,7 +203,13 @@ final class ModelSite implements AutoCloseable {
   Answer restore(Moment moment, Optional<String> history) throws IOException {
     Catalog catalog = catalog();
     try {
-      Choice choice = new Choice(catalog, new Lines(catalog), moment, history);
+      Choice choice =
+          new Choice(
+              catalog,
+              new Lines(catalog),
+              new PointRequest(
+                      moment, history, PointRequest.Shape.COMPACTED, PointRequest.Dissent.REFUSED)
+                  .withPin(catalog));
       while (true) {
         Way way = choice.way();
         Route route = way.route();

@@ -360,6 +360,7 @@ final class NodeVerbs {
       Agreement agreement =
           new MemberWait(
                   machine,
+                  access.repository().keys(),
                   new MemberWait.Wish(
                       call.isOn("all") ? MemberWait.Scope.ALL : MemberWait.Scope.THIS_MEMBER,
                       kin(call),

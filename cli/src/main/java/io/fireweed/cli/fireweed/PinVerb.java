@@ -37,7 +37,7 @@ final class PinVerb {
       then names it, and fireweed points lists it. It needs no identity. With -c FILE, REPO may be
       left out. An agent pins by itself the moment before a burst of deletes.
 
-      Exit codes: 0 pinned, or removed; 4 the name is taken, or --history must choose; 5 no such
+      Exit codes: 0 pinned, or removed; 4 the name is taken, or the point is in doubt; 5 no such
       point or pin.
 
       Examples:

@@ -290,12 +290,11 @@ final class RecoverVerb {
             new TimeGap(
                 new Lines(catalog).choose(moment, given(call, "history")), time, draft.revision());
         gap.requireCovered(catalog);
-        backups.requireUsersOfTheMoment(draft.opening(), time.toString());
         gap.findUndated().ifPresent(text -> call.terminal().err().println("warning: " + text));
       }
-      if (moment instanceof Moment.Pinned(String name)) {
-        backups.requireUsersOfTheMoment(draft.opening(), "pin:" + name);
-      }
+      draft
+          .losses()
+          .forEach(text -> call.terminal().err().println("warning: " + PointsPrinter.shown(text)));
       new Successors(backups, plans)
           .findSign(Optional.empty(), given(call, "history"), Instant.now())
           .ifPresent(

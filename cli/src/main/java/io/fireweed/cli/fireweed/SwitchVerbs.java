@@ -1,8 +1,12 @@
 package io.fireweed.cli.fireweed;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
@@ -19,11 +23,14 @@ import io.fireweed.recovery.node.Backups;
 import io.fireweed.recovery.node.EmptyStart;
 import io.fireweed.recovery.node.Machine;
 import io.fireweed.recovery.node.MemberSwitch;
+import io.fireweed.recovery.node.Orders;
 import io.fireweed.recovery.node.OtherRepository;
 import io.fireweed.recovery.node.StartCheck;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -103,27 +110,42 @@ final class SwitchVerbs {
       Optional<Catalog> catalog = plans.flatMap(read -> findBackups(call, read));
       new EmptyStart(machine)
           .requireNone(catalog.filter(read -> !read.folders().isEmpty()).isPresent(), other);
-      if (catalog.isPresent()) {
-        try (Scratch scratch = PointFlags.folders(call).newScratch();
-            ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-          new StartCheck(
-                  machine,
-                  RecoverVerb.given(call, "history"),
-                  NodeVerbs.kin(call),
-                  new Backups(catalog.get(), machine.cluster().name(), scratch, progress),
-                  NodeVerbs.patience(call))
-              .requireContained();
-        } catch (UnavailableException | IOException unread) {
-          noteUncompared(call, unread);
-        }
+      if (NodeVerbs.kin(call) == Orders.Kin.OF_THE_BACKUPS) {
+        new EmptyStart(machine).requireKnownToBeNew(catalog);
       }
+      requireContained(call, machine, catalog);
       NodeVerbs.print(
           new MemberSwitch(machine, NodeVerbs.patience(call))
-              .start(plans, other, RecoverVerb.given(call, "history"), NodeVerbs.kin(call)),
+              .start(
+                  plans,
+                  access.repository().keys(),
+                  other,
+                  RecoverVerb.given(call, "history"),
+                  NodeVerbs.kin(call)),
           format,
           call.terminal().out());
     }
     return ExitCode.DONE;
+  }
+
+  /// Without the store, the cluster and this machine's files still have their say.
+  private static void requireContained(
+      Invocation call, Machine machine, Optional<Catalog> catalog) {
+    try (Scratch scratch = PointFlags.folders(call).newScratch();
+        ObjectStore empty = Stores.open("file:" + scratch.fresh("no-backups"), Map.of());
+        ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
+      Catalog known =
+          catalog.orElse(new Catalog(new Repository(empty, Keys.NONE), List.of(), List.of()));
+      new StartCheck(
+              machine,
+              RecoverVerb.given(call, "history"),
+              NodeVerbs.kin(call),
+              new Backups(known, machine.cluster().name(), scratch, progress),
+              NodeVerbs.patience(call))
+          .requireContained();
+    } catch (UnavailableException | IOException unread) {
+      noteUncompared(call, "cluster", unread);
+    }
   }
 
   /// A store that fails keeps no member from starting.
@@ -131,13 +153,13 @@ final class SwitchVerbs {
     try {
       return Optional.of(Catalog.read(plans.repository(), plans.cluster() + "/"));
     } catch (Fault | IOException unread) {
-      noteUncompared(call, unread);
+      noteUncompared(call, "backups", unread);
       return Optional.empty();
     }
   }
 
-  private static void noteUncompared(Invocation call, Exception unread) {
+  private static void noteUncompared(Invocation call, String what, Exception unread) {
     RemarkPrinter.note(
-        call, "the directory is not compared with the cluster: " + Failures.message(unread));
+        call, "the directory is not compared with the " + what + ": " + Failures.message(unread));
   }
 }

@@ -9,6 +9,7 @@ import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.client.UserLogin;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
@@ -431,6 +432,33 @@ class StaleIT {
       saver.backup();
       saver.backup();
       assertThat(saver.contents("@latest").leases()).hasSize(600).containsEntry(300L, 7000L);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @GateCases(1)
+  void aRunPutsALostRecordBackAlsoIfItsBaseFails(boolean fails) throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      saver.backup();
+      Path record =
+          folder.resolve(
+              "repo/"
+                  + saver.current().path()
+                  + saver.current().all(ObjectKind.HISTORY).getFirst());
+      byte[] content = Files.readAllBytes(record);
+      Files.delete(record);
+      site.etcdctl("role add later");
+
+      if (fails) {
+        saver.store = HookedStore.calling(StaleIT::refuseBases);
+        assertThatThrownBy(saver::backup).hasMessageContaining("no bases");
+      } else {
+        saver.backup();
+      }
+
+      assertThat(record).hasBinaryContent(content);
     }
   }
 }

@@ -648,4 +648,40 @@ class AgentsIT extends Scenarios {
     site.requireRecovered(List.of(m1, m2));
     m3.fireweed("node guard").ends(4, "has replaced");
   }
+
+  @Test
+  void ticksDoNotHideThatNoRunReadsTheUsers() throws IOException {
+    site.size = 1;
+    site.etcdFlags = "--bcrypt-cost 4";
+    site.clusterSettings = ", user: saver, password: x";
+    site.begin();
+    for (String words :
+        List.of(
+            "user add root:x",
+            "user add saver:x",
+            "role add all",
+            "role grant-permission all readwrite --prefix ",
+            "user grant-role root root",
+            "user grant-role saver root",
+            "user grant-role saver all",
+            "auth enable")) {
+      m1.etcdctl(words).requireSuccess();
+    }
+    site.backup();
+    start(m1).awaitWatching(m1.header().getRevision());
+    ticked("ticked");
+
+    m1.etcdctl("--user root:x user revoke-role saver root").requireSuccess();
+
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () -> {
+          m1.put("later");
+          Call points = m1.fireweed("points --max-age 1h");
+          return points.exitCode() == 3 && points.text().contains("no run has read");
+        });
+    stopAgents();
+    m1.fireweed("ls @latest").ends(3, "no run has read");
+  }
 }

@@ -14,6 +14,7 @@ import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.OwnJvm;
+import io.fireweed.fixtures.PrintedHint;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.wire.Bytes;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.junit.jupiter.api.Assumptions;
 
 /// One machine. Its etcd keeps the flags of its first day. Tests change its fields between calls.
 final class Box {
@@ -217,6 +219,31 @@ final class Box {
   /// Begins `fireweed` inside this process.
   Call fireweed(String words) {
     return site.call(name + ": " + words, Call.inside(configured(words), environment()));
+  }
+
+  /// Begins the first command with those words that a call has printed, as it was printed.
+  Call follow(Call call, String words) {
+    PrintedHint hint =
+        PrintedHint.in(call.text()).stream()
+            .filter(one -> one.words().containsAll(List.of(words.split(" "))))
+            .findFirst()
+            .orElseThrow(() -> new AssertionError("no hint with " + words + " from " + call));
+    return site.call(name + ": " + hint.text(), Call.inside(hint.words(), environment()));
+  }
+
+  /// Begins `fireweed` with a clock that is off, as by `-3h`.
+  Call withClock(String error, String words) {
+    String library = "/usr/lib/*/faketime/libfaketimeMT.so.1";
+    Assumptions.assumeTrue(Site.succeeds("ls " + library), "libfaketime is not installed");
+    return process(
+        List.of(
+            "env",
+            "LD_PRELOAD=" + Site.run("sh", "-c", "ls " + library).strip(),
+            "FAKETIME=" + error,
+            "FAKETIME_DONT_FAKE_MONOTONIC=1",
+            "FAKETIME_FORCE_MONOTONIC_FIX=0",
+            "NO_FAKE_STAT=1"),
+        words);
   }
 
   Call process(List<String> before, String words) {

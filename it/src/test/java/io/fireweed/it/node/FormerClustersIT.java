@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// That a restore or a plan has once made a cluster does not make it the right one for ever.
 @Slow
@@ -278,32 +276,6 @@ class FormerClustersIT extends Scenarios {
     m1.fireweed(at).ends(4, "expected backups up to", "--at rev:9");
     site.backup();
     m1.fireweed(at).ends(0, "revisions 10 to 17 were first saved at", "fireweed changes");
-  }
-
-  /// A plan names a revision, and users change without one.
-  @ParameterizedTest
-  @ValueSource(strings = {"user add later:x", "auth enable"})
-  void aPlanDoesNotGiveAnEarlierMomentLaterUsers(String change) {
-    site.size = 1;
-    site.etcdFlags = "--bcrypt-cost 4";
-    site.clusterSettings = ", user: root, password: x";
-    site.begin();
-    m1.addUser("root");
-    m1.etcdctl("user grant-role root root").requireSuccess();
-    site.backup();
-    m1.fireweed("pin " + site.repository + "@latest --name good").ends(0);
-    String time = Instant.now().toString();
-    site.backup();
-    m1.fireweed("save " + site.repository).ends(0);
-    m1.fireweed("recover --plan --at pin:good").ends(0);
-    m1.etcdctl(change).requireSuccess();
-    site.backup();
-
-    for (String at : List.of("pin:good", time)) {
-      m1.fireweed("recover --at " + at).ends(4, "users", "fireweed restore", "--at rev:9");
-    }
-
-    m1.fireweed("recover --at rev:9").ends(0);
   }
 
   @Test

@@ -6,12 +6,14 @@ import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
 import io.fireweed.api.rpc.AuthUserListRequest;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Old copies that lack a change of users, and have made as many other changes since, or more.
@@ -120,5 +122,38 @@ class OtherUsersIT extends Scenarios {
     site.write("newer");
     site.finish(recoverAll(), 0);
     site.requireRecovered();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GO_3_4, auth enable, put a b",
+    "GO_3_5, auth enable, put a b",
+    "GO_3_4, user add alice:x, user add bob:x",
+    "GO_3_5, user add alice:x, user add bob:x"
+  })
+  void anOldCopyWithAsManyChangesIsNotTheSavedCluster(Kind kind, String saved, String instead) {
+    site.size = 1;
+    site.etcdFlags = "--bcrypt-cost 4";
+    site.clusterSettings = ", user: root, password: x";
+    m1.kind = kind;
+    site.begin();
+    m1.addUser("root");
+    m1.etcdctl("user grant-role root root").requireSuccess();
+    site.backup();
+    m1.kill();
+    Path copy = m1.image("old");
+    m1.start();
+    m1.header();
+    m1.etcdctl(saved).requireSuccess();
+    m1.node("wait").ends(0);
+    site.backup();
+    m1.node("wait").ends(0);
+
+    m1.putBack(copy);
+    m1.start();
+    IntStream.range(0, 100).forEach(_ -> m1.noteCommitted());
+    m1.etcdctl(instead).requireSuccess();
+
+    m1.node("wait --timeout 1s").ends(6, "changes of users or roles are gone");
   }
 }

@@ -361,4 +361,49 @@ class RestoreRecordsIT extends Scenarios {
     m1.fireweed("points --max-age 1h").ends(3, "changes of users or roles");
     m1.fireweed("ls @latest").ends(0, "warning", "changes of users or roles");
   }
+
+  @Test
+  void aRestoreUnderTheOldTokenIsKnownByItsBump() {
+    begin();
+    m1.wipe();
+    restorePoint("@latest --token etcd-cluster", List.of(m1));
+    m1.put("new");
+
+    m1.node("wait --all --timeout 20s").ends(0);
+  }
+
+  @Test
+  void oneHintDeletesAllThatAWipedClusterContradicts() {
+    begin();
+    restoreProduction();
+    m1.wipe();
+    site.etcdFlags = "--initial-cluster-token other";
+    m1.start();
+    m1.put("new");
+
+    m1.follow(m1.fireweed("backup").ends(3), "expire").ends(0);
+
+    site.backup();
+    m1.fireweed("points --max-age 1h").ends(0);
+  }
+
+  @Test
+  void aRestoredMemberThatHasNeverStartedIsKnownByItsMachine() {
+    site.begin();
+    site.backup(m3);
+    site.lose(m1, m2, m3);
+    Path out = site.folder.resolve("out");
+    m1.fireweed(
+            "restore @latest --format 3.4 --members %s --output-dir %s"
+                .formatted(site.initialCluster(m1), out))
+        .ends(0);
+    for (Box box : List.of(m1, m2)) {
+      box.putBack(out.resolve(box.name));
+      box.start();
+    }
+    m1.header();
+
+    m3.follow(m3.node("join").ends(4), "node join --peer-urls").ends(0);
+    site.requireRecovered();
+  }
 }

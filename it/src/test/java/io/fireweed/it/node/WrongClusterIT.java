@@ -45,7 +45,7 @@ class WrongClusterIT extends Scenarios {
   void aSilentAddressThatNoBackupSawCountsAsAlive() throws IOException {
     growUnseen();
     m1.wipe();
-    // On loopback the two are dead, which looks the same from `m1`.
+
     if (site.form == Site.Form.MACHINES) {
       cutOff(m1);
       site.write("beyond", List.of(m2, m3));
@@ -121,7 +121,7 @@ class WrongClusterIT extends Scenarios {
     m3.node("wait --all --timeout 1s").ends(6, "do not continue");
     m3.node("wait --all --accept-other-history").ends(0);
     m3.otherRepository = Optional.of("file:" + site.folder.resolve("unmounted"));
-    m3.node("wait").ends(0, "has no backups of prod");
+    m3.node("wait --timeout 1s").ends(6, "has no backups of prod", "never taken a write");
     m1.otherRepository = m3.otherRepository;
     m1.node("wait --all --timeout 1s").ends(6, "this machine has seen revision");
     m1.otherRepository = Optional.empty();
@@ -192,6 +192,25 @@ class WrongClusterIT extends Scenarios {
     m1.peerListen = Optional.empty();
     m1.node("join --directory ignore").ends(0);
     site.requireOneCluster(site.all());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aForcedMemberIsNotStartedBesideMembersThatOnlyItsBackupsKnow(boolean storeFails)
+      throws IOException {
+    forceTheFirst();
+    m1.listed = Optional.of(List.of(m1));
+    if (storeFails) {
+      Files.writeString(
+          Files.createDirectories(site.store().resolve("plans"))
+              .resolve("plan-00000000000000aa-open.txt"),
+          "damaged");
+    }
+
+    m1.node("start --timeout 10s")
+        .ends(4, "a cluster of one", storeFails ? "going by the members" : "");
+
+    assertThat(m1.findPid()).isEmpty();
   }
 
   @Test
@@ -356,7 +375,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aNewMemberThatWasForcedDoesNotSpeakForTheOthers() throws IOException {
     site.begin();
     Box m4 = site.add("m4");
@@ -380,7 +398,6 @@ class WrongClusterIT extends Scenarios {
   }
 
   @Test
-  @Slow
   void aMachineWithAnotherAddressDoesNotSpeakForAMember() throws IOException {
     site.begin();
     site.lose(m1, m2, m3);

@@ -3,6 +3,7 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Keys;
+import io.fireweed.client.EtcdClient;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
 import java.io.IOException;
@@ -188,7 +189,11 @@ class WrongSettingsIT extends Scenarios {
       box.fireweed("points --max-age 1h").ends(3, "this machine's own disk");
     }
     site.lose(m1, m2, m3);
-    m2.node("recover").says("this machine's own disk").abandon();
+    site.all().forEach(box -> box.node("recover --timeout 5s").ends(4, "this machine's own disk"));
+
+    site.all().forEach(box -> box.otherRepository = m1.otherRepository);
+    site.recover();
+    site.requireRecovered();
   }
 
   @Test
@@ -251,21 +256,9 @@ class WrongSettingsIT extends Scenarios {
   @Test
   @Slow
   void doctorWarnsOfAClockThatIsBehind() {
-    String library = "/usr/lib/*/faketime/libfaketimeMT.so.1";
-    Assumptions.assumeTrue(Site.succeeds("ls " + library), "libfaketime is not installed");
     site.begin();
     site.write("later");
-    m2.process(
-            List.of(
-                "env",
-                "LD_PRELOAD=" + Site.run("sh", "-c", "ls " + library).strip(),
-                "FAKETIME=-3h",
-                "FAKETIME_DONT_FAKE_MONOTONIC=1",
-                "FAKETIME_FORCE_MONOTONIC_FIX=0",
-                "NO_FAKE_STAT=1"),
-            "backup")
-        .ends(0);
-
+    m2.withClock("-3h", "backup").ends(0);
     m1.fireweed("doctor").says("the clock of machine box2 is at least");
     m1.fireweed("points").says("the clock of machine box2 is at least");
   }
@@ -286,5 +279,32 @@ class WrongSettingsIT extends Scenarios {
     m1.fireweed("doctor --identity " + kit).ends(3, "FAILED   keys");
     site.repository = "file:" + site.folder.resolve("unmounted/repo");
     m1.fireweed("doctor --identity " + kit).ends(3, "FAILED   store");
+  }
+
+  @Test
+  @Slow
+  void aCommandThatCannotRunIsFoundBeforeAnythingIsStoppedOrRemoved() throws IOException {
+    site.begin();
+    long third = m3.header().getMemberId();
+    site.lose(m3);
+    m3.node("join -c " + mistyped(m3))
+        .ends(4, "member.start expected a program", "nothing was touched");
+    assertThat(m1.ask(EtcdClient::members)).anyMatch(member -> member.getID() == third);
+
+    site.lose(m2);
+    m1.node("recover --lost m2,m3 -c " + mistyped(m1)).ends(4, "member.start expected a program");
+    assertThat(m1.findPid()).isPresent();
+    assertThat(site.plans().all()).isEmpty();
+
+    m1.memberSettings = ", release: 3.6";
+    m1.node("recover --timeout 1s").ends(4, "member.release expected", "nothing was touched");
+    assertThat(m1.findPid()).isPresent();
+  }
+
+  private static Path mistyped(Box box) throws IOException {
+    return Files.writeString(
+        box.home.resolve("mistyped.yaml"),
+        Files.readString(box.configure())
+            .replaceFirst("start: '[^']*'", "start: 'sytsemctl start etcd'"));
   }
 }

@@ -25,6 +25,7 @@ public interface BackupView {
   /// @param membersRevision at which the members were seen; ticks go on without them
   /// @param history of the folder that it is built from
   /// @param line the ids of all folders with that history
+  /// @param ends its base, and the last object that it needs
   /// @param losses what it is known to lack
   record Saved(
       long revision,
@@ -33,10 +34,12 @@ public interface BackupView {
       String history,
       List<String> line,
       List<MemberRow> members,
+      List<ObjectName> ends,
       List<String> losses) {
     public Saved {
       losses = List.copyOf(losses);
       line = List.copyOf(line);
+      ends = List.copyOf(ends);
       members = List.copyOf(members);
     }
   }

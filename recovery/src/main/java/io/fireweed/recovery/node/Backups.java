@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Pin;
 import io.fireweed.archive.catalog.Reach;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
@@ -18,17 +19,13 @@ import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.Shortcut;
 import io.fireweed.archive.point.StandbyPoint;
 import io.fireweed.archive.point.Way;
-import io.fireweed.archive.rows.Ancestry;
-import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.schema.AuthKey;
 import io.fireweed.format.schema.EtcdVersion;
-import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Rewind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -139,10 +136,16 @@ public final class Backups implements BackupView {
         point.route().folder().id(),
         point.line().folders().stream().map(Folder::id).toList(),
         point.surroundings().members(),
+        List.of(point.route().base(), point.route().needed().getLast()),
         point.losses());
   }
 
   private BuiltPoint build(Catalog from, Moment moment, Optional<String> history)
+      throws IOException {
+    return build(from, moment, history, Optional.empty());
+  }
+
+  private BuiltPoint build(Catalog from, Moment moment, Optional<String> history, Optional<Pin> pin)
       throws IOException {
     List<Shortcut> all =
         Stream.concat(
@@ -158,7 +161,8 @@ public final class Backups implements BackupView {
                         moment,
                         history,
                         PointRequest.Shape.COMPACTED,
-                        PointRequest.Dissent.REFUSED),
+                        PointRequest.Dissent.REFUSED,
+                        pin),
                     scratch,
                     progress)
                 .build(all));
@@ -169,16 +173,43 @@ public final class Backups implements BackupView {
   BuiltPoint build(Opening opening) throws IOException {
     Moment moment = opening.at().<Moment>map(Moment.AtRevision::new).orElse(new Moment.Latest());
     Line line = new Lines(catalog).choose(moment, Optional.of(opening.history()));
+    Optional<Pin> pin = opening.rewind().flatMap(rewind -> findPin(opening, rewind, line));
     Optional<BuiltPoint> kept =
         built.filter(
             point ->
                 point.revision() == opening.at().orElse(line.lastRevision())
+                    && pin.stream().allMatch(one -> one.objects().contains(point.route().base()))
                     && point
                         .line()
                         .data()
                         .collect(Collectors.toSet())
                         .equals(line.data().collect(Collectors.toSet())));
-    return kept.isPresent() ? kept.get() : build(catalog, moment, Optional.of(opening.history()));
+    BuiltPoint point =
+        kept.isPresent() ? kept.get() : build(catalog, moment, Optional.of(opening.history()), pin);
+    return point.lacking(opening.rewind().map(Rewind::losses).orElse(List.of()));
+  }
+
+  /// {@return what holds a plan to the objects that its moment had when it was written}
+  private Optional<Pin> findPin(Opening opening, Rewind rewind, Line line) {
+    List<ObjectName> objects = rewind.objectsIn(line);
+    if (objects.size() < rewind.digests().size()) {
+      throw new CorruptException(
+          "%s: expected the backups of revision %d from which plan %s was written, found some expired or lost"
+              .formatted(repository().store().location(), rewind.revision(), opening.id()),
+          "see what is left: fireweed points REPO; for a new plan, first: fireweed recover cancel REPO");
+    }
+    return objects.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Pin(
+                cluster,
+                opening.id(),
+                Pin.Maker.OPERATOR,
+                opening.history(),
+                rewind.revision(),
+                objects.getLast().time(),
+                Optional.empty(),
+                objects));
   }
 
   /// {@return the fixed point of a plan, from exactly its objects}
@@ -289,45 +320,6 @@ public final class Backups implements BackupView {
     }
     repository().store().put(to + name, copy);
     Files.delete(copy);
-  }
-
-  /// Refuses the plan for the point that was built last, if its revision alone gives other users.
-  ///
-  /// A plan names no base, and the newest at its revision counts.
-  ///
-  /// @param moment of that point, as it follows the `@`
-  public void requireUsersOfTheMoment(Opening opening, String moment) throws IOException {
-    BuiltPoint meant = built.orElseThrow();
-    long revision = meant.revision();
-    if (meant
-        .line()
-        .data()
-        .noneMatch(
-            name ->
-                name.kind() == ObjectKind.BASE
-                    && name.to() == revision
-                    && !name.equals(meant.route().base()))) {
-      return;
-    }
-    AuthState then = authOf(meant);
-    BuiltPoint planned =
-        build(catalog, new Moment.AtRevision(revision), Optional.of(opening.history()));
-    if (!then.equals(authOf(planned))) {
-      throw new RefusedException(
-          "--at expected a point that its revision names, found that users, roles or authentication changed later at revision %d; a plan would have the later ones"
-              .formatted(revision),
-          "for those of that moment: fireweed restore REPO@%s --members MEMBERS --output-dir DIR\nhint: for its keys with the later users, run the command again with --at %s"
-              .formatted(moment, TimeGap.point(catalog, meant.line(), revision)));
-    }
-  }
-
-  private record AuthState(long revision, boolean isOn) {}
-
-  private AuthState authOf(BuiltPoint point) throws IOException {
-    try (SnapshotImage image = SnapshotImage.open(scratch.disk(), point.file());
-        ReadTx tx = image.db().read()) {
-      return new AuthState(Math.max(1, Ancestry.authRevisionOf(tx)), AuthKey.isEnabled(tx));
-    }
   }
 
   /// {@return the version of etcd by the last point that was built, else by the newest base}

@@ -57,6 +57,12 @@ record CommandCheck(Machine machine, Optional<RunningMember> process) {
     return flaws;
   }
 
+  /// {@return what would keep the member's own commands from doing their work}
+  Optional<Flaw> findUnfit() throws IOException {
+    Optional<Flaw> start = find("member.start", machine.member().start(), STOPPING);
+    return start.isPresent() ? start : find("member.stop", machine.member().stop(), STARTING);
+  }
+
   private List<Flaw> inPair(String part, Optional<String> start, Optional<String> stop)
       throws IOException {
     List<Flaw> flaws = new ArrayList<>();

@@ -420,6 +420,8 @@ record Descent(
         .filter(kept -> kept.revision() > revision)
         .isPresent()) {
       why = remembered.map(Descent::toldKept);
+    } else if (isBumpedFrom(line, serving, revision)) {
+      why = Optional.empty();
     } else if (head.isPresent()) {
       why = findContradiction(serving, line, head.get());
       if (why.isEmpty() && serving.hasCompacted(head.get().revision())) {
@@ -432,6 +434,27 @@ record Descent(
               .filter(_ -> all.size() > 1);
     }
     return why.map(text -> text + "; it has started empty, or from old copies");
+  }
+
+  /// {@return whether a restore has made it from a line under that line's own token}
+  ///
+  /// A bump compacts at the very revision that its record names.
+  private boolean isBumpedFrom(Line line, RollCall.Voice serving, long revision)
+      throws IOException {
+    return catalog.restores().sequencedValues().reversed().stream()
+        .limit(1)
+        .filter(last -> last.clusterId() == serving.clusterId() && last.startRevision() <= revision)
+        .filter(
+            last -> line.folders().stream().anyMatch(folder -> folder.id().equals(last.history())))
+        .filter(last -> !DiskSalvage.isOfOneLife(line.lastRevision(), last.startRevision()))
+        .filter(
+            last ->
+                Predecessor.of(catalog, last).stream()
+                    .allMatch(old -> old.findLaterWrites().isEmpty()))
+        .anyMatch(
+            last ->
+                serving.hasCompacted(last.startRevision() - 1)
+                    && serving.canRead(last.startRevision()));
   }
 
   /// {@return another line that it fits, where no row of the named one is left to compare}

@@ -87,8 +87,8 @@ interface Directories {
   /// {@return the voters in a db; none if it cannot be read}
   List<Peer> findVoters(MemberDir at) throws IOException;
 
-  /// {@return whether a db was written within a week} What is older, the operator has lived with.
-  boolean isRecent(MemberDir at) throws IOException;
+  /// {@return whether a db was written no more than a week before a time}
+  boolean isRecent(MemberDir at, Instant time) throws IOException;
 
   /// Puts the old member aside and the one that was built in its place. {@return where the old is}
   List<Path> replace(MemberDir stage, String tag) throws IOException;

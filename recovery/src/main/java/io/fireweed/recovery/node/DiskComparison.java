@@ -16,6 +16,7 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.host.Room;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Verdict;
+import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -181,19 +182,17 @@ abstract sealed class DiskComparison implements Workshop.Later {
     try (SnapshotImage image = SnapshotImage.open(backups.scratch().disk(), later);
         ReadTx tx = image.db().read()) {
       return workshop.findWithLog(
-          place,
-          tail,
-          (earlier, log) ->
-              judgement.of(
-                  earlier,
-                  tx,
-                  log.isPresent() && Ancestry.authRevisionOf(earlier) > 1
-                      ? log.get().passwords()::differ
-                      : Users.Passwords.UNKNOWN));
+          place, tail, (earlier, log) -> judgement.of(earlier, tx, passwordsOf(earlier, log)));
     }
   }
 
   final Optional<Boolean> findSaved(ReadTx tx, Line line) throws IOException {
     return new SavedEnd(tx, backups.catalog()).isIn(line);
+  }
+
+  static Users.Passwords passwordsOf(ReadTx db, Optional<Inquest> log) throws IOException {
+    return log.isPresent() && Ancestry.authRevisionOf(db) > 1
+        ? log.get().passwords()::differ
+        : Users.Passwords.UNKNOWN;
   }
 }

@@ -151,13 +151,13 @@ final class DiskDirectories implements Directories {
   }
 
   @Override
-  public boolean isRecent(MemberDir at) throws IOException {
+  public boolean isRecent(MemberDir at, Instant time) throws IOException {
     Path written =
         Neighbours.isLoneLog(at)
             ? segments(disk, at).stream().max(Comparator.naturalOrder()).orElse(at.db())
             : at.db();
     return !Files.exists(written)
-        || Files.getLastModifiedTime(written).toInstant().plus(RECENT).isAfter(Instant.now());
+        || Files.getLastModifiedTime(written).toInstant().plus(RECENT).isAfter(time);
   }
 
   @Override

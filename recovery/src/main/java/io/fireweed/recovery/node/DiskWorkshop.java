@@ -4,7 +4,6 @@ import io.fireweed.archive.capture.Spool;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.BuiltPoint;
-import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.bbolt.DbFile;
@@ -135,8 +134,12 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
 
   <T> Optional<T> findWithLog(MemberDir place, UncommittedTail tail, LogReading<T> reading)
       throws IOException {
-    Scratch scratch = backups.scratch();
-    Path file = scratch.fresh("old.db");
+    return findWithLog(place, tail, backups.scratch().fresh("old.db"), reading);
+  }
+
+  /// @param file in which the log is replayed
+  private <T> Optional<T> findWithLog(
+      MemberDir place, UncommittedTail tail, Path file, LogReading<T> reading) throws IOException {
     try {
       if (directories.isInUse(place)) {
         try (DbFile db = DbFile.open(disk, place.db());
@@ -173,6 +176,26 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   @Override
   public Later later(RollCall.Voice serving, Optional<Line> saved, boolean isSuspect) {
     return new DiskComparison.WithCluster(this, serving, saved, isSuspect);
+  }
+
+  @Override
+  public Ancestry compare(MemberDir earlier, MemberDir later) throws IOException {
+    return findWithLog(
+            later,
+            UncommittedTail.KEEP,
+            backups.scratch().fresh("later.db"),
+            (after, _) ->
+                findWithLog(
+                        earlier,
+                        UncommittedTail.DROP,
+                        (before, log) ->
+                            Ancestry.of(
+                                before,
+                                after,
+                                Optional.empty(),
+                                DiskComparison.passwordsOf(before, log)))
+                    .orElse(Ancestry.UNSHOWN))
+        .orElse(Ancestry.UNSHOWN);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.schema.MemberId;
@@ -11,6 +12,7 @@ import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Rewind;
 import io.fireweed.recovery.plan.Roster;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
@@ -62,7 +64,14 @@ public record Drafting(BackupView backups, Plans plans) {
             plans.nextNumber(),
             now,
             point.history(),
-            moment instanceof Moment.Latest ? Optional.empty() : Optional.of(point.revision()),
+            moment instanceof Moment.Latest
+                ? Optional.empty()
+                : Optional.of(
+                    new Rewind(
+                        point.revision(),
+                        moment.word(),
+                        point.ends().stream().map(ObjectName::digest).toList(),
+                        point.losses())),
             List.copyOf(clusters),
             electors.voters(),
             Peer.names(electors.learners()),

@@ -1,7 +1,9 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Repository;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
@@ -36,6 +38,20 @@ public record EmptyStart(Machine machine) {
   public void requireNone(boolean isSaved, OtherRepository other) throws IOException {
     if (isEmpty() && (isSaved || !keptHeads().isEmpty() || other.revision() > 0)) {
       throw refusal("a cluster that has backups", "no data", "mount its disk. " + JOIN_OR_RECOVER);
+    }
+  }
+
+  /// Also for `fireweed node start`: a store that is away or not mounted may have backups.
+  ///
+  /// @param catalog nothing if the store does not answer
+  public void requireKnownToBeNew(Optional<Catalog> catalog) throws IOException {
+    if (isEmpty()
+        && (catalog.isEmpty() || !catalog.get().repository().store().exists(Repository.MARK))) {
+      throw new Flaw(
+              machine.place().dataDir()
+                  + ": expected a member, or a repository that shows its cluster to be new, found no data and no repository",
+              "mount their disks, or check the store. For a new repository: fireweed init REPO. To start empty all the same, and give up what any backups have: fireweed node start --accept-other-history")
+          .refusal();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
@@ -10,6 +11,7 @@ import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.plan.Rewind;
 import io.fireweed.recovery.plan.RivalLogs;
 import io.fireweed.recovery.plan.Roster;
 import io.fireweed.recovery.plan.Step;
@@ -473,18 +475,20 @@ final class Gathering {
             .filter(
                 earlier -> earlier.opening().at().isPresent() && !earlier.has(Step.CANCELLED, ""));
     Optional<Verdict> then = back.isPresent() ? back.get().findVerdict() : Optional.empty();
-    if (plan.opening().at().isEmpty()
-        && then.isPresent()
-        && offer.revision() > then.get().offer().revision()
-        && offer.revision() < then.get().startRevision()) {
+    if (plan.opening().at().isPresent() || then.isEmpty()) {
+      return;
+    }
+    Rewind rewind = back.orElseThrow().opening().rewind().orElseThrow();
+    Line line = node.lineOf(plan);
+    if (rewind.undoes(line, offer.revision()) && offer.revision() < then.get().startRevision()) {
       String id = back.orElseThrow().id();
       throw new RefusedException(
           "expected a disk or backup of the cluster with which plan "
               + id
               + " went back in time, found only what it has undone, up to revision "
               + offer.revision(),
-          "to go back again: fireweed recover cancel REPO; fireweed recover REPO --at rev:"
-              + then.get().offer().revision()
+          "to go back again: fireweed recover cancel REPO; fireweed recover REPO --at "
+              + rewind.word(line)
               + ". To have those writes after all: fireweed recover cancel REPO --id "
               + id
               + ". Then this command on each machine");

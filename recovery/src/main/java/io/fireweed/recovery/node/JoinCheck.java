@@ -31,13 +31,18 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     if (directories
             .findIdentity()
             .filter(own -> own.clusterId() == serving.clusterId() && isListed(own.nodeId()))
-            .isPresent()
-        && directories.isInUse()) {
-      return;
+            .isEmpty()
+        || !directories.isInUse()) {
+      requireOfDataDirectory();
+      requireNothingSpooled();
     }
-    requireOfDataDirectory();
-    requireNothingSpooled();
-    for (MemberDir other : isOfTheBackups() ? directories.neighbours() : List.<MemberDir>of()) {
+    requireOfNeighbours();
+  }
+
+  /// The part for what the operator has moved out of the way.
+  void requireOfNeighbours() throws IOException {
+    for (MemberDir other :
+        isOfTheBackups() ? node.directories().neighbours() : List.<MemberDir>of()) {
       if (isMovedAside(other)) {
         requireContained(Optional.of(other));
       } else if (isOfFormerCluster(other)) {
@@ -46,7 +51,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     }
   }
 
-  /// The part that a plain start needs too, since that puts nothing else at risk.
+  /// The part for the data directory. A plain start puts no spool at risk.
   void requireOfDataDirectory() throws IOException {
     Directories directories = node.directories();
     Optional<WalMetadata> own = directories.findIdentity();
@@ -124,7 +129,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     Directories directories = node.directories();
     Optional<WalMetadata> identity = directories.findIdentity(other);
     return Neighbours.findTag(other).isEmpty()
-        && directories.isRecent(other)
+        && node.isRecent(other)
         && (identity.isEmpty()
             ? directories.findVoters(other).stream().anyMatch(voter -> isListed(voter.id()))
             : identity.get().clusterId() == serving.clusterId()
@@ -140,7 +145,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
   private boolean isOfFormerCluster(MemberDir other) throws IOException {
     Directories directories = node.directories();
     if (Neighbours.findTag(other).isPresent()
-        || !directories.isRecent(other)
+        || !node.isRecent(other)
         || directories.isInUse(other)
         || node.plans()
             .findMaker(serving.clusterId())

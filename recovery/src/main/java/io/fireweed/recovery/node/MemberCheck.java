@@ -68,7 +68,7 @@ final class MemberCheck {
       if (flaw.isEmpty() && held.isEmpty()) {
         flaws.add(notOwn(own.orElseThrow(), identity));
       }
-      checkRelease(answer.get());
+      findOtherRelease(machine, answer.get().version()).ifPresent(flaws::add);
     } else if (own.isPresent() && held.isEmpty()) {
       flaws.add(notOwn(own.get(), identity));
     }
@@ -177,23 +177,23 @@ final class MemberCheck {
         "set member.data-dir and member.wal-dir as etcd's --data-dir and --wal-dir; if its disk was lost, replace the member: fireweed node join");
   }
 
-  private void checkRelease(Sighting.Answer answer) {
-    Optional<EtcdRelease> runs = EtcdRelease.find(answer.version());
-    machine
+  /// @param version of the member that runs on that machine
+  static Optional<Flaw> findOtherRelease(Machine machine, String version) {
+    Optional<EtcdRelease> runs = EtcdRelease.find(version);
+    return machine
         .member()
         .release()
         // The tag of an image is no setting, and changes a moment before the member does.
         .filter(
             release -> runs.isPresent() && release != runs.get() && machine.findKubeadm().isEmpty())
-        .ifPresent(
+        .map(
             release ->
-                flaws.add(
-                    new Flaw(
-                        "member.release expected "
-                            + runs.orElseThrow().label()
-                            + ", which runs here, found "
-                            + release.label(),
-                        "leave member.release out: a recovery then takes what the backups saw")));
+                new Flaw(
+                    "member.release expected "
+                        + runs.orElseThrow().label()
+                        + ", which runs here, found "
+                        + release.label(),
+                    "leave member.release out: a recovery then takes what the backups saw"));
   }
 
   private void checkFounder(List<Peer> voters) {

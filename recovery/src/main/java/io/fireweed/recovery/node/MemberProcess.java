@@ -23,6 +23,11 @@ interface MemberProcess {
   /// {@return which of its settings is seen to have `--force-new-cluster`}
   Optional<String> findForcing() throws IOException;
 
+  /// {@return why it could not be stopped, or started again}
+  default Optional<Flaw> findFlaw() throws IOException {
+    return Optional.empty();
+  }
+
   /// Fails if the member that is waited for does not run.
   void requireAlive() throws IOException;
 

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.Member;
+import io.fireweed.archive.object.Keys;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.ClusterId;
@@ -33,7 +34,11 @@ public record MemberSwitch(Machine machine, Patience patience) {
   ///
   /// @param plans nothing if the store is out of reach
   public Agreement start(
-      Optional<Plans> plans, OtherRepository other, Optional<String> history, Orders.Kin kin)
+      Optional<Plans> plans,
+      Keys keys,
+      OtherRepository other,
+      Optional<String> history,
+      Orders.Kin kin)
       throws IOException {
     try (Closeable _ = new WorkFiles.OnDisk(DISK, machine).lock()) {
       Directories directories = new DiskDirectories(DISK, machine.place());
@@ -43,6 +48,7 @@ public record MemberSwitch(Machine machine, Patience patience) {
       Agreement agreement =
           new MemberWait(
                   machine,
+                  keys,
                   new MemberWait.Wish(
                       isRecovering ? MemberWait.Scope.ALL : MemberWait.Scope.THIS_MEMBER,
                       kin,

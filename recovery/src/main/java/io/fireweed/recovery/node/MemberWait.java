@@ -1,10 +1,13 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
@@ -15,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -49,12 +53,12 @@ public final class MemberWait {
   /// @param history of the backups, where they have several
   public record Wish(Scope scope, Orders.Kin kin, Optional<String> history) {}
 
-  public MemberWait(Machine machine, Wish wish, Patience patience) {
+  public MemberWait(Machine machine, Keys keys, Wish wish, Patience patience) {
     this(
         machine,
         new DiskDirectories(new LocalDisk(), machine.place()),
         new SocketNetwork(),
-        Recollection.of(machine),
+        Recollection.of(machine, keys),
         wish,
         patience);
   }
@@ -179,12 +183,18 @@ public final class MemberWait {
       }
       if (isChecked && !hasBackups) {
         Optional<RollCall.Voice> serving = call.findServing(wanted);
-        Optional<String> objection = serving.flatMap(recollection::findObjection);
+        Optional<String> objection =
+            serving.isPresent()
+                ? findWithoutBackups(serving.get(), plans, second)
+                : Optional.empty();
         if (objection.isPresent()) {
           return new Agreement.Look.Pending(
-              "for the cluster of the backups; found "
-                  + objection.get()
-                  + ". To take that one, and give up what it lacks, add --accept-other-history. Else stop it, and check the store, repository and cluster.name");
+              "for the cluster of the backups; found cluster %s at %s, at revision %d, although %s. To take that one, and give up what it lacks, add --accept-other-history. Else stop it, and check the store, repository and cluster.name"
+                  .formatted(
+                      new ClusterId(serving.orElseThrow().clusterId()),
+                      serving.get().endpoint(),
+                      serving.get().status().getHeader().getRevision(),
+                      objection.get()));
         }
         Optional<Descent.Finding> there =
             serving.isPresent() && plans.isEmpty() && wish.history().isEmpty()
@@ -253,6 +263,32 @@ public final class MemberWait {
     }
   }
 
+  /// {@return what speaks against a cluster whose backups are not found}
+  ///
+  /// Only a repository that answers shows that there are none. Without one, a machine that knows
+  /// nothing still holds back what looks like an empty start, and no other cluster.
+  private Optional<String> findWithoutBackups(
+      RollCall.Voice serving, Optional<Plans> plans, OtherRepository second) throws IOException {
+    Optional<String> known = recollection.findObjection(serving);
+    long revision = serving.findRevision().orElse(0L);
+    if (known.isPresent()
+        || recollection.saved().isPresent()
+        || !DiskSalvage.isOfOneLife(1, revision)
+        || (plans.isPresent()
+            ? plans.get().repository().store().exists(Repository.MARK)
+            : second.revision() > 0)) {
+      return known;
+    }
+    String blind = "no repository answers that could vouch for it, and it has ";
+    if (revision <= 1) {
+      return Optional.of(blind + "never taken a write");
+    }
+    return Optional.of(blind + "fewer members than cluster.endpoints")
+        .filter(
+            _ ->
+                serving.members().size() == 1 && machine.cluster().client().endpoints().size() > 1);
+  }
+
   static void warnOfOther(RollCall call, long cluster, Machine machine, Patience patience) {
     call.findOther(cluster, machine.cluster().client().endpoints())
         .ifPresent(
@@ -298,7 +334,7 @@ public final class MemberWait {
             .findIdentity()
             .filter(own -> own.clusterId() == serving.clusterId())
             .isPresent()
-        && directories.isRecent(place)
+        && directories.isRecent(place, Instant.now())
         && Leftover.mayBeForced(directories, place, serving.voters());
   }
 

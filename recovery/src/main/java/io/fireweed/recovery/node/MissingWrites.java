@@ -161,7 +161,7 @@ final class MissingWrites {
       find(own, isUncompared(own)).ifPresent(missing::add);
     }
     for (MemberDir other : others) {
-      find(other, node.directories().isRecent(other)).ifPresent(missing::add);
+      find(other, node.isRecent(other)).ifPresent(missing::add);
     }
     return missing;
   }

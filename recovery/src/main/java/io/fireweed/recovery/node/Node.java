@@ -1,10 +1,12 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.recovery.plan.Address;
@@ -114,6 +116,19 @@ record Node(
                     .filter(folder -> folder.findNewest().isPresent())
                     .flatMap(folder -> folder.findClusterId().stream())
                     .allMatch(plan.opening().oldClusters()::contains));
+  }
+
+  /// {@return false if the cluster has gone on for a week without a directory}
+  ///
+  /// The operator has lived with that. A long outage, or a clock that is ahead, does not count.
+  boolean isRecent(MemberDir other) throws IOException {
+    return directories.isRecent(
+        other,
+        backups.catalog().folders().stream()
+            .map(Folder::reached)
+            .max(Comparator.naturalOrder())
+            .filter(now()::isAfter)
+            .orElse(now()));
   }
 
   /// {@return the backups that a plan restores}

@@ -80,6 +80,7 @@ public final class NodeRecovery {
     if (machine.findKubeadm().isPresent()) {
       new Certificates(machine.findKubeadm().get()).requireValid(node.now());
     }
+    new Selfcheck(node).requireRestartable();
     if (orders.role() == Orders.Role.JOIN) {
       ForcedStart.requireNotSet(node.process());
     }

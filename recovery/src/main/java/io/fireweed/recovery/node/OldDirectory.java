@@ -208,9 +208,7 @@ final class OldDirectory {
     if (node.orders().directory() != Orders.Directory.ASK) {
       return;
     }
-    if (Neighbours.isLoneLog(other)
-        && node.directories().isRecent(other)
-        && findCluster(find()).isEmpty()) {
+    if (Neighbours.isLoneLog(other) && node.isRecent(other) && findCluster(find()).isEmpty()) {
       throw new RefusedException(
           "%s: expected the log of %s, found none, and one in %s"
               .formatted(node.machine().place().walDir(), seat, other.walDir()),
@@ -249,7 +247,7 @@ final class OldDirectory {
       }
       long reached = best.whole().revision();
       if (node.orders().directory() == Orders.Directory.ASK
-          && node.directories().isRecent(other)
+          && node.isRecent(other)
           && findRevision(other).isEmpty()) {
         best =
             best.told(
@@ -346,7 +344,7 @@ final class OldDirectory {
     }
     // A db without its log, or another cluster in which this member has taken writes.
     return !isPutAside(other)
-        && directories.isRecent(other)
+        && node.isRecent(other)
         && !findCluster(Optional.of(other)).equals(plan.findClusterId().or(() -> Optional.of(0L)))
         && directories.findVoters(other).stream()
             .anyMatch(

@@ -496,6 +496,10 @@ final class Rebuilding {
       Optional<RollCall.Voice> serving = call.findServing(one -> one == cluster);
       if (serving.isPresent()) {
         new JoinCheck(node, serving.get()).require();
+      } else if (node.orders().directory() == Orders.Directory.ASK) {
+        new MovedAside(node)
+            .requireNoneNewer(
+                "Or run the command again with --directory use, which loses the writes that only that holds");
       }
     }
   }

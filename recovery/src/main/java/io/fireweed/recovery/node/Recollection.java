@@ -2,8 +2,10 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Keys;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.ClusterId;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 
@@ -11,39 +13,52 @@ import java.util.Set;
 ///
 /// @param saved the last head that this machine wrote of its member's cluster
 /// @param replaced the clusters that a plan is known to have replaced
-record Recollection(Optional<KeptHead> saved, Set<Long> replaced) {
+/// @param keys of the configuration
+record Recollection(Optional<KeptHead> saved, Set<Long> replaced, Keys keys) {
 
   Recollection {
     replaced = Set.copyOf(replaced);
   }
 
-  static Recollection of(Machine machine) {
+  static Recollection of(Machine machine, Keys keys) {
     return new Recollection(
         new WorkFiles.OnDisk(new LocalDisk(), machine).findLastHead(),
-        new Guard(machine).replaced());
+        new Guard(machine).replaced(),
+        keys);
   }
 
-  /// {@return what speaks against a cluster that answers} A restored one is beyond the old
-  /// revisions.
-  Optional<String> findObjection(RollCall.Voice serving) {
-    long revision = serving.findRevision().orElse(serving.status().getHeader().getRevision());
-    Optional<String> why =
-        replaced.contains(serving.clusterId())
-            ? Optional.of("a recovery has replaced it")
-            : saved.flatMap(kept -> findObjection(kept, serving.clusterId(), revision));
-    return why.map(
-        text ->
-            "cluster %s at %s, at revision %d, although %s"
-                .formatted(new ClusterId(serving.clusterId()), serving.endpoint(), revision, text));
+  /// {@return what speaks against a cluster that answers}
+  Optional<String> findObjection(RollCall.Voice serving) throws IOException {
+    if (replaced.contains(serving.clusterId())) {
+      return Optional.of("a recovery has replaced it");
+    }
+    return saved.isEmpty() ? Optional.empty() : findObjection(saved.get(), serving);
   }
 
-  private static Optional<String> findObjection(KeptHead kept, long cluster, long revision) {
+  private Optional<String> findObjection(KeptHead kept, RollCall.Voice serving) throws IOException {
     Head head = kept.head();
+    long revision = serving.findRevision().orElse(serving.status().getHeader().getRevision());
     long seen = Math.max(head.seenRevision(), kept.revision());
     if (revision < seen) {
       return Optional.of("this machine has seen revision " + seen);
     }
-    return Optional.of("its last backup contradicted the histories " + head.rivals())
-        .filter(_ -> head.clusterId() == cluster && !head.rivals().isEmpty());
+    if (head.clusterId() == serving.clusterId() && !head.rivals().isEmpty()) {
+      return Optional.of("its last backup contradicted the histories " + head.rivals());
+    }
+    // Only a restore gets so far beyond the old revisions.
+    if (!DiskSalvage.isOfOneLife(seen, revision)) {
+      return Optional.empty();
+    }
+    if (head.clusterId() != serving.clusterId()) {
+      return Optional.of("this machine has saved cluster " + new ClusterId(head.clusterId()));
+    }
+    boolean canCompare =
+        kept.keyId().equals(keys.hasLinkKey() ? Optional.of(keys.id()) : Optional.empty());
+    return canCompare
+        ? serving
+            .line()
+            .findContradiction(head, keys)
+            .map(why -> "this machine has saved another: " + why)
+        : Optional.empty();
   }
 }

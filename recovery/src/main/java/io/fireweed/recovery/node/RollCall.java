@@ -85,16 +85,23 @@ final class RollCall implements AutoCloseable {
       }
     }
 
+    boolean canRead(long revision) {
+      return tried(() -> readAt(revision)).isPresent();
+    }
+
+    private RangeResponse readAt(long revision) {
+      return ask(
+          Rpc.RANGE,
+          RangeRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8("health"))
+              .setRevision(revision)
+              .setCountOnly(true)
+              .build());
+    }
+
     boolean hasCompacted(long revision) {
       try {
-        RangeResponse _ =
-            ask(
-                Rpc.RANGE,
-                RangeRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("health"))
-                    .setRevision(revision)
-                    .setCountOnly(true)
-                    .build());
+        RangeResponse _ = readAt(revision);
         return false;
       } catch (Fault failure) {
         return CallWords.isAbout(failure, EtcdError.COMPACTED);

@@ -8,13 +8,45 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Holds this machine's name and directories against what can be found out, before a command
+/// Holds this machine's settings against what can be found out, before a command
 /// speaks for a member, stops it or removes it.
 record Selfcheck(Node node) {
   /// A member that is starting listens a moment before it has locked its files.
   private static final int LOOKS = 4;
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /// Refuses settings with which its member would not come up again.
+  void requireRestartable() throws IOException {
+    Optional<Flaw> flaw = node.process().findFlaw();
+    if (flaw.isPresent()) {
+      throw flaw.get().refusal();
+    }
+    if (node.machine().member().release().isPresent()
+        && node.machine().findKubeadm().isEmpty()
+        && node.directories().isInUse()) {
+      requireRelease();
+    }
+  }
+
+  private void requireRelease() throws IOException {
+    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
+      Optional<Flaw> flaw =
+          node.directories()
+              .findIdentity()
+              .flatMap(own -> call.find(own.clusterId(), own.nodeId()))
+              .flatMap(
+                  voice ->
+                      MemberCheck.findOtherRelease(node.machine(), voice.status().getVersion()));
+      if (flaw.isPresent()) {
+        throw new Flaw(
+                flaw.get().message(),
+                flaw.get().hint()
+                    + ". If you have changed etcd since this member started, first: fireweed node stop")
+            .refusal();
+      }
+    }
+  }
 
   /// Refuses a machine that has the address of another member, and not that of its name.
   void requireNoOther(Peer own, List<Peer> members) {

@@ -86,6 +86,13 @@ final class ShellProcess implements MemberProcess {
   }
 
   @Override
+  public Optional<Flaw> findFlaw() throws IOException {
+    return new CommandCheck(
+            machine, running().stream().filter(one -> one.runsOn(machine.place())).findFirst())
+        .findUnfit();
+  }
+
+  @Override
   public List<RunningMember> running() {
     return RunningMember.all();
   }

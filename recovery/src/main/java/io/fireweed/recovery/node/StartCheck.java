@@ -1,11 +1,14 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.object.Head;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Plans;
@@ -18,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// How `fireweed node start` holds a directory against its cluster. The guard has no time for that.
 public final class StartCheck {
@@ -53,14 +57,32 @@ public final class StartCheck {
       requireOfTheBackups(own.get());
       requireNotAlone(own.get());
     }
-    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
+    try (RollCall call = callAllKnown(own.get())) {
       Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get());
       if (serving.isPresent()) {
-        new JoinCheck(node, serving.get()).requireOfDataDirectory();
+        JoinCheck check = new JoinCheck(node, serving.get());
+        check.requireOfDataDirectory();
+        check.requireOfNeighbours();
         requireSameLog(serving.get());
       } else if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
-        requireNewestHere(own.get());
+        new MovedAside(node)
+            .requireNoneNewer(
+                "To start this one all the same, and give up what only that has: fireweed node start --accept-other-history");
       }
+    }
+  }
+
+  /// A forced member ends the others as soon as it starts, wherever they are.
+  private RollCall callAllKnown(long cluster) throws IOException {
+    Stream<Head> heads =
+        Stream.concat(
+            FormerAddresses.heads(node.backups().catalog()),
+            node.files().keptHeads().stream().map(KeptHead::head));
+    try {
+      return node.rollCall(FormerAddresses.urls(heads, cluster), RollCall.Haste.QUICK);
+    } catch (RefusedException stranger) {
+      // Another cluster, with other users, has such an address now.
+      return node.rollCall(List.of(), RollCall.Haste.QUICK);
     }
   }
 
@@ -121,35 +143,9 @@ public final class StartCheck {
         || descent.findBeyond(cluster, db.get().revision()).isEmpty()) {
       return early;
     }
-    Optional<Long> withLog = findRevision(node.machine().place());
+    Optional<Long> withLog =
+        node.workshop().findRevision(node.machine().place(), UncommittedTail.KEEP);
     return withLog.isEmpty() ? Optional.empty() : descent.findBeyond(cluster, withLog.get());
-  }
-
-  /// Without a cluster that runs, nothing else would show that this is an old copy.
-  private void requireNewestHere(long cluster) throws IOException {
-    Directories directories = node.directories();
-    MemberDir place = node.machine().place();
-    Optional<WalMetadata> own = directories.findIdentity();
-    for (MemberDir other : directories.neighbours()) {
-      if (Neighbours.findTag(other).isEmpty()
-          && directories.findIdentity(other).equals(own)
-          && directories.isRecent(other)
-          && !directories.isInUse(other)
-          && directories.logEnd(other) != directories.logEnd()) {
-        long there = findRevision(other).orElse(0L);
-        if (there > findRevision(place).orElse(there)) {
-          throw new Flaw(
-                  "%s: expected the newest directory of this member of %s, found that %s is at revision %d, and this one is not"
-                      .formatted(place.dataDir(), new ClusterId(cluster), other.dataDir(), there),
-                  "move that one back, or start the other members first. To start this one all the same, and give up what only that has: fireweed node start --accept-other-history")
-              .refusal();
-        }
-      }
-    }
-  }
-
-  private Optional<Long> findRevision(MemberDir place) throws IOException {
-    return node.workshop().findRevision(place, UncommittedTail.KEEP);
   }
 
   private void requireNotAlone(long cluster) throws IOException {

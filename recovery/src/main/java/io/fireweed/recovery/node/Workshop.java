@@ -88,4 +88,9 @@ interface Workshop {
   default boolean hasLaterUsers(MemberDir built, Plan plan, Verdict verdict) throws IOException {
     return false;
   }
+
+  /// {@return how what one directory has committed stands to all that another has}
+  default Ancestry compare(MemberDir earlier, MemberDir later) throws IOException {
+    return Ancestry.UNSHOWN;
+  }
 }

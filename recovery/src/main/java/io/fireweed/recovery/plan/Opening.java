@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// @param id random; the token of the new cluster
 /// @param number counts the plans of a cluster, whatever clocks do
 /// @param history of the repository, which is brought back
-/// @param at the revision to go back to; nothing for the newest that anybody has
+/// @param rewind the point to go back to; nothing for the newest that anybody has
 /// @param oldClusters the ids of those that must not run again
 /// @param oldVoters of which no quorum may live
 /// @param oldLearners their names; they have no vote, but a disk
@@ -31,7 +31,7 @@ public record Opening(
     long number,
     Instant time,
     String history,
-    Optional<Long> at,
+    Optional<Rewind> rewind,
     List<Long> oldClusters,
     List<Peer> oldVoters,
     List<String> oldLearners,
@@ -70,7 +70,7 @@ public record Opening(
         label.number("number"),
         label.time("opened"),
         label.text("history"),
-        label.find("at").map(_ -> label.number("at")),
+        Rewind.find(label),
         label.all("old-cluster").stream().map(id -> Long.parseUnsignedLong(id, 16)).toList(),
         label.all("old").stream().map(Peer::parse).toList(),
         label.all("learner"),
@@ -81,13 +81,16 @@ public record Opening(
   }
 
   Label label() {
-    return Plan.blank()
-        .with("plan", id)
-        .with("cluster", cluster)
-        .with("number", number)
-        .with("opened", time)
-        .with("history", history)
-        .withAll("at", at.stream().map(String::valueOf).toList())
+    Label start =
+        Plan.blank()
+            .with("plan", id)
+            .with("cluster", cluster)
+            .with("number", number)
+            .with("opened", time)
+            .with("history", history);
+    return rewind
+        .map(one -> one.into(start))
+        .orElse(start)
         .withAll("old-cluster", oldClusters.stream().map(Long::toHexString).toList())
         .withAll("old", oldVoters.stream().map(Peer::text).toList())
         .withAll("learner", oldLearners)
@@ -95,6 +98,11 @@ public record Opening(
         .withAll("members", choice == Choice.GIVEN ? List.of() : List.of(AS_THEY_WERE))
         .withAll("member", members.stream().map(Peer::text).toList())
         .withAll("founder", founder.stream().toList());
+  }
+
+  /// {@return the revision to go back to}
+  public Optional<Long> at() {
+    return rewind.map(Rewind::revision);
   }
 
   /// {@return this with the voters that the cluster had after its last backup}
@@ -107,7 +115,7 @@ public record Opening(
         number,
         time,
         history,
-        at,
+        rewind,
         oldClusters,
         voters,
         oldLearners.stream().filter(name -> !names.contains(name)).toList(),

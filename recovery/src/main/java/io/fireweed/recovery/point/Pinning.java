@@ -2,6 +2,7 @@ package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Pin;
@@ -17,12 +18,14 @@ import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.point.Way;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Retry;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -70,6 +73,9 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
     if (wish.history().isEmpty() && !(wish.moment() instanceof Moment.Pinned)) {
       requireNotYounger(new Lines(catalog), wish.moment());
     }
+    if (wish.maker() == Pin.Maker.OPERATOR) {
+      requireMeant(catalog, wish, way);
+    }
     Route route = way.ticks().isEmpty() ? way.route() : inSegment(catalog, way);
     SequencedSet<ObjectName> objects = new LinkedHashSet<>(objects(route));
     if (wish.also().isPresent()) {
@@ -95,6 +101,30 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
       throw taken(wish);
     }
     return pin;
+  }
+
+  /// A pin names a revision, and nobody would be told later that this is not the moment.
+  private static void requireMeant(Catalog catalog, Wish wish, Way way) throws IOException {
+    List<String> doubts =
+        new ArrayList<>(PointBuilder.doubts(catalog, request(wish.moment(), wish.history())));
+    Folder folder = way.route().folder();
+    if (wish.history().isEmpty()) {
+      Line line = new Lines(catalog).choose(new Moment.Latest(), Optional.of(folder.id()));
+      new PlanObjections(catalog, line, folder, way.revision())
+          .findUnsavedHeir(wish.moment())
+          .ifPresent(doubts::add);
+    }
+    if (!doubts.isEmpty()) {
+      throw new RefusedException(
+          "expected revision %d to be that point, found that %s"
+              .formatted(way.revision(), doubts.getFirst()),
+          "to keep that revision all the same: fireweed pin REPO@rev:"
+              + way.revision()
+              + " --history "
+              + ShellWord.of(folder.id())
+              + " --name "
+              + wish.name());
+    }
   }
 
   /// A pin names its history, so whoever reads it later would not be told.

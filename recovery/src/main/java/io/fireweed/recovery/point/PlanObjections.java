@@ -82,7 +82,7 @@ public final class PlanObjections {
       Optional<Plan> plan = folder.findClusterId().map(plans().replaced()::get);
       return plan.isEmpty() || plan.get().findClusterId().filter(catalog::hasBackupsOf).isPresent()
           ? Optional.empty()
-          : findMisfit(plan.get().opening(), revision, moment);
+          : findMisfit(plan.get().opening(), moment);
     } catch (CorruptException
         | NotFoundException
         | RefusedException
@@ -155,16 +155,16 @@ public final class PlanObjections {
                     .formatted(one.told(), revision));
   }
 
-  private static Optional<String> findMisfit(Opening plan, long revision, Moment moment) {
+  private Optional<String> findMisfit(Opening plan, Moment moment) {
     if (moment instanceof Moment.AtTime(Instant time) && !time.isAfter(plan.time())) {
       return Optional.empty();
     }
-    return plan.at()
-        .filter(at -> at < revision)
+    return plan.rewind()
+        .filter(at -> at.undoes(line, revision))
         .map(
             at ->
-                "plan %s went back to revision %d, and this point has the writes that it undid; back its cluster up, or name @rev:%<d, or @rev:%d for those writes"
-                    .formatted(plan.id(), at, revision))
+                "plan %s went back to revision %d, and this point has the writes that it undid; back its cluster up, or name @%s, or @rev:%d for those writes"
+                    .formatted(plan.id(), at.revision(), at.word(line), revision))
         .or(
             () ->
                 Optional.of(

@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
@@ -27,11 +28,14 @@ import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /// Turns the name of a point into a db that has been examined.
 ///
@@ -119,8 +123,10 @@ public record PointOpener(
           all =
               later.catchUp(
                   all, cluster, history, () -> listener.hear(new PointRemark.AwaitingRun()));
-          // What was waited for is dated after the call.
-          moment = moment instanceof Moment.AtTime ? new Moment.AtTime(Instant.now()) : moment;
+          moment =
+              moment instanceof Moment.AtTime
+                  ? present(all.ofCluster(Optional.of(cluster)))
+                  : moment;
         } else if (search.get().concerns(new Lines(catalog).choose(moment, history))) {
           later = search.get().sources().read(catalog).asOf(time.get());
           all = later.equals(LaterWrites.NONE) ? all : Catalog.read(all.repository(), "");
@@ -176,6 +182,19 @@ public record PointOpener(
       repository.close();
       throw failure;
     }
+  }
+
+  /// All that is listed has happened by now: what was waited for, and what a clock dates later.
+  private static Moment present(Catalog catalog) {
+    return new Moment.AtTime(
+        catalog.folders().stream()
+            .flatMap(
+                folder ->
+                    Stream.concat(
+                        Stream.of(folder.reached()),
+                        folder.objects().keySet().stream().map(ObjectName::time)))
+            .map(time -> time.plusMillis(1))
+            .reduce(Instant.now(), BinaryOperator.maxBy(Comparator.naturalOrder())));
   }
 
   /// The heads of an idle cluster all name one revision, which is built once.

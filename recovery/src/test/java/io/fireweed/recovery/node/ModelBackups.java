@@ -181,6 +181,7 @@ final class ModelBackups implements BackupView {
                         MemberRow.Role.VOTER,
                         new MemberAttributes(one.name(), one.clientUrls())))
             .toList(),
+        List.of(),
         List.of());
   }
 

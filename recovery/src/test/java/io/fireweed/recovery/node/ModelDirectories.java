@@ -6,6 +6,7 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Roster;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +90,7 @@ record ModelDirectories(ModelMachine machine, MemberDir place) implements Direct
   }
 
   @Override
-  public boolean isRecent(MemberDir at) {
+  public boolean isRecent(MemberDir at, Instant time) {
     return true;
   }
 

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.object.Keys;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.node.Evening.Trouble;
@@ -522,7 +523,7 @@ final class Night {
                   machine.machine(),
                   machine.directories(),
                   new ModelNetwork(machine),
-                  new Recollection(Optional.empty(), Set.of()),
+                  new Recollection(Optional.empty(), Set.of(), Keys.NONE),
                   new MemberWait.Wish(
                       MemberWait.Scope.ALL, Orders.Kin.OF_THE_BACKUPS, Optional.empty()),
                   patience(machine, Duration.ZERO))

@@ -1,0 +1,94 @@
+package io.fireweed.archive.catalog;
+
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectName;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Where a point lies far from any run. No watch tells of users and roles, so only runs know them.
+public record UnreadUsers(Catalog catalog, Line line) {
+  /// The field of a segment with the time of its machine's run before.
+  public static final String RUN_BEFORE = "run-before";
+
+  /// Two usual runs: by so much the users of a point may be older than its time.
+  private static final Duration USUAL_AGE = Duration.ofMinutes(1);
+
+  /// {@return what tells that an agent's ticks went on while its runs failed}
+  public Optional<String> findInTicks(TickRun ticks) {
+    Instant read =
+        line.data()
+            .map(ObjectName::time)
+            .filter(line.reached()::isBefore)
+            .max(Comparator.naturalOrder())
+            .orElse(line.reached());
+    return ticks
+        .folder()
+        .head()
+        .filter(head -> head.findFailure().isPresent())
+        .filter(
+            head ->
+                read.plus(head.every().multipliedBy(2))
+                    .plus(head.run())
+                    .plus(Clocks.SAME_TIME)
+                    .isBefore(ticks.last().time()))
+        .map(
+            _ ->
+                "no run has read users, roles and members since %s, so they may be older than the keys: the runs of %s fail"
+                    .formatted(read.truncatedTo(ChronoUnit.SECONDS), ticks.folder().told()));
+  }
+
+  /// {@return what tells that no run is known near a time, and that the next found other users}
+  public Optional<String> findAt(Instant time, long revision, String accounts) throws IOException {
+    NavigableMap<Instant, String> later = new TreeMap<>();
+    for (Folder folder : line.folders()) {
+      Optional<ObjectName> next =
+          folder.data().stream()
+              .filter(name -> name.time().isAfter(time) && name.to() >= revision)
+              .findFirst();
+      Optional<Label> label =
+          next.isPresent() ? catalog.findLabel(folder, next.get()) : Optional.empty();
+      if (next.isEmpty()
+          ? !folder.reached().isBefore(time)
+          : isUnbroken(folder, time, next.get())
+              && label.filter(one -> hasPaused(one, time)).isEmpty()) {
+        return Optional.empty();
+      }
+      label
+          .flatMap(one -> one.find("accounts-seen").or(() -> one.find("accounts")))
+          .ifPresent(seen -> later.put(next.orElseThrow().time(), seen));
+    }
+    return Optional.ofNullable(later.firstEntry())
+        .filter(
+            run -> Head.isOfOneForm(run.getValue(), accounts) && !run.getValue().equals(accounts))
+        .map(
+            run ->
+                "users or roles changed before the run of %s, perhaps before this point; it has those of an earlier run"
+                    .formatted(run.getKey()));
+  }
+
+  /// {@return whether a folder has every object from one before a time up to the next}
+  private static boolean isUnbroken(Folder folder, Instant time, ObjectName next) {
+    long serial = next.serial();
+    for (ObjectName name : folder.data().reversed()) {
+      if (name.serial() == serial - 1) {
+        if (name.timeMillis() != 0 && !name.time().isAfter(time)) {
+          return true;
+        }
+        serial--;
+      }
+    }
+    return false;
+  }
+
+  private static boolean hasPaused(Label segment, Instant time) {
+    return segment.find(RUN_BEFORE).isPresent()
+        && segment.time(RUN_BEFORE).plus(USUAL_AGE).isBefore(time);
+  }
+}

@@ -1,0 +1,119 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.Slow;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Whichever command starts a member, it looks at what the operator has moved out of its way.
+@Slow
+class MovedAsideIT extends Scenarios {
+  private static void moveAsideFor(Box box, Path other) {
+    box.noteCommitted();
+    box.kill();
+    Site.run("mv", box.data, box.data + ".bak");
+    Site.run("mv", other, box.data);
+  }
+
+  private static Path copyOf(Box box) {
+    box.kill();
+    Path copy = box.image("old");
+    box.start();
+    box.header();
+    return copy;
+  }
+
+  private Path restored(String point) {
+    Path out = site.folder.resolve("out");
+    m1.fireweed(
+            "restore %s --format 3.4 --members m1=%s --output-dir %s"
+                .formatted(point, m1.peerUrl, out))
+        .ends(0);
+    return out.resolve("m1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "copy, user add alice:x",
+    "@latest, user add alice:x",
+    "@latest, put paid v",
+    "@latest --token etcd-cluster, put paid v"
+  })
+  void aStartIsRefusedBesideLaterKeysOrUsers(String source, String change) {
+    site.size = 1;
+    site.begin();
+    Path other = source.equals("copy") ? copyOf(m1) : restored(source);
+    m1.etcdctl(change).requireSuccess();
+    moveAsideFor(m1, other);
+
+    Call refused = m1.node("start").ends(4, m1.data + ".bak", "fireweed salvage");
+
+    assertThat(m1.findPid()).isEmpty();
+    m1.follow(refused, "node start --accept-other-history").ends(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"copy", "@latest", "@rev:5"})
+  void whatIsContainedOrWasUndoneOnPurposeKeepsNoMemberDown(String source) {
+    site.size = 1;
+    site.begin();
+    m1.addUser("alice");
+    site.backup();
+    moveAsideFor(m1, source.equals("copy") ? copyOf(m1) : restored(source));
+
+    m1.node("start").ends(0);
+    m1.put("later");
+    m1.addUser("bob");
+    m1.kill();
+    m1.node("start").ends(0);
+    m1.node("join").ends(0);
+  }
+
+  @Test
+  void aQuorumOfOldCopiesDoesNotExcuseIt() {
+    site.begin();
+    Path own = copyOf(m1);
+    List<Path> others = copiesOfTheOthers();
+    m1.put("paid");
+    moveAsideFor(m1, own);
+    startOldCopies(others);
+
+    m1.node("start").ends(4, m1.data + ".bak");
+    m1.start();
+    m1.header();
+    m1.node("join").ends(4, m1.data + ".bak");
+  }
+
+  @Test
+  void norDoesAPlanThatIsStillOpen() throws IOException {
+    site.begin();
+    site.lose(m1, m2, m3);
+    site.awaitStaleBackup();
+    m1.node("restore --lost m2,m3").ends(0);
+    Path copy = copyOf(m1);
+    m1.put("paid");
+    moveAsideFor(m1, copy);
+
+    m1.node("restore").ends(4, m1.data + ".bak");
+
+    assertThat(m1.findPid()).isEmpty();
+    m1.node("restore --directory use").ends(0);
+  }
+
+  @Test
+  void norAWeekWithoutBackups() {
+    site.size = 1;
+    site.begin();
+    Path copy = copyOf(m1);
+    m1.put("paid");
+    moveAsideFor(m1, copy);
+
+    m1.withClock("+8d", "node start").ends(4, m1.data + ".bak");
+  }
+}
