@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Edit;
 import io.fireweed.fixtures.MutantLoader;
 import io.fireweed.fixtures.Slow;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The model can see: it fails without each safeguard, and not with all of them.
-@Slow
 class RepositoryMutantsTest {
+  private static final String BROKEN_PROMISE = "a broken promise";
   private static final long FIRST_SEED = 20261120;
   private static final int MOST_SEEDS = 500;
 
@@ -30,7 +31,11 @@ class RepositoryMutantsTest {
             new Random(seed), Path.of(System.getProperty("java.io.tmpdir")));
         return "";
       } catch (Exception | AssertionError failure) {
-        return "seed " + seed + ": " + failure;
+        return (failure.getCause() instanceof AssertionError ? BROKEN_PROMISE : "a crash")
+            + " at seed "
+            + seed
+            + ": "
+            + failure;
       }
     }
   }
@@ -44,12 +49,23 @@ class RepositoryMutantsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Slow
   void eachMutantIsCaught(RepositoryMutant mutant) throws Exception {
-    assertThat(findFailure(mutant.edits())).isPresent();
+    assertThat(findFailure(mutant.edits())).get().asString().startsWith(BROKEN_PROMISE);
   }
 
   @Test
+  @Slow
   void theRealCodeLoadedTheSameWayPassesTheSameSeeds() throws Exception {
     assertThat(findFailure(List.of())).isEmpty();
+  }
+
+  @Test
+  void eachMutantStillFitsItsSource() throws IOException {
+    for (RepositoryMutant mutant : RepositoryMutant.values()) {
+      for (Edit edit : mutant.edits()) {
+        assertThat(edit.fits("archive")).as("%s", mutant).isTrue();
+      }
+    }
   }
 }

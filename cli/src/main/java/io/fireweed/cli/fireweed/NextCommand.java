@@ -101,7 +101,9 @@ record NextCommand(PrintedCommand printed, CallFacts facts, Machine machine) {
       case FROM ->
           facts
               .findCopy()
-              .filter(_ -> machine == Machine.THIS && printed.verb().startsWith("node "));
+              .filter(_ -> machine == Machine.THIS && printed.verb().startsWith("node "))
+              // Nobody founds a cluster from a copy.
+              .filter(_ -> !printed.verb().equals("node restore"));
       case HISTORY -> facts.findGiven(flag).filter(_ -> choosesPoint());
       default -> facts.findGiven(flag);
     };

@@ -223,12 +223,21 @@ final class Box {
 
   /// Begins the first command with those words that a call has printed, as it was printed.
   Call follow(Call call, String words) {
+    return follow(call, words, Map.of());
+  }
+
+  /// @param typed what the operator puts in the place of some words
+  Call follow(Call call, String words, Map<String, String> typed) {
     PrintedHint hint =
         PrintedHint.in(call.text()).stream()
             .filter(one -> one.words().containsAll(List.of(words.split(" "))))
             .findFirst()
             .orElseThrow(() -> new AssertionError("no hint with " + words + " from " + call));
-    return site.call(name + ": " + hint.text(), Call.inside(hint.words(), environment()));
+    return site.call(
+        name + ": " + hint.text(),
+        Call.inside(
+            hint.words().stream().map(word -> typed.getOrDefault(word, word)).toList(),
+            environment()));
   }
 
   /// Begins `fireweed` with a clock that is off, as by `-3h`.

@@ -7,11 +7,14 @@ import io.fireweed.cli.command.PrintedCommand;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.fixtures.HintCheck;
 import io.fireweed.it.Checkout;
+import io.fireweed.it.hint.MemberHint;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +69,7 @@ class HintsInSourcesTest {
         "\"or run fireweed node join --force there\"",
         "\"see: fireweed verify \" + path(of(\"x\")) + \" --quick\"",
         "\"see: fireweed ls SNAPSHOT\"",
+        "\"then: fireweed node stop --timeout 1s\"",
         "\"go on with: fireweed node join --directory ignore\""
       })
   void aMistakeIsFound(String source) {
@@ -114,6 +118,9 @@ class HintsInSourcesTest {
           && !text.startsWith("fireweed ./x")) {
         flaws.add("unknown verb");
       }
+      if (isAdvised && isUntried(command)) {
+        flaws.add("no MemberHint, so no test runs it");
+      }
       for (String word : command.words()) {
         if (word.matches("--?[a-z][a-z-]*") && !isFlagOf(command, word)) {
           flaws.add("unknown flag " + word);
@@ -126,6 +133,17 @@ class HintsInSourcesTest {
       }
     }
     return flaws;
+  }
+
+  private static boolean isUntried(PrintedCommand command) {
+    String shape =
+        Stream.concat(
+                Stream.of(command.verb()),
+                command.words().stream()
+                    .filter(word -> word.startsWith("--") && !word.equals("--identity")))
+            .collect(Collectors.joining(" "));
+    return command.verb().matches("backup|save|node (?!status|guard).*")
+        && Stream.of(MemberHint.values()).noneMatch(hint -> hint.words().equals(shape));
   }
 
   private static boolean isFlagOf(PrintedCommand command, String word) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Edit;
 import io.fireweed.fixtures.MutantLoader;
 import io.fireweed.fixtures.Slow;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -15,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The model can see: it fails without each safeguard, and not with all of them.
-@Slow
 class PlansMutantsTest {
+  private static final String BROKEN_PROMISE = "a broken promise";
   private static final long FIRST_SEED = 20261120;
   private static final int MOST_SEEDS = 1_000;
 
@@ -28,7 +29,11 @@ class PlansMutantsTest {
         new Night(new Random(seed)).play();
         return "";
       } catch (Exception | AssertionError failure) {
-        return "seed " + seed + ": " + failure;
+        return (failure.getCause() instanceof AssertionError ? BROKEN_PROMISE : "a crash")
+            + " at seed "
+            + seed
+            + ": "
+            + failure;
       }
     }
   }
@@ -42,12 +47,23 @@ class PlansMutantsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Slow
   void eachMutantIsCaught(PlansMutant mutant) throws Exception {
-    assertThat(findFailure(mutant.edits())).isPresent();
+    assertThat(findFailure(mutant.edits())).get().asString().startsWith(BROKEN_PROMISE);
   }
 
   @Test
+  @Slow
   void theRealCodeLoadedTheSameWayPassesTheSameSeeds() throws Exception {
     assertThat(findFailure(List.of())).isEmpty();
+  }
+
+  @Test
+  void eachMutantStillFitsItsSource() throws IOException {
+    for (PlansMutant mutant : PlansMutant.values()) {
+      for (Edit edit : mutant.edits()) {
+        assertThat(edit.fits("recovery")).as("%s", mutant).isTrue();
+      }
+    }
   }
 }
