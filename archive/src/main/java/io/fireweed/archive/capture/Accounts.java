@@ -48,7 +48,12 @@ final class Accounts {
     return BY_REVISION + status.getAuthRevision() + (status.getEnabled() ? ":on" : ":off");
   }
 
-  static String byLists(boolean isOn, Bytes lists, Keys keys) {
+  /// {@return whether saved lists are those of now, but for `auth enable`, which is not counted}
+  static boolean canLeadTo(String saved, Bytes lists, boolean isOn, Keys keys) {
+    return byLists(false, lists, keys).equals(saved) || byLists(isOn, lists, keys).equals(saved);
+  }
+
+  private static String byLists(boolean isOn, Bytes lists, Keys keys) {
     return "lists:" + digest(new ProtoWriter().varint(1, isOn ? 1 : 0).toBytes().plus(lists), keys);
   }
 
@@ -148,7 +153,7 @@ final class Accounts {
   }
 
   /// Only a login tells whether authentication is on: a certificate gets in either way.
-  private static boolean isOn(ClientOptions options, AnsweringMember member) {
+  static boolean isOn(ClientOptions options, AnsweringMember member) {
     if (member.client().holdsToken()) {
       return true;
     }

@@ -39,9 +39,8 @@ final class Lineage {
 
   /// What shows whether the cluster has the changes of users that another machine has saved.
   ///
-  /// @param authRevision read after the catalog, where etcd tells it
   /// @param appliedIndex read before the first base, which so has all changes up to there
-  record Users(Optional<Long> authRevision, long appliedIndex) {}
+  record Users(LostUsers lost, long appliedIndex) {}
 
   /// @param continuity with a reading that was taken after the catalog
   /// @param taken the first base
@@ -187,7 +186,7 @@ final class Lineage {
   }
 
   private boolean lacksUsersOf(Folder folder) throws IOException {
-    return Rivals.hasNewerUsers(folder, users.authRevision())
+    return users.lost().areIn(folder)
         || ends.findHead(folder)
             .flatMap(Head::findBaseUsers)
             .filter(saved -> saved.appliedIndex() <= users.appliedIndex())

@@ -92,17 +92,16 @@ final class Namesakes {
   /// record, readers would take a clone, or the other side of a split, for the newer part of this
   /// one.
   Optional<String> findUnrecorded(Present present) throws IOException {
-    AnsweringMember member = present.now().member();
     Head head = run.writer().head();
     listed = Optional.empty();
     if (head.isSplit() || earlier.filter(Head::isSplit).isPresent()) {
-      return findBeyond(member, "the cluster was split, and");
+      return findBeyond(present, "the cluster was split, and");
     }
     Optional<Head> last = earlier.filter(one -> one.history().equals(head.history()));
     try {
       return last.isPresent()
               && (isDue() || present.hasLostMembers() || isClaimedBeyond(last.get()))
-          ? findBeyond(member, "a clone or another side has saved under this name: this cluster")
+          ? findBeyond(present, "a clone or another side has saved under this name: this cluster")
           : Optional.empty();
     } catch (MemberFailure | Fault | IOException unread) {
       failed(unread);
@@ -124,11 +123,10 @@ final class Namesakes {
             > head.seenRevision();
   }
 
-  private Optional<String> findBeyond(AnsweringMember member, String cause) throws IOException {
-    Head head = run.writer().head();
+  private Optional<String> findBeyond(Present present, String cause) throws IOException {
     Catalog catalog = catalog();
-    long revision = member.revision();
-    Optional<Long> users = Accounts.findRevision(head.accountsSeen(), member);
+    long revision = present.now().member().revision();
+    LostUsers lost = new LostUsers(present, run.keys());
     Set<String> recorded = recorded(catalog, revision);
     List<Folder> others =
         catalog.folders().stream()
@@ -137,8 +135,7 @@ final class Namesakes {
             .toList();
     List<Folder> ahead =
         others.stream()
-            .filter(
-                folder -> folder.lastRevision() > revision || Rivals.hasNewerUsers(folder, users))
+            .filter(folder -> folder.lastRevision() > revision || lost.areIn(folder))
             .toList();
     if (ahead.isEmpty() && !run.keys().hasRecipient()) {
       return Optional.empty();

@@ -61,13 +61,6 @@ final class Rivals {
     return Optional.empty();
   }
 
-  /// @param authRevision the cluster's, read after the folder was
-  static boolean hasNewerUsers(Folder folder, Optional<Long> authRevision) {
-    return authRevision
-        .flatMap(now -> folder.head().flatMap(Head::findAuthRevision).filter(saved -> saved > now))
-        .isPresent();
-  }
-
   /// Forgets those of the head that are gone, and tells of the others.
   static void check(Run run) {
     List<String> noted = run.writer().head().rivals();

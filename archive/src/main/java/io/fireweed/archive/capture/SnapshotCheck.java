@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /// Holds the snapshot of a small db against a head, where no call tells enough: after a compaction,
 /// and for the users of etcd 3.4. A command that waits asks often, so answers are remembered.
@@ -30,7 +29,7 @@ public final class SnapshotCheck {
   Optional<String> findContradiction(Continuity continuity, Head head) throws IOException {
     Reading now = continuity.now();
     boolean hidesUsers =
-        now.status().getVersion().startsWith("3.4.")
+        (now.status().getVersion().startsWith("3.4.") || Accounts.isOfLists(head.accounts()))
             && head.findBaseUsers().filter(users -> users.areBeyond(0)).isPresent();
     if (!continuity.needsSnapshot(head) && !(hidesUsers && now.member().isSmall())) {
       return Optional.empty();
@@ -79,10 +78,9 @@ public final class SnapshotCheck {
     }
   }
 
-  /// {@return whether as many changes have led to other users} Only `auth enable` is not counted.
+  /// {@return whether as many changes have led to other users}
   private static boolean hasOtherLists(Head head, Bytes lists, Users now, Keys keys) {
     return head.findBaseUsers().orElseThrow().authRevision() == now.revision()
-        && Stream.of(false, now.isEnabled())
-            .noneMatch(isOn -> Accounts.byLists(isOn, lists, keys).equals(head.accounts()));
+        && !Accounts.canLeadTo(head.accounts(), lists, now.isEnabled(), keys);
   }
 }

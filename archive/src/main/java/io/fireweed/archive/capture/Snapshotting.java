@@ -236,8 +236,7 @@ final class Snapshotting {
               new Continuity(run.keys(), Reading.take(now.member(), run.clock())),
               taken,
               new Lineage.Users(
-                  Accounts.findRevision(staleness.accounts(), now.member()),
-                  now.status().getRaftAppliedIndex()),
+                  new LostUsers(present, run.keys()), now.status().getRaftAppliedIndex()),
               writer.isHeadAdopted());
       begun =
           Optional.of(

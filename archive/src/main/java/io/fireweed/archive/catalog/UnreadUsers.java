@@ -1,13 +1,16 @@
 package io.fireweed.archive.catalog;
 
+import io.fireweed.archive.object.BaseUsers;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
+import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -45,8 +48,8 @@ public record UnreadUsers(Catalog catalog, Line line) {
   }
 
   /// {@return what tells that no run is known near a time, and that the next found other users}
-  public Optional<String> findAt(Instant time, long revision, String accounts) throws IOException {
-    NavigableMap<Instant, String> later = new TreeMap<>();
+  public Optional<String> findAt(Instant time, long revision, Route route) throws IOException {
+    NavigableMap<Instant, Label> later = new TreeMap<>();
     for (Folder folder : line.folders()) {
       Optional<ObjectName> next =
           folder.data().stream()
@@ -60,17 +63,56 @@ public record UnreadUsers(Catalog catalog, Line line) {
               && label.filter(one -> hasPaused(one, time)).isEmpty()) {
         return Optional.empty();
       }
-      label
-          .flatMap(one -> one.find("accounts-seen").or(() -> one.find("accounts")))
-          .ifPresent(seen -> later.put(next.orElseThrow().time(), seen));
+      label.ifPresent(one -> later.put(next.orElseThrow().time(), one));
     }
+    Optional<Label> base = catalog.findLabel(route.folder(), route.base());
     return Optional.ofNullable(later.firstEntry())
-        .filter(
-            run -> Head.isOfOneForm(run.getValue(), accounts) && !run.getValue().equals(accounts))
+        .filter(run -> base.filter(own -> mayDiffer(own, run.getValue())).isPresent())
         .map(
             run ->
-                "users or roles changed before the run of %s, perhaps before this point; it has those of an earlier run"
+                "users or roles changed, or can no longer be compared, by the run of %s; this point has those of an earlier run"
                     .formatted(run.getKey()));
+  }
+
+  /// {@return whether the first base of a restored cluster may have other users than the line's
+  /// end}
+  public boolean differFrom(Folder heir) throws IOException {
+    Optional<Route> end =
+        line.folders().stream()
+            .flatMap(folder -> new Reach(folder).findFurthest().stream())
+            .max(Shortfall.FURTHER);
+    List<ObjectName> bases = heir.all(ObjectKind.BASE);
+    if (end.isEmpty() || bases.isEmpty()) {
+      return false;
+    }
+    Optional<Label> first = catalog.findLabel(heir, bases.getFirst());
+    return catalog
+        .findLabel(end.get().folder(), end.get().base())
+        .flatMap(own -> first.filter(other -> mayDiffer(own, other)))
+        .isPresent();
+  }
+
+  /// What stands for the users has another form after an upgrade, or while a member is unknown.
+  /// Then only two states without any are known to agree.
+  private static boolean mayDiffer(Label base, Label later) {
+    Optional<Long> then = findAuthRevision(base);
+    Optional<Long> now = findAuthRevision(later);
+    if (then.isPresent() && now.isPresent() && !then.equals(now)) {
+      return true;
+    }
+    return !seen(base).equals(seen(later)) && !(then.equals(now) && then.equals(Optional.of(1L)));
+  }
+
+  private static String seen(Label label) {
+    return label.find("accounts-seen").or(() -> label.find("accounts")).orElse("");
+  }
+
+  /// A restore raises 0 to 1.
+  private static Optional<Long> findAuthRevision(Label label) {
+    return BaseUsers.find(label)
+        .map(BaseUsers::authRevision)
+        .or(() -> Head.findAuthRevision(seen(label)))
+        .map(revision -> Math.max(1, revision));
   }
 
   /// {@return whether a folder has every object from one before a time up to the next}

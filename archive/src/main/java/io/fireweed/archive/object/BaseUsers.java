@@ -11,7 +11,7 @@ public record BaseUsers(long authRevision, long appliedIndex) {
   static final String FIELD = "base-users";
   private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\d{1,18})");
 
-  static Optional<BaseUsers> find(Label label) {
+  public static Optional<BaseUsers> find(Label label) {
     return label
         .find(FIELD)
         .map(LINE::matcher)

@@ -310,8 +310,23 @@ public final class Head {
   /// {@return the highest auth revision that its cluster is known to have reached}
   public Optional<Long> findKnownAuthRevision() {
     return Stream.concat(
-            findAuthRevision().stream(), findBaseUsers().map(BaseUsers::authRevision).stream())
+            findAuthRevision().stream(),
+            findBaseUsers().map(users -> Math.max(1, users.authRevision())).stream())
         .max(Long::compare);
+  }
+
+  /// {@return whether it has seen changes of users or roles after another head of its cluster}
+  public boolean hasLaterUsersThan(Head other) {
+    Optional<Integer> order =
+        findKnownAuthRevision().flatMap(own -> other.findKnownAuthRevision().map(own::compareTo));
+    // `auth enable` raises no revision, and etcd 3.4 tells that only in the next base.
+    boolean differs =
+        !accountsSeen().equals(other.accountsSeen())
+            && (order.isEmpty()
+                || isOfOneForm(accountsSeen(), other.accountsSeen())
+                || !accountsSeen().equals(accounts()));
+    return appliedIndex() > other.appliedIndex()
+        && (order.orElse(0) == 0 ? differs : order.orElseThrow() > 0);
   }
 
   /// {@return what stands for the recipients of the base and all after it}

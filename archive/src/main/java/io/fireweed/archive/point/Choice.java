@@ -587,7 +587,7 @@ final class Choice {
     UnreadUsers unread = new UnreadUsers(catalog, line);
     way.ticks().flatMap(unread::findInTicks).ifPresent(losses::add);
     if (losses.isEmpty() && moment instanceof Moment.AtTime(Instant time)) {
-      unread.findAt(time, revision, baseAccounts).ifPresent(losses::add);
+      unread.findAt(time, revision, route).ifPresent(losses::add);
     }
     return losses;
   }
@@ -675,27 +675,37 @@ final class Choice {
   }
 
   /// {@return what tells of a cluster that was restored before a time, and first saved after it}
-  private Optional<String> findUnsavedHeir(Instant time, long revision) {
+  private Optional<String> findUnsavedHeir(Instant time, long revision) throws IOException {
     List<String> own = line.folders().stream().map(Folder::history).toList();
-    return catalog.folders().stream()
-        .flatMap(folder -> folder.record().stream())
-        .filter(
-            record ->
-                own.stream()
-                        .anyMatch(
-                            id ->
-                                record.continues().equals(Optional.of(id))
-                                    || record.replaces().containsKey(id))
-                    && record
-                        .restore()
-                        .filter(restore -> restore.time().isBefore(time))
-                        .isPresent())
-        .min(Comparator.comparing(HistoryRecord::time))
+    Optional<HistoryRecord> first =
+        catalog.folders().stream()
+            .flatMap(folder -> folder.record().stream())
+            .filter(
+                record ->
+                    own.stream()
+                            .anyMatch(
+                                id ->
+                                    record.continues().equals(Optional.of(id))
+                                        || record.replaces().containsKey(id))
+                        && record
+                            .restore()
+                            .filter(restore -> restore.time().isBefore(time))
+                            .isPresent())
+            .min(Comparator.comparing(HistoryRecord::time));
+    Optional<Folder> heir =
+        catalog.folders().stream()
+            .filter(folder -> first.isPresent() && folder.record().equals(first))
+            .findFirst();
+    boolean hasOtherUsers =
+        heir.isPresent() && new UnreadUsers(catalog, line).differFrom(heir.get());
+    return first
         // One that had taken no write by its first backup was what it was restored from.
         .filter(
             record -> {
               ObjectName restore = record.restore().orElseThrow();
-              return restore.from() != revision || restore.to() != record.revision();
+              return hasOtherUsers
+                  || restore.from() != revision
+                  || restore.to() != record.revision();
             })
         .map(
             record ->

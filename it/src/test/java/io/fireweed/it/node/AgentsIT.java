@@ -8,6 +8,7 @@ import io.fireweed.agent.status.Trouble.Kind;
 import io.fireweed.api.rpc.AuthUserAddRequest;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.catalog.Route;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -682,6 +683,23 @@ class AgentsIT extends Scenarios {
           return points.exitCode() == 3 && points.text().contains("no run has read");
         });
     stopAgents();
+    m1.follow(m1.fireweed("pin @latest --name last").ends(4, "only in ticks"), "pin last").ends(0);
     m1.fireweed("ls @latest").ends(3, "no run has read");
+  }
+
+  @Test
+  void thePinOfATimeInTheTicksKeepsTheBaseOfThatTime() throws IOException {
+    site.size = 1;
+    begin(m1);
+    Instant time = Instant.now();
+    ObjectName base = site.catalog().folders().getFirst().all(ObjectKind.BASE).getLast();
+    m1.addUser("later");
+
+    Call pin = m1.fireweed("pin @" + time + " --name before").says("waiting for the agent");
+    site.backup();
+    pin.ends(0);
+
+    assertThat(new Pins(site.catalog().repository()).require("prod", "before").objects())
+        .startsWith(base);
   }
 }

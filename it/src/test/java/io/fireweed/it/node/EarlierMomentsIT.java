@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -113,5 +114,35 @@ class EarlierMomentsIT extends Scenarios {
     m1.fireweed("recover --at " + time).ends(0, loss);
     m1.kill();
     m1.node("recover").ends(3, loss);
+  }
+
+  @Test
+  void aTimeAfterARestoreDoesNotHaveTheUsersThatItUndid() {
+    beginWithRoot();
+    changeAndSave("user add later:x");
+    m1.kill();
+    restorePoint("@pin:good", List.of(m1));
+    m1.header();
+    Instant time = Instant.now();
+    site.backup();
+
+    m1.fireweed("ls @" + time).ends(3, "a cluster that was replaced");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"user add later:x, 3", "get base, 0"})
+  void anUpgradeHidesNoChangeOfUsers(String change, int exitCode) {
+    site.size = 1;
+    m1.kind = Kind.GO_3_4;
+    site.begin();
+    m1.etcdctl(change).requireSuccess();
+    Instant time = Instant.now();
+    m1.kill();
+    m1.kind = Kind.GO_3_5;
+    m1.id = "upgraded";
+    m1.start();
+    site.backup();
+
+    m1.fireweed("ls @" + time).ends(exitCode, exitCode == 3 ? "users or roles" : "segment");
   }
 }

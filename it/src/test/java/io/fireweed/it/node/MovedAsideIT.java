@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Slow;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +75,55 @@ class MovedAsideIT extends Scenarios {
     m1.kill();
     m1.node("start").ends(0);
     m1.node("join").ends(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"put paid v", "user add alice:x"})
+  void aSecondRestoreDoesNotHideWhatTheFirstHasTakenSince(String change) {
+    runARestoredClusterWithoutBackups(change);
+    moveAsideFor(m1, restored("@latest --token two"));
+
+    m1.node("start").ends(4, m1.data + ".bak", "no backup has");
+    m1.start();
+    m1.header();
+    m1.node("join").ends(4, m1.data + ".bak", "no backup has");
+  }
+
+  private void runARestoredClusterWithoutBackups(String change) {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    restorePoint("@latest --token one", List.of(m1));
+    m1.header();
+    m1.etcdctl(change).requireSuccess();
+  }
+
+  @Test
+  void aRestoreThatTookNoWriteMayBeRepeated() {
+    runARestoredClusterWithoutBackups("get base");
+    moveAsideFor(m1, restored("@latest --token two"));
+
+    m1.node("start").ends(0);
+  }
+
+  @Test
+  void aPlanDoesNotPassOverARestoredClusterThatHasOnlyChangedUsers() throws IOException {
+    runARestoredClusterWithoutBackups("user add alice:x");
+    moveAsideFor(m1, Files.createDirectory(m1.home.resolve("empty")));
+    m1.fireweed("recover").ends(0);
+
+    m1.node("recover").ends(4, m1.data + ".bak");
+  }
+
+  @Test
+  void withoutTheStoreThisMachineKnowsWhatItHasSaved() {
+    site.size = 1;
+    site.begin();
+    m1.put("paid");
+    moveAsideFor(m1, restored("@latest"));
+    m1.otherRepository = Optional.of("file:" + site.folder.resolve("unmounted"));
+
+    m1.node("start").ends(4, m1.data + ".bak");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,5 +156,74 @@ class OtherUsersIT extends Scenarios {
     m1.etcdctl(instead).requireSuccess();
 
     m1.node("wait --timeout 1s").ends(6, "changes of users or roles are gone");
+  }
+
+  @Test
+  void usersOnADiskThatARestoreHasMissedAreToldInTheNextRecovery() throws IOException {
+    site.begin();
+    m3.addUser("alice");
+    m3.noteCommitted();
+    site.all().forEach(Box::kill);
+    restore(site.repository, List.of(m1, m2));
+    m1.put("new");
+    site.backup(m1);
+    site.all().forEach(Box::kill);
+    planForAll();
+
+    Call old = m3.node("recover");
+    site.onEach(List.of(m1, m2), "recover", 0);
+    old.ends(3, "changes of users or roles", "fireweed salvage");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"user add alice:x, 3", "auth enable, 3", "user add alice:x, 0"})
+  void anOldCopyOfTheRepositoryLacksUsersUnlessADiskHasThem(String change, int exitCode) {
+    site.size = 1;
+    site.etcdFlags = "--bcrypt-cost 4";
+    site.clusterSettings = ", user: root, password: x";
+    site.begin();
+    m1.addUser("root");
+    m1.etcdctl("user grant-role root root").requireSuccess();
+    site.backup();
+    Site.run("cp", "-a", site.store(), site.folder.resolve("copy"));
+    m1.etcdctl(change).requireSuccess();
+    site.backup();
+    m1.kill();
+    if (exitCode == 3) {
+      m1.wipe();
+    }
+    m1.otherRepository = Optional.of("file:" + site.folder.resolve("copy"));
+
+    m1.node("recover").ends(exitCode, exitCode == 3 ? "has backed up changes of users" : "");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GO_3_4, put a b",
+    "GO_3_5, put a b",
+    "GO_3_4, user add other:x",
+    "GO_3_5, user add other:x"
+  })
+  void aForcedMemberLacksTheUsersThatAnotherMachineHasSaved(Kind kind, String meanwhile) {
+    site.all().forEach(box -> box.kind = kind);
+    site.begin();
+    m1.addUser("fired");
+    site.backup(m1);
+    m1.kill();
+    m2.header();
+    m2.deleteUser("fired");
+    site.backup(m2);
+    site.all().forEach(Box::kill);
+    m1.force();
+    IntStream.range(0, 50).forEach(_ -> m1.noteCommitted());
+    m1.etcdctl(meanwhile).requireSuccess();
+    m1.node("wait --timeout 1s").ends(6, "changes of users or roles");
+
+    m1.fireweed("backup").ends(3);
+
+    List.of("one", "two").forEach(m1::addUser);
+    m1.fireweed("backup").ends(3);
+    m1.fireweed("points --max-age 1h").ends(3, "contradict");
+    m1.fireweed("ls @latest").ends(4, "--history");
   }
 }

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// What only the repository that a command does not use knows of the cluster counts too.
 @Slow
@@ -185,8 +187,6 @@ class TwoRepositoriesIT extends Scenarios {
   private void loseUsersThatOnlyTheSecondHas() throws IOException {
     site.size = 1;
     site.second = Optional.of("file:" + site.folder.resolve("far"));
-    // 3.4 does not tell how often its users have changed.
-    m1.kind = Kind.GO_3_5;
     m1.start();
     m1.addUser("first");
     begin();
@@ -197,8 +197,10 @@ class TwoRepositoriesIT extends Scenarios {
     site.awaitStaleBackup();
   }
 
-  @Test
-  void usersThatOnlyTheOtherRepositoryHasAreMissed() throws IOException {
+  @ParameterizedTest
+  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  void usersThatOnlyTheOtherRepositoryHasAreMissed(Kind kind) throws IOException {
+    m1.kind = kind;
     loseUsersThatOnlyTheSecondHas();
 
     m1.node("recover").ends(4, "later changes of users", "with --second-repository");

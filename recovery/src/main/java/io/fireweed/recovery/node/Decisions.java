@@ -76,7 +76,7 @@ public record Decisions(List<String> lost, List<String> without, UncommittedTail
                       + names
                       + ", found "
                       + Bytes.ofUtf8(name),
-                  "correct the name, and run the command again; --lost also takes an address, as HOST:PORT");
+                  "correct the name, and run the command again; --lost also takes an address, as HOST:PORT. For a machine that is no member any more, give its address in cluster.endpoints to --lost alone");
             });
     if (without.containsAll(opening.founder().map(List::of).orElse(expected))) {
       throw new RefusedException(

@@ -410,7 +410,7 @@ record Descent(
     Optional<Head> head =
         line.folders().stream()
             .flatMap(folder -> folder.head().stream())
-            .max(Comparator.comparingLong(Head::revision));
+            .max(Comparator.comparingLong(Head::revision).thenComparingLong(Head::appliedIndex));
     Optional<String> why;
     if (!isOf(line, id)) {
       why = Optional.of(OTHER_ID);

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.archive.rows.Users;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Crc32c;
@@ -23,6 +24,7 @@ import io.fireweed.format.schema.BumpRecord;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.RestoreRelease;
 import io.fireweed.format.wal.WalMetadata;
@@ -100,6 +102,20 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   @Override
   public Optional<Long> findRevision(MemberDir place, UncommittedTail tail) throws IOException {
     return findIn(place, tail, HashKv::currentRevision);
+  }
+
+  @Override
+  public Optional<Extent> findExtent(MemberDir place, UncommittedTail tail) throws IOException {
+    return findIn(place, tail, Extent::of);
+  }
+
+  @Override
+  public Users users(Plan plan, Verdict verdict) throws IOException {
+    try (SnapshotImage image =
+            SnapshotImage.open(disk, backups.build(plan, verdict.offer()).file());
+        ReadTx tx = image.db().read()) {
+      return Users.of(tx);
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.SavedEnd;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.format.bbolt.ReadTx;
@@ -22,6 +23,9 @@ record EarlierLife(Catalog catalog, List<Plan> plans) {
   /// @param point of the later cluster
   Ancestry of(ReadTx directory, ReadTx point) throws IOException {
     long revision = HashKv.currentRevision(directory);
+    if (hasUnknownUsers(Extent.of(directory))) {
+      return Ancestry.HAS_OTHER_USERS;
+    }
     Set<Boolean> answers = new HashSet<>();
     for (Folder folder : catalog.folders()) {
       new SavedEnd(directory, catalog).isIn(folder).ifPresent(answers::add);
@@ -54,5 +58,16 @@ record EarlierLife(Catalog catalog, List<Plan> plans) {
     }
     return ends.stream()
         .noneMatch(end -> end >= revision && DiskSalvage.isOfOneLife(revision, end));
+  }
+
+  /// {@return whether it has more changes of users than any restore of its time knew of}
+  boolean hasUnknownUsers(Extent directory) throws IOException {
+    return catalog.restores().values().stream()
+        .filter(restore -> restore.startRevision() > directory.revision())
+        .filter(restore -> DiskSalvage.isOfOneLife(directory.revision(), restore.revision()))
+        .map(RestoreRecord::reachedAuth)
+        .max(Long::compare)
+        .filter(known -> known < directory.authRevision())
+        .isPresent();
   }
 }

@@ -47,6 +47,12 @@ record JoinCheck(Node node, RollCall.Voice serving) {
         requireContained(Optional.of(other));
       } else if (isOfFormerCluster(other)) {
         requireEndKnown(other);
+      } else {
+        Optional<String> unsaved =
+            new MovedAside(node).findOfOtherCluster(other, serving.clusterId(), serving.voters());
+        if (unsaved.isPresent()) {
+          throw lacking(new Leftover(node, other), "that it " + unsaved.get());
+        }
       }
     }
   }
@@ -161,8 +167,17 @@ record JoinCheck(Node node, RollCall.Voice serving) {
 
   /// A bump has compacted all by which a directory from before it could be compared.
   private void requireEndKnown(MemberDir place) throws IOException {
-    long here =
-        node.workshop().findRevision(place, node.orders().decisions().uncommitted()).orElse(0L);
+    Extent extent =
+        node.workshop()
+            .findExtent(place, node.orders().decisions().uncommitted())
+            .orElse(Extent.EMPTY);
+    long here = extent.revision();
+    if (!DiskSalvage.isOfOneLife(here, serving.status().getHeader().getRevision())
+        && new EarlierLife(node.backups().catalog(), node.plans().all()).hasUnknownUsers(extent)) {
+      throw lacking(
+          new Leftover(node, place),
+          "that it was restored without this one's last changes of users or roles");
+    }
     if (isBeyondAll(here)) {
       throw lacking(
           new Leftover(node, place),
@@ -273,20 +288,19 @@ record JoinCheck(Node node, RollCall.Voice serving) {
         || !(isRestored || isOfTheBackups())) {
       return;
     }
-    long here = requireRevision(cluster);
+    Extent here = requireExtent(cluster);
     if (isRestored) {
       requireContained(node.directories().findRemains());
       return;
     }
-    long start = node.startOf(cluster);
-    if (here > start) {
+    if (here.isBeyond(Extent.atStartOf(cluster, node.backups().catalog()))) {
       throw new RefusedException(
           "%s: expected a member of cluster %s, found one of %s with writes of its own, up to revision %d"
               .formatted(
                   node.machine().place().dataDir(),
                   new ClusterId(serving.clusterId()),
                   new ClusterId(cluster),
-                  here),
+                  here.revision()),
           "look at them: fireweed ls "
               + ShellWord.of(node.machine().place().dataDir())
               + ". To join, and leave them out: fireweed node join --directory ignore");
@@ -315,11 +329,11 @@ record JoinCheck(Node node, RollCall.Voice serving) {
   }
 
   /// {@return how far the directory of another cluster is}
-  private long requireRevision(long cluster) throws IOException {
+  private Extent requireExtent(long cluster) throws IOException {
     MemberDir place = node.machine().place();
-    Optional<Long> revision = node.workshop().findRevision(place, UncommittedTail.DROP);
+    Optional<Extent> extent = node.workshop().findExtent(place, UncommittedTail.DROP);
     // A join leaves nothing but ids until its member has started.
-    if (revision.isEmpty() && !(Files.notExists(place.db()) && node.directories().logEnd() == 0)) {
+    if (extent.isEmpty() && !(Files.notExists(place.db()) && node.directories().logEnd() == 0)) {
       throw new RefusedException(
           "%s: expected a member of cluster %s, found one of %s that cannot be read, and may have writes of its own"
               .formatted(
@@ -328,7 +342,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
               + ShellWord.of(place.dataDir())
               + ". To join, and leave it out: fireweed node join --directory ignore");
     }
-    return revision.orElse(0L);
+    return extent.orElse(Extent.EMPTY);
   }
 
   /// A member that was forced keeps its ids, and would start as a cluster of one again.

@@ -83,6 +83,9 @@ final class MissingWrites {
     if (arrival == Arrival.LATE && missing.isEmpty()) {
       new Unsaved(node, plan).findBeyond(reached).map(Unsaved.Found::text).ifPresent(missing::add);
     }
+    if (missing.isEmpty()) {
+      new Unsaved(node, plan).findUsers(verdict).ifPresent(missing::add);
+    }
     if (arrival == Arrival.LATE && place.isPresent()) {
       findUnknownToPlan(place.get()).ifPresent(missing::add);
     }

@@ -1,9 +1,11 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.util.List;
@@ -22,17 +24,7 @@ record MovedAside(Node node) {
       return;
     }
     for (MemberDir other : directories.neighbours()) {
-      Optional<WalMetadata> identity = directories.findIdentity(other);
-      boolean counts =
-          identity.isPresent()
-              && Neighbours.findTag(other).isEmpty()
-              && node.isRecent(other)
-              && !directories.isInUse(other)
-              && (identity.equals(own) || hasThisName(other, identity.get()));
-      Optional<String> more =
-          counts
-              ? findMore(other, identity.orElseThrow().clusterId(), own.get().clusterId())
-              : Optional.empty();
+      Optional<String> more = findMore(other, own.get());
       if (more.isPresent()) {
         throw new Flaw(
                 "%s: expected the newest directory of this member of %s, found that %s %s"
@@ -48,19 +40,83 @@ record MovedAside(Node node) {
     }
   }
 
-  private boolean hasThisName(MemberDir other, WalMetadata identity) throws IOException {
-    return node.directories().findVoters(other).stream()
-        .anyMatch(
-            voter -> voter.id() == identity.nodeId() && voter.name().equals(node.machine().name()));
-  }
-
-  private Optional<String> findMore(MemberDir other, long cluster, long own) throws IOException {
-    List<RestoreRecord> restores =
-        node.restoresFrom(cluster).stream().filter(one -> one.clusterId() == own).toList();
-    // A plan has compared what it has replaced.
-    if (cluster != own && (restores.isEmpty() || node.plans().findMaker(own).isPresent())) {
+  /// {@return what a directory of this member has from a cluster that nothing has gone on from}
+  ///
+  /// A plan has compared what it has replaced, and a restore may go back on purpose.
+  ///
+  /// @param voters of the cluster that is to run; another on this machine has other ports
+  Optional<String> findOfOtherCluster(MemberDir other, long own, List<Peer> voters)
+      throws IOException {
+    Optional<WalMetadata> identity = findIdentity(other).filter(one -> one.clusterId() != own);
+    if (identity.isEmpty()
+        || findOwnVoter(other, identity.get())
+            .filter(then -> voters.stream().anyMatch(now -> now.peerUrls().equals(then.peerUrls())))
+            .isEmpty()) {
       return Optional.empty();
     }
+    long cluster = identity.get().clusterId();
+    if (node.plans().replaced().containsKey(cluster)
+        || node.plans().findAbandoned(Optional.of(cluster)).isPresent()
+        || !restores(cluster, own).isEmpty()) {
+      return Optional.empty();
+    }
+    Catalog catalog = node.backups().catalog();
+    Optional<Extent> saved =
+        catalog.folders().isEmpty()
+            ? node.files()
+                .findLastHead()
+                .filter(kept -> kept.head().clusterId() == cluster)
+                .map(Extent::savedBy)
+            : Optional.of(Extent.savedOf(cluster, catalog));
+    return saved.isEmpty()
+        ? Optional.empty()
+        : node.workshop()
+            .findExtent(other, UncommittedTail.KEEP)
+            .filter(there -> there.isBeyond(saved.get()))
+            .map(
+                there ->
+                    "is of cluster %s, at revision %d, with keys or users that no backup has"
+                        .formatted(new ClusterId(cluster), there.revision()));
+  }
+
+  /// {@return that of a directory which the operator has moved, and not lived without for long}
+  private Optional<WalMetadata> findIdentity(MemberDir other) throws IOException {
+    return Neighbours.findTag(other).isEmpty()
+            && node.isRecent(other)
+            && !node.directories().isInUse(other)
+        ? node.directories().findIdentity(other)
+        : Optional.empty();
+  }
+
+  private Optional<Peer> findOwnVoter(MemberDir other, WalMetadata identity) throws IOException {
+    return node.directories().findVoters(other).stream()
+        .filter(
+            voter -> voter.id() == identity.nodeId() && voter.name().equals(node.machine().name()))
+        .findFirst();
+  }
+
+  private List<RestoreRecord> restores(long from, long made) throws IOException {
+    return node.restoresFrom(from).stream().filter(one -> one.clusterId() == made).toList();
+  }
+
+  private Optional<String> findMore(MemberDir other, WalMetadata own) throws IOException {
+    Optional<WalMetadata> identity = findIdentity(other);
+    if (identity.isEmpty()
+        || (!identity.get().equals(own) && findOwnVoter(other, identity.get()).isEmpty())) {
+      return Optional.empty();
+    }
+    long cluster = identity.get().clusterId();
+    List<RestoreRecord> restores = restores(cluster, own.clusterId());
+    return cluster != own.clusterId()
+            && (restores.isEmpty() || node.plans().findMaker(own.clusterId()).isPresent())
+        ? findOfOtherCluster(
+            other, own.clusterId(), node.directories().findVoters(node.machine().place()))
+        : findOfForebear(other, cluster == own.clusterId(), restores);
+  }
+
+  /// @param restores that have made the data directory's cluster from that one's
+  private Optional<String> findOfForebear(
+      MemberDir other, boolean hasSameId, List<RestoreRecord> restores) throws IOException {
     MemberDir place = node.machine().place();
     long there = findRevision(other).orElse(0L);
     long here = findRevision(place).orElse(there);
@@ -68,8 +124,7 @@ record MovedAside(Node node) {
     Optional<RestoreRecord> restore =
         restores.reversed().stream()
             .filter(
-                one ->
-                    one.startRevision() <= here && (cluster != own || there < one.startRevision()))
+                one -> one.startRevision() <= here && (!hasSameId || there < one.startRevision()))
             .findFirst();
     if (restore.filter(one -> one.revision() < one.reached()).isPresent()) {
       return Optional.empty();

@@ -138,11 +138,7 @@ record Node(
 
   /// {@return the revision at which a cluster began}
   long startOf(long cluster) throws IOException {
-    return backups.catalog().restores().values().stream()
-        .filter(record -> record.clusterId() == cluster)
-        .mapToLong(RestoreRecord::startRevision)
-        .max()
-        .orElse(1);
+    return Extent.atStartOf(cluster, backups.catalog()).revision();
   }
 
   /// {@return the restores from a cluster's backups}

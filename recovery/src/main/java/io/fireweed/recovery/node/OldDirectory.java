@@ -31,7 +31,7 @@ final class OldDirectory {
   private final String seat;
 
   /// Each takes a salvage.
-  private final Map<Stopped, Optional<Long>> revisions;
+  private final Map<Stopped, Optional<Extent>> extents;
 
   private final Map<Stopped, Boolean> changedUsers;
 
@@ -46,18 +46,18 @@ final class OldDirectory {
       Node node,
       Plan plan,
       String seat,
-      Map<Stopped, Optional<Long>> revisions,
+      Map<Stopped, Optional<Extent>> extents,
       Map<Stopped, Boolean> changedUsers) {
     this.node = node;
     this.plan = plan;
     this.seat = seat;
-    this.revisions = revisions;
+    this.extents = extents;
     this.changedUsers = changedUsers;
   }
 
   /// {@return this for another seat, with what it has read}
   OldDirectory as(String other) {
-    return new OldDirectory(node, plan, other, revisions, changedUsers);
+    return new OldDirectory(node, plan, other, extents, changedUsers);
   }
 
   /// {@return the directory that a report is about}
@@ -358,8 +358,10 @@ final class OldDirectory {
   }
 
   private boolean hasOwnWrites(MemberDir place) throws IOException {
-    return findRevision(place).orElse(0L)
-        > node.startOf(findCluster(Optional.of(place)).orElse(0L));
+    return findExtent(place)
+        .orElse(Extent.EMPTY)
+        .isBeyond(
+            Extent.atStartOf(findCluster(Optional.of(place)).orElse(0L), node.backups().catalog()));
   }
 
   /// Refuses to pass over a cluster that has gone further than the repository knows.
@@ -425,17 +427,19 @@ final class OldDirectory {
 
   /// {@return how far a directory is with all of its log; nothing if that cannot be read}
   Optional<Long> findRevision(MemberDir place) throws IOException {
+    return findExtent(place).map(Extent::revision);
+  }
+
+  private Optional<Extent> findExtent(MemberDir place) throws IOException {
     if (node.directories().isInUse(place)) {
-      return node.workshop().findRevision(place, UncommittedTail.KEEP);
+      return node.workshop().findExtent(place, UncommittedTail.KEEP);
     }
     Stopped stopped =
         new Stopped(place, findCluster(Optional.of(place)), node.directories().logEnd(place));
-    Optional<Long> revision = revisions.getOrDefault(stopped, Optional.empty());
-    if (!revisions.containsKey(stopped)) {
-      revision = node.workshop().findRevision(place, UncommittedTail.KEEP);
-      revisions.put(stopped, revision);
+    if (!extents.containsKey(stopped)) {
+      extents.put(stopped, node.workshop().findExtent(place, UncommittedTail.KEEP));
     }
-    return revision;
+    return extents.getOrDefault(stopped, Optional.empty());
   }
 
   Optional<Long> findCluster(Optional<MemberDir> place) throws IOException {

@@ -197,7 +197,7 @@ public final class OtherRepository implements Closeable {
         .flatMap(folder -> folder.head().stream())
         .forEach(
             head ->
-                head.findAuthRevision()
+                head.findKnownAuthRevision()
                     .ifPresent(revision -> revisions.merge(head.clusterId(), revision, Math::max)));
     return revisions;
   }

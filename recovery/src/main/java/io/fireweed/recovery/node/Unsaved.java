@@ -2,10 +2,14 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.point.StandbyPoint;
+import io.fireweed.archive.rows.Users;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.point.LaterWrites;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,21 +34,56 @@ record Unsaved(Node node, Plan plan) {
             .map(text -> new Found(standby.get().revision(), text));
   }
 
-  private Optional<Found> findKept(long revision) throws IOException {
-    List<String> line = node.lineOf(plan).folders().stream().map(Folder::history).toList();
-    List<String> known = node.backups().catalog().folders().stream().map(Folder::history).toList();
-    Optional<Long> made = plan.findClusterId();
-    return node.files().keptHeads().stream()
-        .filter(kept -> !made.equals(Optional.of(kept.head().clusterId())))
-        .max(KeptHead.ORDER)
-        .filter(kept -> kept.revision() > revision && kept.head().rivals().isEmpty())
+  /// {@return the same for users and roles, once the point is fixed: a disk may have brought them}
+  Optional<String> findUsers(Verdict verdict) throws IOException {
+    Optional<Head> kept =
+        plan.opening().at().isPresent() ? Optional.empty() : findLast().map(KeptHead::head);
+    long known = kept.flatMap(Head::findKnownAuthRevision).orElse(0L);
+    if (known <= 1) {
+      return Optional.empty();
+    }
+    Head last = kept.orElseThrow();
+    Optional<Head> stored =
+        node.lineOf(plan).folders().stream()
+            .flatMap(folder -> folder.head().stream())
+            .max(Comparator.comparingLong(Head::appliedIndex))
+            .filter(head -> head.clusterId() == last.clusterId() && last.hasLaterUsersThan(head));
+    if (stored.isEmpty()) {
+      return Optional.empty();
+    }
+    // `auth enable` is the only change that does not raise the revision.
+    boolean wasEnabled =
+        stored.get().findKnownAuthRevision().equals(Optional.of(known))
+            && last.accountsSeen().equals(last.accounts());
+    Users point = node.workshop().users(plan, verdict);
+    return Optional.of(
+            "this machine has backed up changes of users or roles that the point lacks; the repository may be an old copy")
         .filter(
-            kept -> line.contains(kept.head().history()) || !known.contains(kept.head().history()))
+            _ ->
+                point.revision() < known
+                    || (point.revision() == known && wasEnabled && !point.isEnabled()));
+  }
+
+  private Optional<Found> findKept(long revision) throws IOException {
+    return findLast()
+        .filter(kept -> kept.revision() > revision)
         .map(
             kept ->
                 new Found(
                     kept.revision(),
                     "this machine has backed up revision %d, and the repository ends at %d"
                         .formatted(kept.revision(), revision)));
+  }
+
+  private Optional<KeptHead> findLast() throws IOException {
+    List<String> line = node.lineOf(plan).folders().stream().map(Folder::history).toList();
+    List<String> known = node.backups().catalog().folders().stream().map(Folder::history).toList();
+    Optional<Long> made = plan.findClusterId();
+    return node.files().keptHeads().stream()
+        .filter(kept -> !made.equals(Optional.of(kept.head().clusterId())))
+        .max(KeptHead.ORDER)
+        .filter(kept -> kept.head().rivals().isEmpty())
+        .filter(
+            kept -> line.contains(kept.head().history()) || !known.contains(kept.head().history()));
   }
 }

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.rows.Ancestry;
+import io.fireweed.archive.rows.Users;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.NewMember;
@@ -93,4 +94,12 @@ interface Workshop {
   default Ancestry compare(MemberDir earlier, MemberDir later) throws IOException {
     return Ancestry.UNSHOWN;
   }
+
+  /// {@return as [#findRevision], with the changes of users}
+  default Optional<Extent> findExtent(MemberDir place, UncommittedTail tail) throws IOException {
+    return findRevision(place, tail).map(revision -> new Extent(revision, 1));
+  }
+
+  /// {@return the users and roles of a plan's point}
+  Users users(Plan plan, Verdict verdict) throws IOException;
 }

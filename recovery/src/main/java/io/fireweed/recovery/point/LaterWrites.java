@@ -439,12 +439,7 @@ public record LaterWrites(
   private static boolean hasLaterUsers(Head head, Line line) {
     return heads(line.folders())
         .max(Comparator.comparingLong(Head::appliedIndex))
-        .filter(
-            own ->
-                head.appliedIndex() > own.appliedIndex()
-                    && head.findAuthRevision()
-                        .flatMap(theirs -> own.findAuthRevision().map(mine -> theirs > mine))
-                        .orElse(!head.accountsSeen().equals(own.accountsSeen())))
+        .filter(head::hasLaterUsersThan)
         .isPresent();
   }
 

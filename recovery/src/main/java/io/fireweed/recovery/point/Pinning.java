@@ -8,6 +8,7 @@ import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Pin;
 import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.catalog.Route;
+import io.fireweed.archive.catalog.UnreadUsers;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Witness;
@@ -76,7 +77,7 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
     if (wish.maker() == Pin.Maker.OPERATOR) {
       requireMeant(catalog, wish, way);
     }
-    Route route = way.ticks().isEmpty() ? way.route() : inSegment(catalog, way);
+    Route route = way.ticks().isEmpty() ? way.route() : inSegment(catalog, wish, way);
     SequencedSet<ObjectName> objects = new LinkedHashSet<>(objects(route));
     if (wish.also().isPresent()) {
       try {
@@ -171,9 +172,28 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
   }
 
   /// No pin names a tick. An agent that lives makes a segment of it soon; else this does.
-  private Route inSegment(Catalog first, Way way) throws IOException {
+  private Route inSegment(Catalog first, Wish wish, Way way) throws IOException {
+    String history = way.route().folder().id();
+    // That run may take a base at the same revision, with users from after the time.
+    Optional<Pin> base =
+        Optional.of(
+                new Pin(
+                    first.clusters().getFirst(),
+                    wish.name(),
+                    wish.maker(),
+                    history,
+                    way.revision(),
+                    wish.time(),
+                    Optional.empty(),
+                    List.of(way.route().base())))
+            .filter(_ -> wish.moment() instanceof Moment.AtTime);
     PointRequest request =
-        request(new Moment.AtRevision(way.revision()), Optional.of(way.route().folder().id()));
+        new PointRequest(
+            new Moment.AtRevision(way.revision()),
+            Optional.of(history),
+            PointRequest.Shape.COMPACTED,
+            PointRequest.Dissent.REFUSED,
+            base);
     Duration left =
         way.ticks()
             .orElseThrow()
@@ -200,7 +220,7 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
         return now.route();
       }
     }
-    requireFoldable(catalog, way);
+    requireFoldable(catalog, way, wish.name());
     try (Scratch scratch = folders.newScratch()) {
       BuiltPoint point = new PointBuilder(catalog, request, scratch, Progress.NONE).build();
       Optional<ObjectName> _ = point.storeTicks(point.route().folder().path(), scratch);
@@ -208,7 +228,7 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
     return PointBuilder.locate(repository.catalogOfOne(), request).route();
   }
 
-  private static void requireFoldable(Catalog catalog, Way way) throws IOException {
+  private static void requireFoldable(Catalog catalog, Way way, String name) throws IOException {
     Keys keys = catalog.repository().keys();
     Folder folder = way.route().folder();
     // A history that grows after its restore would contradict the new cluster.
@@ -219,7 +239,16 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
                     restore ->
                         restore.getValue().saw().contains(folder.id())
                             && restore.getKey().time().plus(REHEARSAL).isAfter(folder.reached()));
+    // A segment says that a run has read the users.
+    Optional<String> unread =
+        way.ticks()
+            .flatMap(
+                new UnreadUsers(
+                        catalog,
+                        new Lines(catalog).choose(new Moment.Latest(), Optional.of(folder.id())))
+                    ::findInTicks);
     if (isEnded
+        || unread.isPresent()
         || (way.route().base().isEncrypted() && !(keys.hasIdentity() && keys.hasRecipient()))) {
       throw new RefusedException(
           "revision "
@@ -227,10 +256,13 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
               + " expected in a segment, found only in ticks, "
               + (isEnded
                   ? "of a history that was restored"
-                  : "and no agent at work; making a segment of them takes the identity and the recipients"),
+                  : "and "
+                      + unread.orElse(
+                          "no agent at work; making a segment of them takes the identity and the recipients")),
           "ticks stay for as long as the segment before them, so pin that: fireweed pin REPO@rev:"
               + way.route().revision()
-              + " --name NAME");
+              + " --name "
+              + name);
     }
   }
 }

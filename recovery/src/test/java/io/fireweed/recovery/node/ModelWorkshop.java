@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.rows.Ancestry;
+import io.fireweed.archive.rows.Users;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.peers.NewCluster;
@@ -150,4 +151,9 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
   /// [Descent] knows the cluster by its plan too.
   @Override
   public void recordRestore(Plan plan, Verdict verdict, ClusterId made) {}
+
+  @Override
+  public Users users(Plan plan, Verdict verdict) {
+    return new Users(1, false, Map.of(), Map.of());
+  }
 }
