@@ -59,18 +59,44 @@ final class Accounts {
 
   /// {@return whether a member from 3.5 on lacks changes that a head has seen}
   ///
-  /// Only `auth enable` leaves the auth revision as it is. The lists are read first, so that a
-  /// change meanwhile shows in the revision.
+  /// Only `auth enable` leaves the auth revision as it is.
   static boolean areLost(Head head, long savedRevision, AnsweringMember member, Keys keys) {
-    boolean hasOtherRoster =
-        head.accountsSeen().equals(head.accounts())
-            && head.findRoster().isPresent()
-            && !head.findRoster().equals(findRoster(head.accounts(), member, keys));
     String now = byStatus(member);
     long revision = Head.findAuthRevision(now).orElseThrow();
-    return revision < savedRevision
-        || (revision == savedRevision
-            && (hasOtherRoster || (head.accountsSeen().contains(":on") && now.endsWith(":off"))));
+    if (revision != savedRevision) {
+      return revision < savedRevision;
+    }
+    if (head.accountsSeen().contains(":on") && now.endsWith(":off")) {
+      return true;
+    }
+    return head.findRoster()
+            .filter(_ -> head.accountsSeen().equals(head.accounts()))
+            .flatMap(
+                saved ->
+                    findLists(member, MAX_DETAILED)
+                        .filter(lists -> !digest(lists, keys).equals(saved)))
+            .isPresent()
+        && byStatus(member).equals(now);
+  }
+
+  /// {@return those of now, unless the head's base may have been taken amid changes of them}
+  static Optional<Bytes> findListsFor(Head head, AnsweringMember member) {
+    return head.findBaseWanted().isPresent()
+        ? Optional.empty()
+        : findLists(member, Integer.MAX_VALUE);
+  }
+
+  /// {@return nothing if a user or role is deleted while they are read}
+  private static Optional<Bytes> findLists(AnsweringMember member, int maxDetailed) {
+    try {
+      return Optional.of(lists(member, maxDetailed));
+    } catch (MemberFailure failure) {
+      if (CallWords.isAbout(failure.fault(), EtcdError.USER_NOT_FOUND)
+          || CallWords.isAbout(failure.fault(), EtcdError.ROLE_NOT_FOUND)) {
+        return Optional.empty();
+      }
+      throw failure;
+    }
   }
 
   /// {@return the auth revision of this moment, if `known` shows that the cluster may be asked}
@@ -99,7 +125,7 @@ final class Accounts {
   }
 
   /// @param maxDetailed of more users and roles than this, only the names are asked for
-  static Bytes lists(AnsweringMember member, int maxDetailed) {
+  private static Bytes lists(AnsweringMember member, int maxDetailed) {
     ProtoWriter all = new ProtoWriter();
     List<String> users =
         member.ask(Rpc.USER_LIST, AuthUserListRequest.getDefaultInstance()).getUsersList();

@@ -14,6 +14,7 @@ final class LostUsers {
   private final AnsweringMember member;
   private final Keys keys;
   private Optional<Long> revision = Optional.empty();
+  private boolean hasAsked;
 
   LostUsers(Present present, Keys keys) {
     this.present = present;
@@ -26,7 +27,10 @@ final class LostUsers {
     if (saved <= 1) {
       return false;
     }
-    revision = revision.or(this::findRevision);
+    if (!hasAsked) {
+      revision = findRevision();
+      hasAsked = true;
+    }
     return revision
         .filter(
             now -> now < saved || (now == saved && hasOthers(folder.head().orElseThrow(), saved)))
@@ -51,9 +55,10 @@ final class LostUsers {
       return !Accounts.isOfLists(present.staleness().accounts())
           && Accounts.areLost(head, saved, member, keys);
     }
-    Bytes lists = Accounts.lists(member, Integer.MAX_VALUE);
-    return !Accounts.canLeadTo(
-            head.accounts(), lists, Accounts.isOn(present.cluster().options(), member), keys)
+    Optional<Bytes> lists = Accounts.findListsFor(head, member);
+    return lists.isPresent()
+        && !Accounts.canLeadTo(
+            head.accounts(), lists.get(), Accounts.isOn(present.cluster().options(), member), keys)
         && findRevision().equals(Optional.of(saved));
   }
 }

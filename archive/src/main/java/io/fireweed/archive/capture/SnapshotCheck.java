@@ -51,7 +51,7 @@ public final class SnapshotCheck {
     Optional<Bytes> lists =
         head.findBaseUsers()
             .filter(users -> users.areBeyond(0) && Accounts.isOfLists(head.accounts()))
-            .map(_ -> Accounts.lists(member, Integer.MAX_VALUE));
+            .flatMap(_ -> Accounts.findListsFor(head, member));
     try (Scratch scratch = new Scratch(TemporaryFolders.withRoom(2 * member.first().getDbSize()))) {
       LiveSnapshot live =
           LiveSnapshot.save(

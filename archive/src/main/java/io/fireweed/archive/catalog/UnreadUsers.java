@@ -63,7 +63,9 @@ public record UnreadUsers(Catalog catalog, Line line) {
               && label.filter(one -> hasPaused(one, time)).isEmpty()) {
         return Optional.empty();
       }
-      label.ifPresent(one -> later.put(next.orElseThrow().time(), one));
+      if (label.isPresent()) {
+        later.put(next.orElseThrow().time(), orItsBase(folder, next.get(), label.get()));
+      }
     }
     Optional<Label> base = catalog.findLabel(route.folder(), route.base());
     return Optional.ofNullable(later.firstEntry())
@@ -72,6 +74,20 @@ public record UnreadUsers(Catalog catalog, Line line) {
             run ->
                 "users or roles changed, or can no longer be compared, by the run of %s; this point has those of an earlier run"
                     .formatted(run.getKey()));
+  }
+
+  /// {@return the label of the base that a segment's run took, which tells more}
+  private Label orItsBase(Folder folder, ObjectName name, Label label) throws IOException {
+    Optional<ObjectName> base =
+        folder.all(ObjectKind.BASE).stream()
+            .filter(one -> name.kind() == ObjectKind.SEGMENT && one.serial() == name.serial() + 1)
+            .findFirst();
+    return base.isEmpty()
+        ? label
+        : catalog
+            .findLabel(folder, base.get())
+            .filter(one -> seen(one).equals(seen(label)))
+            .orElse(label);
   }
 
   /// {@return whether the first base of a restored cluster may have other users than the line's

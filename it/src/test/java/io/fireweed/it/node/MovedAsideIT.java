@@ -127,6 +127,37 @@ class MovedAsideIT extends Scenarios {
   }
 
   @Test
+  void whatWasUndoneUnderTheOldTokenKeepsNoMemberFromItsQuorum() {
+    site.begin();
+    site.all().forEach(Box::kill);
+    Path old = m1.image("old");
+    restorePoint("@rev:5 --token etcd-cluster", site.all());
+    m1.header();
+    m1.kill();
+    Site.run("mv", old, m1.data + ".bak");
+    m2.header();
+
+    m1.node("start").ends(0);
+  }
+
+  @Test
+  void aCopyFromBeforeTheOthersWereReplacedKeepsNoMemberDown() {
+    site.begin();
+    m1.addUser("first");
+    Site.run("mv", copyOf(m1), m1.data + ".bak");
+    for (Box box : List.of(m2, m3)) {
+      box.wipe();
+      box.node("join").ends(0);
+    }
+    m1.addUser("second");
+    m1.node("join").ends(0);
+    m1.kill();
+    m2.header();
+
+    m1.node("start").ends(0);
+  }
+
+  @Test
   void aQuorumOfOldCopiesDoesNotExcuseIt() {
     site.begin();
     Path own = copyOf(m1);

@@ -28,6 +28,7 @@ record CommandCheck(Machine machine, Optional<RunningMember> process) {
   private static final Pattern WORD =
       Pattern.compile("\\G[ \\t]*(?:'([^']*)'|\"([^\"$`\\\\]*)\"|([\\w./:@%+,-]+))(?=[\\s;&|]|$)");
 
+  private static final Pattern SEVERAL = Pattern.compile("[;&|\\n].*systemctl", Pattern.DOTALL);
   private static final Set<String> SHELLS = Set.of("sh", "bash", "dash");
   private static final Set<String> STARTING = Set.of("start", "restart", "enable");
   private static final Set<String> STOPPING = Set.of("stop", "disable", "mask", "kill");
@@ -130,7 +131,10 @@ record CommandCheck(Machine machine, Optional<RunningMember> process) {
         && !Files.isRegularFile(Path.of(words.get(1)))) {
       return flaw(setting, "a script", "no " + words.get(1));
     }
-    return name.equals("systemctl") && operands.size() > 1
+    // Of several commands, a later one may do the work.
+    return name.equals("systemctl")
+            && operands.size() > 1
+            && !SEVERAL.matcher(command.get().strip()).find()
         ? findInUnit(setting, operands, opposite)
         : Optional.empty();
   }
@@ -154,7 +158,12 @@ record CommandCheck(Machine machine, Optional<RunningMember> process) {
         return Optional.empty();
       }
     }
-    return flaw(setting, "the unit that runs the member, " + unit.get(), operands.get(1));
+    return flaw(setting, "the unit that runs the member, " + unit.get(), operands.get(1))
+        .map(
+            flaw ->
+                new Flaw(
+                    flaw.message(),
+                    flaw.hint() + ". If it is right, stop the member yourself before a recovery"));
   }
 
   private static Optional<Flaw> flaw(String setting, String expected, String found) {

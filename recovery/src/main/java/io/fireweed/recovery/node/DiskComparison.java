@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.api.rpc.AuthStatusRequest;
 import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.SavedEnd;
 import io.fireweed.archive.rows.Ancestry;
@@ -21,6 +22,7 @@ import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Optional;
 
 /// Holds the state in a directory against a later one. Where a compaction has left too little of
@@ -111,6 +113,17 @@ abstract sealed class DiskComparison implements Workshop.Later {
         if (isShown.orElse(true)) {
           return isShown.map(_ -> Ancestry.CONTAINED);
         }
+        // Only a plain start goes on without backups, which might have spared it the snapshot.
+        if (backups.catalog().folders().isEmpty() && !hasRoom()) {
+          workshop
+              .node()
+              .patience()
+              .say(
+                  "warning: TMPDIR has no room for a snapshot, so "
+                      + place.dataDir()
+                      + " is not compared with the cluster");
+          return Optional.of(Ancestry.UNSHOWN);
+        }
       }
       return compare(
           place,
@@ -139,7 +152,8 @@ abstract sealed class DiskComparison implements Workshop.Later {
     /// A full disk must not keep a healthy member down. Before 3.5, etcd does not tell the count.
     private boolean countsUsersOnly(ReadTx tx) throws IOException {
       boolean isEnough =
-          !Room.fits(backups.scratch().fresh("room"), serving.status().getDbSize())
+          !hasRoom()
+              && mayAskForCount()
               && RollCall.tried(
                       () -> serving.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()))
                   .filter(status -> status.getAuthRevision() >= Ancestry.authRevisionOf(tx))
@@ -152,6 +166,20 @@ abstract sealed class DiskComparison implements Workshop.Later {
                 "warning: TMPDIR has no room for a snapshot, so users are compared only by the count of their changes");
       }
       return isEnough;
+    }
+
+    /// That call goes through the log, and would end any member of 3.4. A backup makes it only if
+    /// there is none.
+    private boolean mayAskForCount() {
+      return FormerAddresses.heads(backups.catalog())
+          .filter(head -> head.clusterId() == serving.clusterId())
+          .max(Comparator.comparingLong(Head::appliedIndex))
+          .flatMap(Head::findAuthRevision)
+          .isPresent();
+    }
+
+    private boolean hasRoom() throws IOException {
+      return Room.fits(backups.scratch().fresh("room"), serving.status().getDbSize());
     }
 
     private Path fetch() throws IOException {

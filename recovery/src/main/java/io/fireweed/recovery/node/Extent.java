@@ -2,17 +2,22 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.object.Head;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Predecessor;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.schema.hash.HashKv;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /// How far a state has come. Users and roles change without a revision, and have their own count.
 record Extent(long revision, long authRevision) {
   /// That of a cluster which has just been founded.
   static final Extent EMPTY = new Extent(1, 1);
+
+  /// Where no head tells the auth revision, nothing counts as beyond it.
+  private static final long UNTOLD = Long.MAX_VALUE;
 
   static Extent of(ReadTx db) {
     return new Extent(HashKv.currentRevision(db), Ancestry.authRevisionOf(db));
@@ -28,20 +33,18 @@ record Extent(long revision, long authRevision) {
 
   /// {@return the furthest that its backups know of}
   static Extent savedOf(long cluster, Catalog catalog) throws IOException {
-    return catalog.folders().stream()
-        .filter(folder -> folder.findClusterId().equals(Optional.of(cluster)))
-        .map(folder -> new Extent(folder.lastRevision(), savedAuthRevision(folder.head())))
+    List<Folder> own =
+        catalog.folders().stream()
+            .filter(folder -> folder.findClusterId().equals(Optional.of(cluster)))
+            .toList();
+    long authRevision = Predecessor.findAuthRevision(own).orElse(UNTOLD);
+    return own.stream()
+        .map(folder -> new Extent(folder.lastRevision(), authRevision))
         .reduce(atStartOf(cluster, catalog), Extent::orFurther);
   }
 
   static Extent savedBy(KeptHead kept) {
-    return EMPTY.orFurther(
-        new Extent(kept.revision(), savedAuthRevision(Optional.of(kept.head()))));
-  }
-
-  /// Where no head tells it, nothing counts as beyond it.
-  private static long savedAuthRevision(Optional<Head> head) {
-    return head.flatMap(Head::findKnownAuthRevision).orElse(Long.MAX_VALUE);
+    return new Extent(kept.revision(), kept.head().findKnownAuthRevision().orElse(UNTOLD));
   }
 
   Extent orFurther(Extent other) {

@@ -44,7 +44,9 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     for (MemberDir other :
         isOfTheBackups() ? node.directories().neighbours() : List.<MemberDir>of()) {
       if (isMovedAside(other)) {
-        requireContained(Optional.of(other));
+        if (!wasUndone(other)) {
+          requireContained(Optional.of(other));
+        }
       } else if (isOfFormerCluster(other)) {
         requireEndKnown(other);
       } else {
@@ -145,6 +147,29 @@ record JoinCheck(Node node, RollCall.Voice serving) {
         && !directories.isInUse(other);
   }
 
+  /// {@return whether a restore under its own token has gone back from it}
+  private boolean wasUndone(MemberDir other) throws IOException {
+    Optional<RestoreRecord> back =
+        findRestore(serving.clusterId())
+            .filter(restore -> restore.revision() < restore.reached())
+            .filter(
+                restore -> restore.startRevision() <= serving.status().getHeader().getRevision());
+    return back.isPresent()
+        && node.workshop()
+            .findRevision(other, UncommittedTail.KEEP)
+            .filter(revision -> revision < back.get().startRevision())
+            .isPresent();
+  }
+
+  /// {@return whether the data directory is that very member, and still listed} Then no other has
+  /// been forced since, whoever was replaced.
+  private boolean isCopyOfListed(MemberDir other) throws IOException {
+    Optional<WalMetadata> own = node.directories().findIdentity();
+    return !other.equals(node.machine().place())
+        && own.equals(node.directories().findIdentity(other))
+        && own.filter(one -> isListed(one.nodeId())).isPresent();
+  }
+
   /// {@return whether it was moved aside, and its cluster replaced without going back on purpose}
   ///
   /// A machine that has missed the last plan is told after its join.
@@ -233,6 +258,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
     }
     boolean mayBeForced =
         restore.isEmpty()
+            && !isCopyOfListed(place.get())
             && Leftover.mayBeForced(node.directories(), place.get(), serving.voters());
     try (Workshop.Later later =
         node.workshop().later(serving, findSaved(cluster), mayBeForced || restore.isPresent())) {
@@ -370,7 +396,10 @@ record JoinCheck(Node node, RollCall.Voice serving) {
                 + found,
             "%s. Or stop etcd on every machine, then on each: fireweed node recover. To join, and lose what only this %s, add --directory ignore to: fireweed node join"
                 .formatted(
-                    old.howToSalvage(),
+                    old.howToSalvage()
+                        + (old.place().equals(node.machine().place())
+                            ? ""
+                            : ". Then move it to another disk, and run the command again"),
                     old.place().equals(node.machine().place())
                         ? "directory has"
                         : "machine's directories have"))

@@ -62,8 +62,8 @@ public final class StartCheck {
       if (serving.isPresent()) {
         JoinCheck check = new JoinCheck(node, serving.get());
         check.requireOfDataDirectory();
-        check.requireOfNeighbours();
         requireSameLog(serving.get());
+        check.requireOfNeighbours();
       } else if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
         new MovedAside(node)
             .requireNoneNewer(
