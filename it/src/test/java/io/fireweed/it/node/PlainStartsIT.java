@@ -261,6 +261,7 @@ class PlainStartsIT extends Scenarios {
 
   @Test
   void theMembersOfANewClusterAreStartedEmpty() {
+    m1.fireweed("init").ends(0);
     site.onEach(site.all(), "start", 0);
   }
 

@@ -15,6 +15,7 @@ import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -35,14 +36,30 @@ record JoinCheck(Node node, RollCall.Voice serving) {
         || !directories.isInUse()) {
       requireOfDataDirectory();
       requireNothingSpooled();
+      requireOf(directories.neighbours());
+    } else {
+      requireOfNeighbours();
     }
-    requireOfNeighbours();
   }
 
   /// The part for what the operator has moved out of the way.
+  ///
+  /// It is for a member that stays. One that this has replaced was compared, or given up, then.
   void requireOfNeighbours() throws IOException {
-    for (MemberDir other :
-        isOfTheBackups() ? node.directories().neighbours() : List.<MemberDir>of()) {
+    Optional<WalMetadata> own = node.directories().findIdentity();
+    List<MemberDir> others = new ArrayList<>();
+    for (MemberDir other : node.directories().neighbours()) {
+      Optional<WalMetadata> identity = node.directories().findIdentity(other);
+      if (identity.equals(own)
+          || identity.filter(one -> one.clusterId() == serving.clusterId()).isEmpty()) {
+        others.add(other);
+      }
+    }
+    requireOf(others);
+  }
+
+  private void requireOf(List<MemberDir> others) throws IOException {
+    for (MemberDir other : isOfTheBackups() ? others : List.<MemberDir>of()) {
       if (isMovedAside(other)) {
         if (!wasUndone(other)) {
           requireContained(Optional.of(other));

@@ -102,7 +102,9 @@ record MovedAside(Node node) {
   private Optional<String> findMore(MemberDir other, WalMetadata own) throws IOException {
     Optional<WalMetadata> identity = findIdentity(other);
     if (identity.isEmpty()
-        || (!identity.get().equals(own) && findOwnVoter(other, identity.get()).isEmpty())) {
+        || (!identity.get().equals(own)
+            && (identity.get().clusterId() == own.clusterId()
+                || findOwnVoter(other, identity.get()).isEmpty()))) {
       return Optional.empty();
     }
     long cluster = identity.get().clusterId();
