@@ -702,4 +702,29 @@ class AgentsIT extends Scenarios {
     assertThat(new Pins(site.catalog().repository()).require("prod", "before").objects())
         .startsWith(base);
   }
+
+  @Test
+  void aSpoolThatHasMissedOnePlanIsToldInTheNext() throws IOException {
+    spoolWhileAway(m3);
+    site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);
+    site.backup(m1);
+    List.of(m1, m2).forEach(Box::kill);
+    m1.fireweed("recover --members " + site.initialCluster(m1)).ends(0);
+
+    Call late = m3.node("recover");
+    site.onEach(List.of(m1, m2), "recover", 0);
+    late.ends(3, "this machine has saved revision");
+  }
+
+  @Test
+  void aSpoolThatARestoreHasMissedIsToldInTheNextPlan() throws IOException {
+    spoolWhileAway(m3);
+    restore(site.repository, site.all());
+    site.backup(m1);
+    site.all().forEach(Box::kill);
+
+    Call late = m3.node("recover");
+    site.onEach(List.of(m1, m2), "recover", 0);
+    late.ends(3, "this machine has saved revision");
+  }
 }

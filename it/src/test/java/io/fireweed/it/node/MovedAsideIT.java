@@ -198,4 +198,44 @@ class MovedAsideIT extends Scenarios {
 
     m1.withClock("+8d", "node start").ends(4, m1.data + ".bak");
   }
+
+  @Test
+  void whatAPlanHasPutAsideCountsIfTheRepositoryHasLostThatPlan() {
+    site.size = 1;
+    site.begin();
+    site.write("newer");
+    Site.run("cp", "-a", site.store(), site.folder.resolve("copy"));
+    m1.kill();
+    recoverAndLoseTheNewDirectory();
+    m1.otherRepository = Optional.of("file:" + site.folder.resolve("copy"));
+
+    m1.node("recover").ends(0);
+
+    site.requireRecovered();
+  }
+
+  @Test
+  void whatAPlanHasPutAsideCountsIfItsStepBackIsCancelled() throws IOException {
+    site.size = 1;
+    site.begin();
+    site.write("newer");
+    m1.kill();
+    m1.fireweed("recover --at rev:5").ends(0);
+    recoverAndLoseTheNewDirectory();
+    String back = site.plan().id();
+    Call refused = m1.node("recover").ends(4, "--id " + back);
+
+    m1.follow(refused, "recover cancel --id").ends(0);
+    m1.node("recover").ends(4, "has not read");
+    m1.follow(refused, "recover cancel").ends(0);
+    m1.node("recover").ends(0);
+
+    site.requireRecovered();
+  }
+
+  private void recoverAndLoseTheNewDirectory() {
+    m1.node("recover").ends(0);
+    m1.kill();
+    Site.run("rm", "-r", m1.data);
+  }
 }

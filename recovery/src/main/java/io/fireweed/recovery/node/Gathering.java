@@ -78,7 +78,9 @@ final class Gathering {
       requireNoOldCluster();
       new ForgottenPlan(node, plan).requireNoOtherServing();
     } else if (plan.has(Step.REPORT, seat.name())) {
-      new OldDirectory(node, plan, seat.name()).requireAsReported();
+      OldDirectory old = new OldDirectory(node, plan, seat.name());
+      old.requireAsReported();
+      old.requireNoneUnread();
       // A reboot may have started them again.
       node.stopClients();
     } else {
@@ -489,7 +491,7 @@ final class Gathering {
               + offer.revision(),
           "to go back again: fireweed recover cancel REPO; fireweed recover REPO --at "
               + rewind.word(line)
-              + ". To have those writes after all: fireweed recover cancel REPO --id "
+              + ". To have those writes after all, end both plans: fireweed recover cancel REPO; fireweed recover cancel REPO --id "
               + id
               + ". Then this command on each machine");
     }

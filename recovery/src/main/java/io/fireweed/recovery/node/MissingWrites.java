@@ -86,6 +86,7 @@ final class MissingWrites {
     if (missing.isEmpty()) {
       new Unsaved(node, plan).findUsers(verdict).ifPresent(missing::add);
     }
+    new Unsaved(node, plan).findBeforeBump(verdict).ifPresent(missing::add);
     if (arrival == Arrival.LATE && place.isPresent()) {
       findUnknownToPlan(place.get()).ifPresent(missing::add);
     }

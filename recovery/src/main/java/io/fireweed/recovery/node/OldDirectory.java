@@ -75,12 +75,39 @@ final class OldDirectory {
     for (Plan earlier : node.plans().all().reversed()) {
       Optional<Long> cluster = findCluster(place);
       if (cluster.isEmpty()
-          ? interrupted.equals(Optional.of(earlier.id()))
+          ? (interrupted.equals(Optional.of(earlier.id()))
+              || (place.isEmpty() && isTakenBack(earlier)))
           : (cluster.equals(earlier.findClusterId()) && isInVain(earlier, place.orElseThrow()))) {
         place = directories.findKept(earlier.id());
       }
     }
     return place;
+  }
+
+  /// {@return whether it went back in time, and was cancelled before its cluster had backups}
+  ///
+  /// It has not read the directory that it put aside.
+  private boolean isTakenBack(Plan earlier) throws IOException {
+    return earlier.opening().at().isPresent()
+        && earlier.has(Step.CANCELLED, "")
+        && node.findUnsaved().map(Plan::id).equals(Optional.of(earlier.id()));
+  }
+
+  /// Refuses a report that was made before a step back was cancelled.
+  void requireNoneUnread() throws IOException {
+    Report report = plan.reports().get(seat);
+    Optional<MemberDir> kept =
+        report != null
+                && report.trace().cluster() == 0
+                && node.directories().findRemains().isEmpty()
+            ? find()
+            : Optional.empty();
+    if (isWanted() && findCluster(kept).isPresent()) {
+      throw new RefusedException(
+          "plan %s expected every directory in its reports, found that it has not read %s"
+              .formatted(plan.id(), kept.orElseThrow().dataDir()),
+          "the next plan reads it: fireweed recover cancel REPO; then this command on each machine");
+    }
   }
 
   private boolean isInVain(Plan earlier, MemberDir built) throws IOException {
@@ -322,7 +349,9 @@ final class OldDirectory {
         return earlier.hasReplaced() && !earlier.id().equals(plan.id());
       }
     }
-    return Neighbours.findTag(other).filter(tag -> !tag.equals(Directories.JOIN_TAG)).isPresent();
+    // A repository that does not know its plan may be an old copy, or the other of two.
+    return Neighbours.findTag(other).filter(tag -> !tag.equals(Directories.JOIN_TAG)).isPresent()
+        && !node.isRecent(other);
   }
 
   private boolean isOwn(MemberDir other) throws IOException {

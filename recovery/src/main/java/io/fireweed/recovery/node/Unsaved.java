@@ -3,9 +3,12 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.StandbyPoint;
 import io.fireweed.archive.rows.Users;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.point.LaterWrites;
 import java.io.IOException;
@@ -62,6 +65,58 @@ record Unsaved(Node node, Plan plan) {
             _ ->
                 point.revision() < known
                     || (point.revision() == known && wasEnabled && !point.isEnabled()));
+  }
+
+  /// {@return what this machine has saved of an earlier cluster, and the restore or plan that
+  /// replaced it did not have} The bump since then hides that from a comparison of revisions.
+  Optional<String> findBeforeBump(Verdict verdict) throws IOException {
+    if (plan.opening().at().isPresent() || node.orders().directory() == Orders.Directory.IGNORE) {
+      return Optional.empty();
+    }
+    Optional<KeptHead> last = node.files().findLastHead();
+    for (KeptHead kept : node.files().keptHeads()) {
+      boolean counts = kept.spooled().isPresent() || last.equals(Optional.of(kept));
+      Optional<RestoreRecord> heir =
+          counts && kept.head().rivals().isEmpty() ? findHeir(kept, verdict) : Optional.empty();
+      if (heir.filter(restore -> lacks(restore, kept)).isPresent()) {
+        return Optional.of(
+            "this machine has saved revision %d of history %s, with keys or users that the cluster lacks since it was restored from revision %d; they are in that history, or in the spool in %s"
+                .formatted(
+                    kept.revision(),
+                    Bytes.ofUtf8(kept.head().history()),
+                    heir.get().revision(),
+                    node.machine().workDir().resolve(kept.job())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// {@return the last restore by which the point comes from a head's cluster} Nothing if this
+  /// machine took part in it, and so was told then.
+  private Optional<RestoreRecord> findHeir(KeptHead kept, Verdict verdict) throws IOException {
+    Optional<RestoreRecord> heir =
+        node.restoresFrom(kept.head().clusterId()).reversed().stream()
+            .filter(one -> plan.opening().oldClusters().contains(one.clusterId()))
+            .filter(one -> DiskSalvage.isOfOneLife(kept.revision(), one.revision()))
+            .filter(
+                one ->
+                    kept.revision() < one.startRevision()
+                        && one.startRevision() <= verdict.offer().revision())
+            .findFirst();
+    return heir.isPresent()
+            && node.plans()
+                .findMaker(heir.get().clusterId())
+                .filter(maker -> maker.has(Step.IN, node.machine().name()))
+                .isPresent()
+        ? Optional.empty()
+        : heir;
+  }
+
+  /// A restore of an earlier point leaves later writes behind on purpose.
+  private static boolean lacks(RestoreRecord restore, KeptHead kept) {
+    return restore.lacks(kept.revision())
+        || (restore.revision() >= restore.reached()
+            && kept.head().findKnownAuthRevision().orElse(0L) > restore.reachedAuth());
   }
 
   private Optional<Found> findKept(long revision) throws IOException {

@@ -38,7 +38,10 @@ enum PlansMutant {
   A_WAIT_TAKES_ANY_CLUSTER(
       new Edit("node.MemberWait", "boolean isChecked = wish", "boolean isChecked = false && wish")),
   WHAT_A_JOIN_PUT_ASIDE_IS_FORGOTTEN(
-      new Edit("node.OldDirectory", ".filter(tag -> !tag.equals(Directories.JOIN_TAG))", "")),
+      new Edit(
+          "node.OldDirectory",
+          "isSettled(MemberDir other) throws IOException {",
+          "isSettled(MemberDir other) throws IOException { if (Neighbours.findTag(other).equals(Optional.of(Directories.JOIN_TAG))) return true;")),
   ANY_CLUSTER_IS_WORTH_HEALING(
       new Edit(
           "node.OldQuorum",
