@@ -34,7 +34,7 @@ final class Discoveries {
                 new Trouble(
                     Trouble.Kind.REPOSITORY,
                     found.text(),
-                    "take a new base with fireweed save, and see all damage with: fireweed verify REPO"))
+                    "take a new base: fireweed save REPO -c FILE; see all damage with: fireweed verify REPO"))
         .toList();
   }
 }

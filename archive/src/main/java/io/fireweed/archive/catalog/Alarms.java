@@ -118,13 +118,7 @@ public final class Alarms {
       List<Clocks.Skew> skews,
       Instant now,
       Duration patience) {
-    boolean isShared =
-        catalog.folders().stream()
-                .filter(folder -> folder.head().isPresent())
-                .map(Folder::machine)
-                .distinct()
-                .count()
-            > 1;
+    boolean isShared = isShared(catalog);
     List<Told> splits = current.stream().flatMap(line -> splits(line).stream()).toList();
     Instant restored =
         current.stream()
@@ -151,6 +145,20 @@ public final class Alarms {
       }
     }
     return told;
+  }
+
+  /// {@return whether two machines have saved to a repository} One that has got another id is still
+  /// one, as the member that its heads name shows.
+  public static boolean isShared(Catalog catalog) {
+    return catalog.folders().stream()
+            .flatMap(
+                folder ->
+                    folder.head().stream()
+                        .map(head -> head.notes("member"))
+                        .map(member -> member.isEmpty() ? List.of(folder.machine()) : member))
+            .distinct()
+            .count()
+        > 1;
   }
 
   private static List<Alarm> alarms(Folder folder) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// its certificate, a key that is empty, and a directory that has nothing left are losses.
 public record Valuables(SortedSet<Path> paths) {
   private static final String KEY = ".key";
-  private static final String HINT = "; if that is meant, run fireweed save";
+  private static final String HINT = "; if that is meant: fireweed save REPO -c FILE";
 
   public Valuables {
     paths = Collections.unmodifiableSortedSet(new TreeSet<>(paths));

@@ -80,15 +80,19 @@ class HarmIT {
 
   private boolean hasEndedASnapshot() throws Exception {
     Thread.sleep(100); // Metrics are too dear to be polled faster.
+    return metrics("grpc_server_handled_total")
+        .anyMatch(line -> line.contains("\"Snapshot\"") && line.endsWith(" 1"));
+  }
+
+  private long sentEventCount() throws IOException {
+    return Long.parseLong(
+        metrics("etcd_debugging_mvcc_events_total ").findFirst().orElseThrow().split(" ", 2)[1]);
+  }
+
+  private Stream<String> metrics(String name) throws IOException {
     try (InputStream in =
         URI.create(site.member(0).place().metricsUrl() + "/metrics").toURL().openStream()) {
-      return new String(in.readAllBytes(), UTF_8)
-          .lines()
-          .anyMatch(
-              line ->
-                  line.startsWith("grpc_server_handled_total")
-                      && line.contains("\"Snapshot\"")
-                      && line.endsWith(" 1"));
+      return new String(in.readAllBytes(), UTF_8).lines().filter(line -> line.startsWith(name));
     }
   }
 
@@ -187,8 +191,11 @@ class HarmIT {
       IntStream.range(0, 54).forEach(_ -> site.client().put("a", "v".repeat(1_400_000)));
       awaitUsedBytes(bytes -> bytes > 75_000_000);
 
+      long before = sentEventCount();
+
       BackupReport report = saver.backup();
 
+      assertThat(sentEventCount() - before).as("events that the member has sent").isLessThan(5);
       assertThat(report.notes()).singleElement().asString().endsWith(" MB behind");
       assertThat(report.base()).isEmpty();
       site.etcdctl("compaction --physical " + report.revision());

@@ -58,7 +58,11 @@ class SplitIT {
             .contains("expected one cluster", site.urls().getFirst(), "etcdctl endpoint status");
         assertThat(saver.head().alarms()).map(Alarm::kind).contains(Alarm.Kind.SPLIT);
       }
-      assertThat(old.read("points", "", "--max-age", "1h").err()).contains("disagree about");
+      ProgramRun points = old.read("points", "", "--max-age", "1h");
+      assertThat(points.exitCode()).isEqualTo(3);
+      assertThat(points.err())
+          .contains("disagree about", "the members (", "the leader (", "the revision (");
+      assertThat(old.read("ls", "@latest").exitCode()).isIn(3, 4);
       Path flag = folder.resolve("repo").resolve(old.current().path() + Catalog.SPLIT);
       assertThat(flag).isEmptyFile();
       Path file = folder.resolve("one.db");

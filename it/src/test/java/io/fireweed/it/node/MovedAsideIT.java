@@ -214,8 +214,9 @@ class MovedAsideIT extends Scenarios {
     site.requireRecovered();
   }
 
-  @Test
-  void whatAPlanHasPutAsideCountsIfItsStepBackIsCancelled() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void whatAPlanHasPutAsideCountsIfItsStepBackIsCancelled(boolean isAsPrinted) throws IOException {
     site.size = 1;
     site.begin();
     site.write("newer");
@@ -225,9 +226,13 @@ class MovedAsideIT extends Scenarios {
     String back = site.plan().id();
     Call refused = m1.node("recover").ends(4, "--id " + back);
 
-    m1.follow(refused, "recover cancel --id").ends(0);
-    m1.node("recover").ends(4, "has not read");
-    m1.follow(refused, "recover cancel").ends(0);
+    if (isAsPrinted) {
+      m1.follow(refused, "recover cancel").ends(0);
+      m1.follow(refused, "recover cancel --id").ends(0);
+    } else {
+      m1.follow(refused, "recover cancel --id").ends(0);
+      m1.follow(m1.node("recover").ends(4, "has not read"), "recover cancel").ends(0);
+    }
     m1.node("recover").ends(0);
 
     site.requireRecovered();

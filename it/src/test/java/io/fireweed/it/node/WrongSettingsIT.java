@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The configuration is checked where it can be: in peace, and before anything is stopped.
 class WrongSettingsIT extends Scenarios {
@@ -64,6 +66,30 @@ class WrongSettingsIT extends Scenarios {
     List<Call> others = List.of(m1.node("recover"), m3.node("recover"));
     m2.node("recover").ends(4, "member.data-dir", m2.data + " is at revision");
     assertThat(m2.data.resolveSibling("dtaa")).doesNotExist();
+    m2.configuredData = Optional.empty();
+    site.finish(List.of(m2.node("recover"), others.getFirst(), others.getLast()), 0);
+    site.requireRecovered();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Slow
+  void theDirectoryInTheStartCommandCountsWhereverItIs(boolean hasOldCopy) throws IOException {
+    site.begin();
+    m2.kill();
+    Path copy = m2.image("copy");
+    m2.start();
+    site.write("newer");
+    m2.kill();
+    site.lose(m1, m3);
+    m2.startWords = " --data-dir " + m2.data;
+    m2.configuredData =
+        Optional.of(
+            hasOldCopy ? copy : Files.createDirectories(m2.home.resolve("a/b")).resolve("data"));
+    List<Call> others = List.of(m1.node("recover"), m3.node("recover"));
+
+    m2.node("recover").ends(4, "member.data-dir", m2.data.toString());
+
     m2.configuredData = Optional.empty();
     site.finish(List.of(m2.node("recover"), others.getFirst(), others.getLast()), 0);
     site.requireRecovered();
@@ -184,6 +210,8 @@ class WrongSettingsIT extends Scenarios {
         .forEach(box -> box.otherRepository = Optional.of("file:" + box.home.resolve("repo")));
     site.begin();
     backUpEverywhere(site.all());
+    m1.id = "renamed";
+    site.backup(m1);
     for (Box box : site.all()) {
       box.fireweed("doctor").ends(3, "this machine's own disk");
       box.fireweed("points --max-age 1h").ends(3, "this machine's own disk");

@@ -1,5 +1,7 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.text.RawWords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +30,19 @@ record EtcdFlags(List<String> words, List<String> variables, UnaryOperator<Strin
 
   boolean isForced() {
     return find(FORCE).filter(EtcdFlags::isTrue).isPresent();
+  }
+
+  /// {@return its directories, if they are named from the root}
+  Optional<MemberDir> findPlace() {
+    Optional<Path> wal = findPath("wal-dir");
+    return findPath("data-dir")
+        .map(data -> wal.map(log -> MemberDir.of(data, log)).orElse(MemberDir.of(data)));
+  }
+
+  private Optional<Path> findPath(String name) {
+    return find(name)
+        .filter(path -> path.startsWith("/") && path.indexOf(0) < 0)
+        .map(path -> RawWords.path(path).normalize());
   }
 
   static boolean isTrue(String value) {

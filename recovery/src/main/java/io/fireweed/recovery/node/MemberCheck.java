@@ -50,10 +50,7 @@ final class MemberCheck {
                     identity.equals(Optional.of(new WalMetadata(member.id(), seen.clusterId()))))
             .findFirst();
     Optional<Peer> own = findOwn(members, held);
-    Optional<Sighting.Answer> answer =
-        own.flatMap(
-            member ->
-                seen.answers().stream().filter(one -> one.member() == member.id()).findFirst());
+    Optional<Sighting.Answer> answer = own.flatMap(member -> findAnswer(seen, member));
     Optional<RunningMember> process =
         own.isPresent() ? check.findProcess(own.get()) : Optional.empty();
     Optional<MemberDir> place = Optional.empty();
@@ -90,6 +87,10 @@ final class MemberCheck {
         Optional.empty());
   }
 
+  private static Optional<Sighting.Answer> findAnswer(Sighting seen, Peer member) {
+    return seen.answers().stream().filter(one -> one.member() == member.id()).findFirst();
+  }
+
   /// {@return whether this user can tell what is in a directory, or that there is none}
   static boolean isOpen(Path directory) {
     return Files.notExists(directory)
@@ -101,7 +102,10 @@ final class MemberCheck {
   private Result ofClosed(Sighting seen, List<KnownEndpoint> endpoints, List<Peer> members)
       throws IOException {
     if (members.stream().anyMatch(network::isLocal)) {
-      Optional<Peer> _ = findOwn(members, Optional.empty());
+      findOwn(members, Optional.empty())
+          .flatMap(own -> findAnswer(seen, own))
+          .flatMap(answer -> findOtherRelease(machine, answer.version()))
+          .ifPresent(flaws::add);
     }
     flaws.addAll(new CommandCheck(machine, Optional.empty()).flaws());
     checkFounder(Checkup.voters(seen));

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import java.io.IOException;
 import java.util.List;
@@ -22,6 +23,11 @@ interface MemberProcess {
 
   /// {@return which of its settings is seen to have `--force-new-cluster`}
   Optional<String> findForcing() throws IOException;
+
+  /// {@return the directories that its settings are seen to name}
+  default List<MemberDir> named() throws IOException {
+    return List.of();
+  }
 
   /// {@return why it could not be stopped, or started again}
   default Optional<Flaw> findFlaw() throws IOException {

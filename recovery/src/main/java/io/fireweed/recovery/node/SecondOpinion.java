@@ -103,7 +103,7 @@ record SecondOpinion(
           breaks(
               "in the other repository " + why,
               there
-                  + "; to go back to that, stop etcd on every machine, and run fireweed node recover "
+                  + "; to go back to that, and lose what the running cluster has written, stop etcd on every machine, and run on each: fireweed node recover "
                   + other.switching());
     };
   }

@@ -4,6 +4,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -212,6 +213,29 @@ record Selfcheck(Node node) {
                   + place.walDir()
                   + " without a whole member",
               "set them as etcd's --data-dir and --wal-dir"));
+    }
+    requireAsStarted(own);
+  }
+
+  /// Of a stopped member that no backup has seen there, only its own flags tell where it is. In a
+  /// container they name other paths, so they count only where that member is found.
+  private void requireAsStarted(Peer own) throws IOException {
+    Directories directories = node.directories();
+    MemberDir place = directories.place();
+    for (MemberDir named : directories.isInUse() ? List.<MemberDir>of() : node.process().named()) {
+      if (directories.findIdentity(named).filter(one -> one.nodeId() == own.id()).isPresent()
+          && !(Files.exists(place.walDir()) && Files.isSameFile(named.walDir(), place.walDir()))) {
+        throw overruled(
+            new Flaw(
+                "member.data-dir and member.wal-dir expected those on which member.start starts %s, %s and %s, found %s and %s"
+                    .formatted(
+                        own.name(),
+                        named.dataDir(),
+                        named.walDir(),
+                        place.dataDir(),
+                        place.walDir()),
+                "set them as etcd's --data-dir and --wal-dir"));
+      }
     }
   }
 

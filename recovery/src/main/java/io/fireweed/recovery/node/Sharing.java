@@ -1,7 +1,7 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.host.Room;
 import io.fireweed.recovery.plan.Opening;
@@ -32,8 +32,7 @@ final class Sharing {
 
   /// {@return whether nothing shows that a second machine reaches it}
   static boolean isDoubtful(Catalog catalog) throws IOException {
-    return catalog.folders().stream().map(Folder::machine).distinct().count() < 2
-        && isOnOwnDisk(catalog.repository());
+    return !Alarms.isShared(catalog) && isOnOwnDisk(catalog.repository());
   }
 
   static Flaw flaw(Repository repository) {

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
@@ -7,7 +8,9 @@ import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Stops and starts this machine's member, by the commands of the configuration.
@@ -72,17 +75,30 @@ final class ShellProcess implements MemberProcess {
     }
   }
 
-  /// What a script does is not known.
   @Override
   public Optional<String> findForcing() throws IOException {
+    return settings().entrySet().stream()
+        .filter(one -> one.getValue().isForced())
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+
+  @Override
+  public List<MemberDir> named() throws IOException {
+    return settings().values().stream().flatMap(flags -> flags.findPlace().stream()).toList();
+  }
+
+  /// {@return etcd's flags, by where they stand} What a script does is not known.
+  private Map<String, EtcdFlags> settings() throws IOException {
     String command = machine.member().start().orElse("");
+    Map<String, EtcdFlags> settings = new LinkedHashMap<>();
     for (String unit : UnitSettings.startedBy(command)) {
-      if (UnitSettings.ask(machine, start.disk(), unit).isForced()) {
-        return Optional.of("the unit " + unit + " or a file that it names");
-      }
+      settings.put(
+          "the unit " + unit + " or a file that it names",
+          UnitSettings.ask(machine, start.disk(), unit));
     }
-    return Optional.of("member.start")
-        .filter(_ -> EtcdFlags.ofCommand(command, UnitSettings::text).isForced());
+    settings.put("member.start", EtcdFlags.ofCommand(command, UnitSettings::text));
+    return settings;
   }
 
   @Override

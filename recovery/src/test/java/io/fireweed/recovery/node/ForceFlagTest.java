@@ -93,6 +93,17 @@ class ForceFlagTest {
   }
 
   @Test
+  void theDirectoriesAreFoundLikeTheFlag() {
+    String shown = SHOWN.formatted("", "ETCD_DATA_DIR=/var/lib/etcd/default");
+
+    assertThat(UnitSettings.of(shown, _ -> "").findPlace())
+        .contains(MemberDir.of(Path.of("/var/lib/etcd/default")));
+    assertThat(UnitSettings.of(shown, _ -> "ETCD_DATA_DIR=/a/\nETCD_WAL_DIR='/b'").findPlace())
+        .contains(MemberDir.of(Path.of("/a"), Path.of("/b")));
+    assertThat(UnitSettings.of(shown, _ -> "ETCD_DATA_DIR=m1.etcd").findPlace()).isEmpty();
+  }
+
+  @Test
   void theFlagIsFoundInAManifestThatIsStopped(@TempDir Path root) throws IOException {
     KubeadmFolder folder = new KubeadmFolder(root);
     Path manifest = Files.createDirectories(folder.stopped()).resolve("etcd.yaml");
