@@ -9,6 +9,7 @@ import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.capture.LastingCapture;
 import io.fireweed.archive.capture.Problem;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.Label;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.CorruptException;
@@ -113,7 +114,8 @@ final class CaptureLoop {
                   : BackupJob.Scope.WHAT_IS_DUE);
       take(report, before, capture.standing());
       asides = capture.asides();
-      asked.forEach(letter -> letter.answer().accept(Answers.of(report)));
+      Label answer = Answers.of(report, place.setup().cluster(place.cluster()).client());
+      asked.forEach(letter -> letter.answer().accept(answer));
     } catch (IOException | RuntimeException failure) {
       stepping.failed(failure);
       asked.forEach(letter -> letter.answer().accept(Answers.of(failure)));

@@ -4,9 +4,11 @@ import io.fireweed.agent.status.Coverage;
 import io.fireweed.archive.capture.Backup;
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.BackupReport;
+import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.backup.ThisMachine;
@@ -35,8 +37,22 @@ public record AgentCalls(MachineBackup backup, String location) {
       if (report.isEmpty()) {
         return Backup.run(job, InstantSource.system(), progress);
       }
+      if (Answers.hasOtherEndpoints(answer.orElseThrow(), job.cluster().client())) {
+        requireSameCluster(job);
+      }
       waits.accept("note: the agent of this machine has done it");
       return report.get();
+    }
+  }
+
+  /// The agent goes by its own configuration, whatever the command has named.
+  private static void requireSameCluster(BackupJob job) throws IOException {
+    Optional<String> other = HeadCheck.findContradiction(job);
+    if (other.isPresent()) {
+      throw new RefusedException(
+          "expected the cluster that this machine's agent saves as %s, found another at %s, which is not saved: %s"
+              .formatted(job.cluster().name(), job.cluster().client().endpoints(), other.get()),
+          "correct the endpoints, or give that cluster a name of its own");
     }
   }
 

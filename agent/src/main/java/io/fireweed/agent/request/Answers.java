@@ -9,6 +9,8 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.StoredObject;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
@@ -41,9 +43,17 @@ public final class Answers {
     return answer.find("declined").isPresent();
   }
 
-  public static Label of(BackupReport report) {
+  /// {@return whether the agent was given other endpoints} That of an earlier release does not
+  /// tell.
+  static boolean hasOtherEndpoints(Label answer, ClientOptions client) {
+    List<String> told = answer.all("endpoint");
+    return !told.isEmpty() && !told.containsAll(texts(client.endpoints(), Endpoint::toString));
+  }
+
+  public static Label of(BackupReport report, ClientOptions client) {
     Label label =
         Label.of(KIND)
+            .withAll("endpoint", texts(client.endpoints(), Endpoint::toString))
             .with("history", report.history())
             .with("revision", report.revision())
             .withAll("object", texts(report.stored(), object -> object.name().text()))

@@ -10,9 +10,11 @@ import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.hash.HashKv;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Iterator;
 import java.util.Optional;
 
 /// Holds a living member against a head as a backup would, and saves nothing.
@@ -57,6 +59,35 @@ public final class HeadCheck {
               ? Optional.of("the revisions before " + head.revision() + " read differently")
               : bySnapshot.findContradiction(continuity, head);
         });
+  }
+
+  /// {@return why the cluster of a job is not the one that its machine has saved last}
+  ///
+  /// @throws Fault if no member answers
+  public static Optional<String> findContradiction(BackupJob job) throws IOException {
+    Optional<Head> head =
+        job.repository().findLabel(job.machinePath() + Head.NAME, Head.NAME).map(Head::of);
+    if (head.isEmpty()) {
+      return Optional.of("no head is there to compare it with");
+    }
+    try (EtcdClient client = EtcdClient.open(job.cluster().client())) {
+      for (Iterator<Endpoint> endpoints = client.endpoints().iterator(); ; ) {
+        Endpoint endpoint = endpoints.next();
+        try {
+          return findContradiction(
+              client,
+              endpoint,
+              client.status(endpoint),
+              head.get(),
+              job.repository().keys(),
+              new SnapshotCheck());
+        } catch (UnavailableException silent) {
+          if (!endpoints.hasNext()) {
+            throw silent;
+          }
+        }
+      }
+    }
   }
 
   /// {@return whether its cluster has other rows than the ticks}

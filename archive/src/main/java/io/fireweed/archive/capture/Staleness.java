@@ -76,8 +76,13 @@ record Staleness(
 
   /// {@return whether the auth revision went back, as when an old copy is started}
   boolean isBehind(Head head) {
-    return Head.findAuthRevision(accounts)
-        .flatMap(now -> head.findAuthRevision().filter(then -> now < then))
+    Optional<Long> saved =
+        counted.isPresent()
+            ? head.findCountedAuthRevision().or(head::findKnownAuthRevision)
+            : head.findAuthRevision();
+    return counted
+        .or(() -> Head.findAuthRevision(accounts))
+        .flatMap(now -> saved.filter(then -> now < then))
         .isPresent();
   }
 

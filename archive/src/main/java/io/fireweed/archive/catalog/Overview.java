@@ -13,10 +13,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /// How the backups of one cluster stand, by names and heads.
@@ -79,6 +82,24 @@ public record Overview(
     problems = List.copyOf(problems);
   }
 
+  /// {@return a warning if machines encrypt to different recipients} Their heads have only digests,
+  /// so one identity may still open all.
+  public Optional<String> findOtherRecipients() {
+    Map<String, String> machines = new HashMap<>();
+    for (Entry entry : entries) {
+      entry
+          .folder()
+          .head()
+          .filter(_ -> entry.state() == State.CURRENT)
+          .flatMap(Head::findRecipients)
+          .ifPresent(digest -> machines.putIfAbsent(digest, entry.folder().told()));
+    }
+    return Optional.of(
+            "expected the same recipients everywhere, found that %s differ; one identity may not open the newest point"
+                .formatted(String.join(" and ", new TreeSet<>(machines.values()))))
+        .filter(_ -> machines.size() > 1);
+  }
+
   /// {@return it with all that monitoring checks, except the age}
   public static Overview ofAnyAge(Catalog catalog, Instant now) throws IOException {
     return of(catalog, now, Optional.of(Duration.ZERO), Optional.empty());
@@ -100,6 +121,10 @@ public record Overview(
         .forEach(told -> faults.remove(told.text()));
     for (Line line : overview.lines()) {
       faults.removeAll(Predecessor.news(catalog, new Lines(catalog), line, now));
+      // A record is stored before the first base.
+      LostHeir.find(catalog, line, line.lastRevision())
+          .filter(heir -> heir.record().time().plus(Alarms.silence(Duration.ZERO)).isAfter(now))
+          .ifPresent(heir -> faults.remove(heir.told()));
       line.folders().stream()
           .flatMap(folder -> folder.head().stream())
           .filter(head -> isAtWork(head, now))

@@ -38,7 +38,6 @@ public final class Shortfall {
 
   /// {@return the revisions, leases and members that are missing}
   public List<String> losses() {
-
     List<String> losses = new ArrayList<>();
     if (line.lastRevision() > revision) {
       losses.add(REACHED + line.lastRevision() + ", but only " + revision + " can be restored");
@@ -59,6 +58,7 @@ public final class Shortfall {
             .isPresent()) {
       losses.add("the newest changes of leases or members cannot be restored");
     }
+    LostHeir.find(catalog, line, revision).map(LostHeir::told).ifPresent(losses::add);
     return losses;
   }
 

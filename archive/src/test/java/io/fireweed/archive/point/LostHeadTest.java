@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Overview;
 import io.fireweed.archive.retention.Expiry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What only a head could tell is not taken to be fine once that head is lost.
 class LostHeadTest extends ModelScene {
@@ -46,6 +49,25 @@ class LostHeadTest extends ModelScene {
     b.save();
     loseHead();
     requireSound(b);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theRecordOfARestoredClusterOutlivesItsBackups(boolean wentBack) throws IOException {
+    advance(a, 2);
+    ModelCluster restored =
+        site.restored(point(wentBack ? at(new Moment.AtRevision(3)) : site.latest()), 1_000);
+    ModelMachine b = site.machine("b", site.write(restored, wentBack ? 0 : 1)).save();
+    site.store.names("prod/b/(head|.*/base-|.*/segment-)").forEach(site.store::delete);
+
+    assertThat(point(site.latest()).losses()).singleElement().asString().contains(b.history());
+    assertThat(site.monitor().problems()).isEqualTo(point(site.latest()).losses());
+    assertThat(Overview.faults(site.catalog(), site.now)).as("a base may be on its way").isEmpty();
+    requireWhole(at(new Moment.AtRevision(5)), 5);
+
+    site.pass(Duration.ofMinutes(11));
+    assertThat(Overview.faults(site.catalog(), site.now)).hasSize(1);
+    requireSound(a.save());
   }
 
   @Test

@@ -87,6 +87,9 @@ final class PointsVerb {
             cluster,
             overview,
             pins.pins().stream().filter(pin -> pin.cluster().equals(cluster)).toList());
+        overview
+            .findOtherRecipients()
+            .ifPresent(text -> call.terminal().err().println("warning: " + text));
         if (maxAge.isPresent() && overview.lines().size() > 1) {
           overview.lines().stream()
               .filter(line -> hasOwnFolders(line, overview))

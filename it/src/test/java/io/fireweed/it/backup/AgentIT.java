@@ -104,6 +104,31 @@ class AgentIT {
     }
   }
 
+  @Test
+  @Slow
+  void aCommandForAnotherClusterIsNotAnsweredWithTheAgents() throws IOException {
+    try (Site site = new Site(folder, GO, 1);
+        Site other = new Site(Files.createDirectory(folder.resolve("other")), GO, 1)) {
+      Saver saver = saver(site);
+      site.client().put("a", "1");
+      other.client().put("b", "1");
+      try (RunningAgent _ = saver.agent().awaitWatching(2)) {
+        String url = site.urls().getFirst();
+        String own = Files.readString(Path.of(saver.configuration()));
+        Path copy = Path.of(saver.configuration() + ".copy");
+
+        Files.writeString(copy, own.replace(url, url.replace("127.0.0.1", "localhost")));
+        assertThat(saver.fireweed("backup", "-c", copy.toString()).requireSuccess().err())
+            .contains("the agent of this machine");
+        Files.writeString(copy, own.replace(url, other.urls().getFirst()));
+        assertThat(saver.fireweed("backup", "-c", copy.toString()).requireExit(4).err())
+            .contains("which is not saved");
+        other.member(0).kill();
+        saver.fireweed("backup", "-c", copy.toString()).requireExit(6);
+      }
+    }
+  }
+
   /// A tick does not wait for a member that is slow to tell it, so it may take several.
   @Test
   @Slow

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.fireweed.api.rpc.AuthGrpc;
+import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
 import io.fireweed.archive.capture.BackupReport;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Witness;
@@ -218,10 +220,12 @@ class HistoriesIT {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @CsvSource({"GO_3_5,true", "GO_3_4,true", "GO_3_4,false"})
   @Slow
-  void oldCopyThatLacksOnlyTheDeletionOfAUserIsAnotherCluster() throws IOException {
-    try (Site site = new Site(folder, Kind.GO_3_5, 1)) {
+  void oldCopyThatLacksOnlyAChangeOfAUserIsAnotherCluster(Kind kind, boolean isDeleted)
+      throws IOException {
+    try (Site site = new Site(folder, kind, 1)) {
       Saver saver = new Saver(folder, site.urls());
       write(site, "a");
       site.etcdctl("user add fired:secret");
@@ -230,7 +234,17 @@ class HistoriesIT {
       ProgramRun.of(List.of("cp", "-a", disk.toString(), disk + ".old"), Map.of(), Member.PATIENCE)
           .requireSuccess();
       site.start();
-      site.etcdctl("user delete fired");
+      if (isDeleted) {
+        site.etcdctl("user delete fired");
+      } else {
+        site.client()
+            .call(
+                AuthGrpc.getUserChangePasswordMethod(),
+                AuthUserChangePasswordRequest.newBuilder()
+                    .setName("fired")
+                    .setPassword("new")
+                    .build());
+      }
       String real = saver.backup().history();
       site.lose();
       Files.move(Path.of(disk + ".old"), disk);

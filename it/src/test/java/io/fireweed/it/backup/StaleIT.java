@@ -255,7 +255,13 @@ class StaleIT {
       saver.keys = linked.withRecipient(own.recipient(), "test");
       site.client().put("a", "1");
       saver.backup();
-      saver.read("points", "", "--max-age", "1h", "--identity", kit).requireSuccess();
+      Saver other = new Saver(folder, site.urls());
+      other.id = "two";
+      other.keys = saver.keys;
+      other.backup();
+      assertThat(
+              saver.read("points", "", "--max-age", "1h", "--identity", kit).requireSuccess().err())
+          .doesNotContain("recipients");
 
       saver.keys = linked.withRecipient(Keys.newPair().recipient(), "test");
       site.client().put("a", "2");
@@ -263,7 +269,7 @@ class StaleIT {
 
       assertThat(
               saver.read("points", "", "--max-age", "1h", "--identity", kit).requireExit(3).err())
-          .contains("one of its recipients");
+          .contains("one of its recipients", "expected the same recipients");
       saver
           .read("expire", "", "--keep-last=1", "--now", "--confirm", "--identity", kit)
           .requireExit(4);
