@@ -472,13 +472,19 @@ public record Catalog(
     return !name.isEncrypted() || repository.keys().hasIdentity();
   }
 
-  /// {@return the folders of the cluster that a restore was made from}
+  /// {@return the folders of the cluster that a restore was made from, also those begun since}
+  ///
+  /// Under the old token the restored cluster has that id too, and only its bump tells it apart.
   public List<Folder> origins(RestoreRecord restore) {
     return folders.stream()
         .filter(folder -> folder.id().equals(restore.history()))
         .limit(1)
         .flatMap(origin -> kin(origin).stream())
-        .filter(folder -> restore.saw().contains(folder.id()))
+        .filter(
+            folder ->
+                restore.saw().contains(folder.id())
+                    || !folder.findClusterId().equals(Optional.of(restore.clusterId()))
+                    || folder.lastRevision() < restore.startRevision())
         .toList();
   }
 

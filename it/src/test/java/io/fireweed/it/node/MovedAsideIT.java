@@ -243,4 +243,20 @@ class MovedAsideIT extends Scenarios {
     m1.kill();
     Site.run("rm", "-r", m1.data);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"start", "recover"})
+  void aDirectoryIsFoundInTheFolderThatItWasMovedInto(String verb) throws IOException {
+    site.size = 1;
+    site.begin();
+    Path old = copyOf(m1);
+    m1.put("paid");
+    m1.noteCommitted();
+    m1.kill();
+    Path folder = Files.createDirectory(m1.data.resolveSibling("broken"));
+    Site.run("mv", m1.data, folder);
+    Site.run("mv", old, m1.data);
+
+    m1.node(verb).ends(4, folder.resolve(m1.data.getFileName()).toString());
+  }
 }

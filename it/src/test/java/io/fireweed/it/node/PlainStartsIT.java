@@ -476,4 +476,19 @@ class PlainStartsIT extends Scenarios {
     assertThat(m1.findPid()).isEmpty();
     m1.node("start --accept-other-history").ends(0);
   }
+
+  @Test
+  void neitherOfTwoClustersIsTakenThatBothFitTheBackups() {
+    site.begin();
+    m3.kill();
+    restorePoint("@latest", List.of(m3));
+    m3.header();
+    site.write("paid", List.of(m1, m2));
+
+    m3.node("wait --timeout 2s").ends(6, "for one cluster", m1.clientUrl);
+    m1.node("wait --timeout 2s").ends(6, "for one cluster", m3.clientUrl);
+    m3.node("join").ends(4, "expected one cluster");
+    m3.kill();
+    m1.node("wait").ends(0);
+  }
 }

@@ -406,4 +406,17 @@ class RestoreRecordsIT extends Scenarios {
     m3.follow(m3.node("join").ends(4), "node join --peer-urls").ends(0);
     site.requireRecovered();
   }
+
+  @Test
+  void theFirstBackupOfAnotherMachineShowsThatARestoreIsOutdated() {
+    begin();
+    restore(site.repository, List.of(m2));
+    m1.id = "replacement";
+    Site.run("rm", "-r", m1.home.resolve("work"));
+    payAndSave();
+    m1.kill();
+    m2.header();
+
+    m2.node("wait --timeout 2s").ends(6, "they have gone on to");
+  }
 }

@@ -16,6 +16,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
@@ -78,6 +79,19 @@ record Descent(
       }
     }
     return serving.stream().findFirst();
+  }
+
+  /// {@return another cluster at these endpoints that the backups fit too, so that they choose
+  /// none}
+  Optional<String> findEqual(RollCall call, long cluster, List<Endpoint> endpoints)
+      throws IOException {
+    Set<Long> replaced = Plans.replaced(plans).keySet();
+    for (RollCall.Voice voice : call.others(cluster, endpoints).toList()) {
+      if (!replaced.contains(voice.clusterId()) && of(voice) instanceof Finding.Continues) {
+        return Optional.of(RollCall.toldOther(voice) + ", and fits the backups as well");
+      }
+    }
+    return Optional.empty();
   }
 
   Finding of(RollCall.Voice serving) throws IOException {

@@ -117,6 +117,13 @@ record Entering(Node node) {
                 hint
                     + ". To join it all the same, and give up what the backups and this disk hold, add --accept-other-history");
       }
+      Optional<String> equal =
+          node.descent()
+              .findEqual(call, serving.clusterId(), node.machine().cluster().client().endpoints());
+      if (equal.isPresent()) {
+        throw new RefusedException(
+            "expected one cluster, found also " + equal.get(), RollCall.STOP_ONE);
+      }
     }
     new JoinCheck(node, serving).require();
     MemberWait.warnOfOther(call, serving.clusterId(), node.machine(), node.patience());

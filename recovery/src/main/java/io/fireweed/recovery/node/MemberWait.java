@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.client.Endpoint;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
@@ -122,6 +123,7 @@ public final class MemberWait {
     }
     Map<Long, Plan> replaced = plans.isPresent() ? plans.get().replaced() : Map.of();
     Agreement.Demand demand = demand(plans, open);
+    List<Endpoint> endpoints = machine.cluster().client().endpoints();
     try (RollCall call =
         new RollCall(network, machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
       LongPredicate wanted =
@@ -158,6 +160,13 @@ public final class MemberWait {
             serving.isPresent() ? descent.of(serving.get()) : new Descent.Finding.Unknown();
         if (finding instanceof Descent.Finding.Breaks(String found, String hint)) {
           return forTheBackups(found, hint);
+        }
+        Optional<String> equal =
+            finding instanceof Descent.Finding.Continues && hasBackups
+                ? descent.findEqual(call, serving.orElseThrow().clusterId(), endpoints)
+                : Optional.empty();
+        if (equal.isPresent()) {
+          return besideAnother(equal.get());
         }
         Optional<Flaw> lone =
             serving.isPresent() && open.isEmpty() && wish.scope() == Scope.ALL
@@ -203,6 +212,13 @@ public final class MemberWait {
         if (there.orElse(null) instanceof Descent.Finding.Breaks(String found, String hint)) {
           return forTheBackups(found, hint);
         }
+        for (RollCall.Voice rival :
+            serving.stream().flatMap(own -> call.others(own.clusterId(), endpoints)).toList()) {
+          if (wanted.test(rival.clusterId())
+              && findWithoutBackups(rival, plans, second).isEmpty()) {
+            return besideAnother(RollCall.toldOther(rival));
+          }
+        }
         wanted = id -> there.isEmpty() && serving.isPresent() && id == serving.get().clusterId();
       }
       Optional<RollCall.Voice> forced =
@@ -238,8 +254,7 @@ public final class MemberWait {
       }
       Agreement.Look look =
           wish.scope() == Scope.ALL
-              ? Agreement.lookForClients(
-                  call, wanted, demand, machine.cluster().client().endpoints())
+              ? Agreement.lookForClients(call, wanted, demand, endpoints)
               : Agreement.look(call, wanted, demand);
       Optional<String> split =
           hasBackups && look instanceof Agreement.Look.Agreed(Agreement agreed)
@@ -251,7 +266,7 @@ public final class MemberWait {
         return Agreement.awaitingOne(split.get());
       }
       if (look instanceof Agreement.Look.Agreed(Agreement agreed)) {
-        LoneVoter.findDoubt(call, agreed.cluster().value(), machine.cluster().client().endpoints())
+        LoneVoter.findDoubt(call, agreed.cluster().value(), endpoints)
             .ifPresent(doubt -> patience.say("warning: " + doubt));
         if (wish.scope() == Scope.ALL) {
           warnOfDirectory(call, agreed);
@@ -344,6 +359,11 @@ public final class MemberWait {
             + found
             + ". To take that one, and give up what it lacks, add --accept-other-history. Else, "
             + hint);
+  }
+
+  private static Agreement.Look besideAnother(String other) {
+    return new Agreement.Look.Pending(
+        "for one cluster; found also " + other + ". " + RollCall.STOP_ONE);
   }
 
   private Catalog catalog(Plans plans) throws IOException {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,6 +49,7 @@ final class Neighbours {
     }
     found.add(top);
     found.addAll(belowMovedParents(data));
+    found.addAll(inOtherFolders(data));
     if (Files.isSymbolicLink(data)) {
       Path around = data.resolveSibling(Files.readSymbolicLink(data)).resolveSibling("");
       if (Files.isDirectory(around) && !Files.isSameFile(around, top)) {
@@ -55,7 +57,7 @@ final class Neighbours {
       }
     }
     List<MemberDir> neighbours = new ArrayList<>();
-    for (Path one : found) {
+    for (Path one : found.stream().distinct().toList()) {
       if (Files.isDirectory(MemberDir.of(one).snapDir())
           && !(Files.exists(data) && Files.isSameFile(one, data))
           && !String.valueOf(one.getFileName()).endsWith(STAGE)) {
@@ -111,6 +113,14 @@ final class Neighbours {
         .toList();
   }
 
+  /// {@return those like `old/default` for `default`, and `old/etcd/default` for `etcd/default`}
+  private static List<Path> inOtherFolders(Path data) {
+    return Stream.iterate(data.getParent(), Objects::nonNull, Path::getParent)
+        .limit(2)
+        .flatMap(above -> children(above).stream().map(one -> one.resolve(above.relativize(data))))
+        .toList();
+  }
+
   /// {@return the tag under which a command has put it aside: a plan's id, or that of a join}
   static Optional<String> findTag(MemberDir other) {
     return Optional.of(PUT_ASIDE.matcher(String.valueOf(other.dataDir().getFileName())))
@@ -127,6 +137,10 @@ final class Neighbours {
       return MemberDir.of(data);
     }
     Path wal = place.walDir();
+    Path along = data.resolveSibling(String.valueOf(wal.getFileName()));
+    if (data.endsWith(String.valueOf(place.dataDir().getFileName())) && hasSegment(along)) {
+      return MemberDir.of(data, along);
+    }
     if (at < 0) {
       String usual = String.valueOf(place.dataDir().getFileName());
       Path moved =

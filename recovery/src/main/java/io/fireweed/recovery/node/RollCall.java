@@ -267,17 +267,22 @@ final class RollCall implements AutoCloseable {
 
   /// {@return another cluster that serves at an endpoint which clients know}
   Optional<String> findOther(long cluster, List<Endpoint> endpoints) {
+    return others(cluster, endpoints).findFirst().map(RollCall::toldOther);
+  }
+
+  /// {@return the members of other clusters that serve at these endpoints}
+  Stream<Voice> others(long cluster, List<Endpoint> endpoints) {
     return answers.stream()
         .filter(
             voice ->
                 voice.clusterId() != cluster
                     && endpoints.contains(voice.endpoint())
-                    && voice.findRevision().isPresent())
-        .findFirst()
-        .map(
-            voice ->
-                "cluster %s at %s, which is in cluster.endpoints"
-                    .formatted(new ClusterId(voice.clusterId()), voice.endpoint()));
+                    && voice.findRevision().isPresent());
+  }
+
+  static String toldOther(Voice voice) {
+    return "cluster %s at %s, which is in cluster.endpoints"
+        .formatted(new ClusterId(voice.clusterId()), voice.endpoint());
   }
 
   private Optional<String> findSides(long cluster) {
