@@ -565,7 +565,8 @@ start() {
       flags="$flags -XX:+VerifySharedSpaces"
     else
       # Takes some seconds, so it is made apart from this run, and the next ones have it.
-      (make_archive </dev/null >/dev/null 2>&1 &)
+      # Redirected outside: for a function the shell would keep the caller's pipe open until its end.
+      (exec </dev/null >/dev/null 2>&1; make_archive &)
     fi
   fi
   # Keys and paths are bytes of UTF-8; in another locale the JVM would garble them.

@@ -145,6 +145,27 @@ class LauncherIT {
   }
 
   @Test
+  @Slow
+  void aPipeEndsWhileTheArchiveIsStillBeingMade() throws Exception {
+    // The training begins by unpacking its sample.
+    Path gzip = Files.createDirectory(folder.resolve("tools")).resolve("gzip");
+    Files.writeString(
+        gzip, "#!/bin/sh\nfor i in $(seq 1200); do [ -e go ] && break; sleep 0.1; done\n");
+    assertThat(gzip.toFile().setExecutable(true)).isTrue();
+
+    Outcome piped =
+        release
+            .shell()
+            .with("PATH", gzip.getParent() + ":" + System.getenv("PATH"))
+            .run("sh", "-c", "\"$0\" x | cat", release.launcher("fireweed"));
+
+    assertCleanRun(piped, "one x\n");
+    assertThat(release.archiveFiles()).isEmpty();
+    Files.createFile(folder.resolve("go"));
+    release.awaitArchive();
+  }
+
+  @Test
   void missingJdkSaysWhatWasLookedAt() throws IOException {
     Path old = Files.createDirectories(folder.resolve("jdks/old"));
     Files.createDirectories(old.resolve("bin"));

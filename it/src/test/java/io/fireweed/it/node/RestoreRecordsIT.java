@@ -418,5 +418,8 @@ class RestoreRecordsIT extends Scenarios {
     m2.header();
 
     m2.node("wait --timeout 2s").ends(6, "they have gone on to");
+    m2.kill();
+    m2.node("start --timeout 2s").ends(4, "they have gone on to");
+    assertThat(m2.findPid()).isEmpty();
   }
 }

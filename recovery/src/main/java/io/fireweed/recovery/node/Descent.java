@@ -205,7 +205,7 @@ record Descent(
     }
     List<Line> lines = candidates(cluster, Long.MAX_VALUE);
     return lines.isEmpty() || lines.stream().anyMatch(line -> isOf(line, cluster))
-        ? findLaterPlan(cluster).map(Descent::toldLater)
+        ? findOutdated(cluster, lines)
         : Optional.of(OTHER_ID);
   }
 
@@ -238,16 +238,13 @@ record Descent(
         return Optional.of("it was restored, and they have saved changes of users or roles since");
       }
     }
-    return findLaterPlan(cluster).map(Descent::toldLater);
+    return findLaterPlan(cluster)
+        .map(later -> "it has no backups, and plan " + later.id() + " has made another since");
   }
 
   private static String toldKept(KeptHead kept) {
     return "this machine has saved revision %d, to its spool or another repository"
         .formatted(kept.revision());
-  }
-
-  private static String toldLater(Plan later) {
-    return "it has no backups, and plan " + later.id() + " has made another since";
   }
 
   private long reachOf(RestoreRecord restore) {
