@@ -489,4 +489,21 @@ class FormerClustersIT extends Scenarios {
     assertThat(m1.fireweed("backup").ends(3, "that this has replaced").text())
         .doesNotContain("--confirm");
   }
+
+  @Test
+  void aClockThatWasAheadDoesNotMakeTheNextRecoveryLookForgotten() {
+    site.size = 1;
+    site.begin();
+    site.write("ahead");
+    m1.withClock("+3d", "backup").ends(0);
+    m1.kill();
+    m1.withClock("+3d", "node recover").ends(0);
+    site.write("since");
+    m1.withClock("+3d", "backup").ends(0);
+    m1.kill();
+
+    m1.node("recover").ends(0);
+
+    assertThat(m1.etcdctl("get since").requireSuccess().out()).contains("since");
+  }
 }

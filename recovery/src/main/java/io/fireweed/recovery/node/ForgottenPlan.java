@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
@@ -79,6 +80,7 @@ record ForgottenPlan(Node node, Plan plan) {
           "for the backups that there are now, first: fireweed recover cancel REPO");
     }
     Line own = node.lineOf(plan);
+    Lines lines = new Lines(node.backups().catalog());
     Optional<Long> made = plan.findClusterId();
     for (Folder folder : folders()) {
       boolean isOwn =
@@ -87,7 +89,11 @@ record ForgottenPlan(Node node, Plan plan) {
       boolean isBeyond =
           folder.lastRevision() > own.lastRevision()
               && folder.record().filter(this::isNew).isPresent();
-      if (!isOwn && (isBeyond || isBackedUpAfter(folder, LONG))) {
+      // A replaced cluster's backup that is dated after this moment shows only a wrong clock.
+      boolean isLate =
+          isBackedUpAfter(folder, LONG)
+              && !(folder.reached().isAfter(node.now().plus(LAST_RUN)) && lines.isReplaced(folder));
+      if (!isOwn && (isBeyond || isLate)) {
         throw new RefusedException(
             "plan %s expected to be of this outage, found that another cluster has been backed up since, in history %s up to revision %d"
                 .formatted(plan.id(), Bytes.ofUtf8(folder.id()), folder.lastRevision()),
