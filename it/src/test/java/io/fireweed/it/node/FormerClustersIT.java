@@ -244,7 +244,7 @@ class FormerClustersIT extends Scenarios {
     m1.fireweed(
             "restore @latest %s --members m1=%s --output-dir %s"
                 .formatted(old, m1.peerUrl, m2.data))
-        .ends(0, "warning", "has gone on in history");
+        .ends(3, "has gone on in history", "@rev:");
   }
 
   @Test

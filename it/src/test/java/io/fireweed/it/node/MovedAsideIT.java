@@ -259,4 +259,33 @@ class MovedAsideIT extends Scenarios {
 
     m1.node(verb).ends(4, folder.resolve(m1.data.getFileName()).toString());
   }
+
+  @Test
+  void theDirectoryThatTheBackupsSawCountsHoweverFarAwayTheNewOneIs() {
+    site.size = 1;
+    site.begin();
+    Path restored = restored("@latest");
+    m1.put("paid");
+    m1.noteCommitted();
+    m1.kill();
+    Path old = m1.data;
+    m1.data = restored;
+
+    m1.node("start").ends(4, old.toString(), "was restored from 9");
+  }
+
+  @Test
+  void aLinkToADiskThatIsNotMountedIsNamed() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    Site.run("rm", "-r", m1.data);
+    Path target = site.folder.resolve("unmounted");
+    Files.createSymbolicLink(m1.data, target);
+
+    m1.node("recover").ends(4, "a link to " + target);
+
+    Files.createDirectory(target);
+    m1.node("recover").ends(0);
+  }
 }

@@ -491,4 +491,42 @@ class PlainStartsIT extends Scenarios {
     m3.kill();
     m1.node("wait").ends(0);
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRestoredDbIsNotStartedOnTheOldLog(boolean isLogApart) {
+    site.size = 1;
+    if (isLogApart) {
+      m1.keepWalApart();
+    }
+    site.begin();
+    Path snapshot = site.folder.resolve("snapshot.db");
+    Path restored = site.folder.resolve("restored");
+    m1.etcdctl("snapshot save " + snapshot).requireSuccess();
+    site.write("paid");
+    m1.noteCommitted();
+    m1.etcdctl("snapshot restore %s --data-dir %s".formatted(snapshot, restored)).requireSuccess();
+    m1.kill();
+    String part = isLogApart ? "member" : "member/snap/db";
+    Site.run("rm", "-r", m1.data.resolve(part));
+    Site.run("mv", restored.resolve(part), m1.data.resolve(part));
+
+    m1.node("start").ends(4, "beside the old log", "move " + m1.data.resolve(part) + " to");
+
+    assertThat(m1.findPid()).isEmpty();
+    Site.run("rm", "-r", m1.data.resolve(part));
+    m1.node("recover").ends(0);
+    assertThat(m1.keys()).containsAllEntriesOf(site.acknowledged);
+  }
+
+  @Test
+  void aRestoredClusterIsNotTakenWhileAnOldMemberShowsLaterWrites() {
+    site.begin();
+    site.write("paid");
+    site.lose(m1, m2);
+    restorePoint("@latest", List.of(m1));
+    m1.header();
+
+    m1.node("wait --timeout 2s").ends(6, m3.clientUrl, "at revision 13", "only up to 9");
+  }
 }

@@ -335,4 +335,30 @@ class WrongSettingsIT extends Scenarios {
         Files.readString(box.configure())
             .replaceFirst("start: '[^']*'", "start: 'sytsemctl start etcd'"));
   }
+
+  @Test
+  @Slow
+  void theBackupsOfAnotherServerWithTheSameFlagsAreNotRecoveredHere() throws IOException {
+    String own = m1.id;
+    Optional<String> staging = Optional.of("file:" + site.folder.resolve("staging"));
+    site.size = 1;
+    m1.id = "staging";
+    m1.otherRepository = staging;
+    site.begin();
+    m1.wipe();
+    Site.run("rm", "-r", m1.home.resolve("work"));
+    m1.id = own;
+    m1.otherRepository = Optional.empty();
+    m1.start();
+    site.write("production");
+    site.backup(m1);
+    m1.wipe();
+    m1.otherRepository = staging;
+
+    m1.node("recover").ends(4, "these may be another cluster's", "correct repository");
+
+    m1.otherRepository = Optional.empty();
+    m1.node("recover").ends(0);
+    assertThat(m1.keys()).containsKey("production").doesNotContainKey("base");
+  }
 }

@@ -94,6 +94,28 @@ record Descent(
     return Optional.empty();
   }
 
+  /// {@return a member at these endpoints with writes that the restore of a cluster has missed}
+  ///
+  /// It needs no quorum to tell its revision.
+  Optional<String> findAhead(RollCall call, long cluster, List<Endpoint> endpoints)
+      throws IOException {
+    for (RestoreRecord restore :
+        isPlanned(cluster) ? List.<RestoreRecord>of() : restores(cluster, Long.MAX_VALUE)) {
+      for (RollCall.Voice voice : call.voices()) {
+        long revision = voice.status().getHeader().getRevision();
+        if (voice.clusterId() != cluster
+            && endpoints.contains(voice.endpoint())
+            && restore.lacks(revision)
+            && catalog.origins(restore).stream().anyMatch(old -> isOf(old, voice.clusterId()))) {
+          return Optional.of(
+              "%s, at revision %d, although the restore has its writes only up to %d"
+                  .formatted(RollCall.toldOther(voice), revision, restore.revision()));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
   Finding of(RollCall.Voice serving) throws IOException {
     Finding own = byCatalog(serving);
     // Histories have other ids in the other repository, so the operator's choice cannot be found
@@ -444,7 +466,8 @@ record Descent(
           Optional.of("they went on with another history than " + line.id())
               .filter(_ -> all.size() > 1);
     }
-    return why.map(text -> text + "; it has started empty, or from old copies");
+    String cause = isOf(line, id) ? "" : "; or repository names an old copy, or another cluster's";
+    return why.map(text -> text + "; it has started empty, or from old copies" + cause);
   }
 
   /// {@return whether a restore has made it from a line under that line's own token}

@@ -82,7 +82,9 @@ interface Directories {
   boolean hasRemains(MemberDir at) throws IOException;
 
   /// {@return the data directories around this one, and folders `member` that were renamed}
-  List<MemberDir> neighbours() throws IOException;
+  ///
+  /// @param former where the member has run, which counts however far away it is
+  List<MemberDir> neighbours(List<MemberDir> former) throws IOException;
 
   /// {@return the voters in a db; none if it cannot be read}
   List<Peer> findVoters(MemberDir at) throws IOException;

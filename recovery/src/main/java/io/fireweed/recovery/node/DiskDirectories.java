@@ -179,8 +179,8 @@ final class DiskDirectories implements Directories {
   }
 
   @Override
-  public List<MemberDir> neighbours() throws IOException {
-    return Neighbours.of(place);
+  public List<MemberDir> neighbours(List<MemberDir> former) throws IOException {
+    return Neighbours.of(place, former);
   }
 
   @Override
@@ -296,6 +296,12 @@ final class DiskDirectories implements Directories {
 
   private void make(Path directory) throws IOException {
     Path parent = directory.resolveSibling("");
+    if (Files.isSymbolicLink(directory) && !Files.exists(directory)) {
+      throw new RefusedException(
+          "%s: expected a directory, found a link to %s, which is not there"
+              .formatted(directory, Files.readSymbolicLink(directory)),
+          "mount that disk; if it is lost, make that directory anew. Then run the command again");
+    }
     if (!disk.exists(directory)) {
       make(parent);
       // It has its owner before it has its name.

@@ -132,6 +132,17 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
     }
   }
 
+  @Override
+  public Optional<String> findMisfit(MemberDir place) throws IOException {
+    try {
+      return Survivor.look(disk, 0, place).dbs().getFirst() instanceof DbEvidence.Foreign foreign
+          ? Optional.of(foreign.reason())
+          : Optional.empty();
+    } catch (Fault unreadable) {
+      return Optional.empty();
+    }
+  }
+
   /// What is wanted of a db.
   interface Reading<T> {
     T of(ReadTx tx) throws IOException;

@@ -36,7 +36,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
         || !directories.isInUse()) {
       requireOfDataDirectory();
       requireNothingSpooled();
-      requireOf(directories.neighbours());
+      requireOf(node.neighbours());
     } else {
       requireOfNeighbours();
     }
@@ -48,7 +48,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
   void requireOfNeighbours() throws IOException {
     Optional<WalMetadata> own = node.directories().findIdentity();
     List<MemberDir> others = new ArrayList<>();
-    for (MemberDir other : node.directories().neighbours()) {
+    for (MemberDir other : node.neighbours()) {
       Optional<WalMetadata> identity = node.directories().findIdentity(other);
       if (identity.equals(own)
           || identity.filter(one -> one.clusterId() == serving.clusterId()).isEmpty()) {

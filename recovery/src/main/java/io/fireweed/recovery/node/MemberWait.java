@@ -161,12 +161,13 @@ public final class MemberWait {
         if (finding instanceof Descent.Finding.Breaks(String found, String hint)) {
           return forTheBackups(found, hint);
         }
-        Optional<String> equal =
-            finding instanceof Descent.Finding.Continues && hasBackups
-                ? descent.findEqual(call, serving.orElseThrow().clusterId(), endpoints)
-                : Optional.empty();
-        if (equal.isPresent()) {
-          return besideAnother(equal.get());
+        if (finding instanceof Descent.Finding.Continues && hasBackups) {
+          long cluster = serving.orElseThrow().clusterId();
+          Optional<String> ahead = descent.findAhead(call, cluster, endpoints);
+          Optional<String> rival = descent.findEqual(call, cluster, endpoints).or(() -> ahead);
+          if (rival.isPresent()) {
+            return besideAnother(rival.get());
+          }
         }
         Optional<Flaw> lone =
             serving.isPresent() && open.isEmpty() && wish.scope() == Scope.ALL

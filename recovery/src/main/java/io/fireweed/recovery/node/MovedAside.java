@@ -23,7 +23,7 @@ record MovedAside(Node node) {
     if (own.isEmpty() || directories.isInUse()) {
       return;
     }
-    for (MemberDir other : directories.neighbours()) {
+    for (MemberDir other : node.neighbours()) {
       Optional<String> more = findMore(other, own.get());
       if (more.isPresent()) {
         throw new Flaw(

@@ -33,7 +33,9 @@ final class Neighbours {
 
   /// {@return those beside and below it or its link target; where its parent is missing, below the
   /// nearest one}
-  static List<MemberDir> of(MemberDir place) throws IOException {
+  ///
+  /// @param former places that count too, if a directory is still there
+  static List<MemberDir> of(MemberDir place, List<MemberDir> former) throws IOException {
     Path data = place.dataDir();
     Path top = data.resolveSibling("");
     int depth = 1;
@@ -64,6 +66,13 @@ final class Neighbours {
         neighbours.add(withLog(one, place));
       } else if (Files.isRegularFile(MemberDir.ofRenamed(one).db()) && !one.endsWith("member")) {
         neighbours.add(MemberDir.ofRenamed(one));
+      }
+    }
+    for (MemberDir one : former) {
+      if (Files.isDirectory(one.snapDir())
+          && !(Files.exists(data) && Files.isSameFile(one.dataDir(), data))
+          && neighbours.stream().noneMatch(known -> known.dataDir().equals(one.dataDir()))) {
+        neighbours.add(one);
       }
     }
     for (Path log : movedLogs(place.walDir())) {

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
@@ -116,6 +117,17 @@ record Node(
                     .filter(folder -> folder.findNewest().isPresent())
                     .flatMap(folder -> folder.findClusterId().stream())
                     .allMatch(plan.opening().oldClusters()::contains));
+  }
+
+  /// {@return the directories around the member's, and those in which a backup has last seen it}
+  List<MemberDir> neighbours() throws IOException {
+    return directories.neighbours(
+        Stream.concat(
+                new Selfcheck(this).findMine().stream(),
+                files.findLastHead().map(KeptHead::head).flatMap(Whereabouts::find).stream())
+            .filter(seen -> seen.name().equals(machine.name()))
+            .map(Whereabouts::place)
+            .toList());
   }
 
   /// {@return false if the cluster has gone on for a week without a directory}

@@ -170,9 +170,7 @@ public final class NodeRecovery {
                   .findWholeIdentity()
                   .map(WalMetadata::clusterId)
                   .filter(_ -> !isUnused),
-              orders.history(),
-              node.patience(),
-              node.now());
+              node);
     } catch (RefusedException refusal) {
       // Faster machines may have begun meanwhile.
       plans.refresh();

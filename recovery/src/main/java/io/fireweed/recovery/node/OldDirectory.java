@@ -331,7 +331,7 @@ final class OldDirectory {
     if (plan.opening().at().isPresent()) {
       return found;
     }
-    for (MemberDir other : node.directories().neighbours()) {
+    for (MemberDir other : node.neighbours()) {
       if (!isSettled(other)
           && findGivenUp(Optional.of(other)).isEmpty()
           && isOwn(other)

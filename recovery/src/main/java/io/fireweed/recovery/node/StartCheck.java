@@ -56,6 +56,7 @@ public final class StartCheck {
       requireNotReplaced(own.get());
       requireOfTheBackups(own.get());
       requireNotAlone(own.get());
+      requireOwnLog();
     }
     try (RollCall call = callAllKnown(own.get())) {
       Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get());
@@ -162,6 +163,21 @@ public final class StartCheck {
               "if the others have a quorum, this replaces it, and loses the writes that only it has: fireweed node join --directory ignore. If not, "
                   + lone.get().hint()
                   + ". To go on alone, and lose the writes that only the others have: fireweed node start --accept-other-history")
+          .refusal();
+    }
+  }
+
+  /// etcd would apply the old log to a restored db again, where its conditions fail.
+  private void requireOwnLog() throws IOException {
+    MemberDir place = node.machine().place();
+    Optional<String> misfit = node.workshop().findMisfit(place);
+    if (misfit.isPresent()) {
+      throw new Flaw(
+              "%s: expected the db that the log in %s has led to, found that %s, as after a restore beside the old log"
+                  .formatted(place.db(), place.walDir(), misfit.get()),
+              "if the cluster runs: fireweed node join. If not, move %s to another disk and keep the log, which may have the newest writes; then on each machine: fireweed node recover. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history"
+                  .formatted(
+                      place.equals(MemberDir.of(place.dataDir())) ? place.db() : place.memberDir()))
           .refusal();
     }
   }

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
@@ -44,15 +45,20 @@ public record Successors(BackupView backups, Plans plans) {
   }
 
   /// @param own the cluster of this machine's disk
-  void requireNone(Optional<Long> own, Optional<String> history, Patience patience, Instant now)
-      throws IOException {
+  void requireNone(Optional<Long> own, Node node) throws IOException {
+    Optional<String> history = node.orders().history();
+    Instant now = node.now();
     Duration age = Duration.between(lastBackup(backups.catalog()), now);
     if (age.toDays() > 0) {
-      patience.say(
-          "warning: the last backup is %d days old; if there are later ones, stop this command, and correct repository and cluster.name"
-              .formatted(age.toDays()));
+      node.patience()
+          .say(
+              "warning: the last backup is %d days old; if there are later ones, stop this command, and correct repository and cluster.name"
+                  .formatted(age.toDays()));
     }
     Optional<Sign> sign = findSign(own, history, now);
+    if (sign.isEmpty()) {
+      sign = findSavedElsewhere(node);
+    }
     if (sign.isPresent()) {
       throw new Flaw(
               sign.get().message(),
@@ -63,6 +69,33 @@ public record Successors(BackupView backups, Plans plans) {
                       history.map(id -> " --history " + ShellWord.of(id)).orElse("")))
           .refusal();
     }
+  }
+
+  /// Clusters with the same flags have the same names, addresses and ids.
+  private Optional<Sign> findSavedElsewhere(Node node) {
+    List<Folder> folders = backups.catalog().folders();
+    List<KeptHead> kept = node.files().keptHeads();
+    boolean isKnown =
+        folders.stream()
+            .anyMatch(
+                folder ->
+                    folder.machine().equals(node.machine().id())
+                        || kept.stream()
+                            .anyMatch(one -> one.head().history().equals(folder.history())));
+    return node.files()
+        .findLastHead()
+        .filter(last -> !isKnown && last.spooled().isEmpty() && last.revision() > 1)
+        .map(
+            last ->
+                new Sign(
+                    "expected the backups that this machine saves to, found none of it under %s; it has saved cluster %s elsewhere, up to revision %d at %s, so these may be another cluster's"
+                        .formatted(
+                            plans.cluster(),
+                            new ClusterId(last.head().clusterId()),
+                            last.revision(),
+                            last.head().reached().truncatedTo(ChronoUnit.SECONDS)),
+                    "correct repository or cluster.name",
+                    "If these are the right backups"));
   }
 
   /// @param own the cluster of a disk that has survived, which may have all that the other has

@@ -53,6 +53,11 @@ interface Workshop {
     return true;
   }
 
+  /// {@return what shows that the log of a directory has not led to its db}
+  default Optional<String> findMisfit(MemberDir place) throws IOException {
+    return Optional.empty();
+  }
+
   /// {@return the fixed point}
   Later later(Plan plan, Verdict verdict);
 

@@ -129,8 +129,11 @@ public final class PlanObjections {
           "a plan may have given this cluster up, or hold later writes, and is unreadable: "
               + unread.getMessage());
     }
-    heir.map(one -> Lines.toldHeir(line, one) + "; for those writes, leave --history out")
-        .ifPresent(doubts::add);
+    heir.map(
+            one ->
+                "%s; for those writes, leave --history out; to go back on purpose, name @rev:%d"
+                    .formatted(Lines.toldHeir(line, one), revision))
+        .ifPresent(losses::add);
     return new Findings(losses, doubts);
   }
 

@@ -126,7 +126,8 @@ public final class Salvage {
         throw new RefusedException(
             "%s: expected the log of %s, found that of another cluster or life"
                 .formatted(survivor.place().walDir(), usual.db()),
-            "its own lies beside it: give " + usual.walDir() + " to --wal-dir");
+            "its own lies beside it. If etcd ran on that one, name %s as --wal-dir or member.wal-dir. If the db was restored after the other log was written, that log has the later writes; move %s to another disk, and run the command again"
+                .formatted(usual.walDir(), usual.memberDir()));
       }
     }
   }

@@ -74,7 +74,7 @@ record ModelDirectories(ModelMachine machine, MemberDir place) implements Direct
   }
 
   @Override
-  public List<MemberDir> neighbours() {
+  public List<MemberDir> neighbours(List<MemberDir> former) {
     return machine.folders.keySet().stream()
         .filter(
             path ->
