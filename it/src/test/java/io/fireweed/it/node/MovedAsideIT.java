@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -287,5 +288,53 @@ class MovedAsideIT extends Scenarios {
 
     Files.createDirectory(target);
     m1.node("recover").ends(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"snap/db, snap/db.bak", "snap, snap.bak", "snap, old/snap"})
+  void aDbIsFoundUnderAnyNameInTheDataDirectory(String from, String to) throws IOException {
+    site.size = 1;
+    site.begin();
+    site.write("paid");
+    m1.etcdctl("defrag").requireSuccess();
+    m1.kill();
+    Path member = m1.data.resolve("member");
+    Files.createDirectory(member.resolve("old"));
+    Site.run("mv", member.resolve(from), member.resolve(to));
+    Site.run("rm", "-r", m1.walDir());
+
+    m1.node("recover").ends(4, member.resolve(to).toString(), "found one at 13");
+
+    Site.run("mv", member.resolve(to), member.resolve(from));
+    m1.node("recover").exitCode();
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDiskThatIsNotMountedIsNotTakenForAWipedOne(boolean comesBack) throws IOException {
+    Path disk = m1.data.getParent();
+    Path away = Files.createDirectory(site.folder.resolve("away"));
+    Assumptions.assumeTrue(Site.succeeds("mount -t tmpfs none '" + disk + "'"), "cannot mount");
+    try {
+      site.size = 1;
+      site.begin();
+      site.write("paid");
+      m1.kill();
+      Site.run("cp", "-a", m1.data, away);
+      Site.run("umount", "-l", disk);
+
+      m1.node("recover").ends(4, "expected a disk mounted at " + disk.toRealPath());
+
+      if (comesBack) {
+        Site.run("mount", "-t", "tmpfs", "none", disk);
+        Site.run("mv", away.resolve("data"), m1.data);
+      }
+      m1.node(comesBack ? "recover" : "recover --directory use").ends(0);
+      assertThat(m1.keys().containsKey("paid")).isEqualTo(comesBack);
+    } finally {
+      m1.kill();
+      Site.succeeds("umount -l '" + disk + "'");
+    }
   }
 }

@@ -529,4 +529,34 @@ class PlainStartsIT extends Scenarios {
 
     m1.node("wait --timeout 2s").ends(6, m3.clientUrl, "at revision 13", "only up to 9");
   }
+
+  @Test
+  void aForcedMemberIsNotStartedAloneWhereTheBackupsSawOthers() {
+    forceALaggingMember(other -> other.put("paid"));
+    m1.etcdctl("defrag").requireSuccess();
+    m1.kill();
+
+    Call refused = m1.node("start").ends(4, "the last backup saw [m1, m2, m3]");
+
+    assertThat(m1.findPid()).isEmpty();
+    m1.follow(refused, "node start --accept-other-history").ends(0);
+  }
+
+  @Test
+  void aStepBackThatWasCancelledIsNotStarted() {
+    site.size = 1;
+    site.begin();
+    site.write("paid");
+    m1.kill();
+    m1.fireweed("recover --at rev:5").ends(0);
+    site.etcdFlags = "--no-such-flag";
+    m1.node("recover --timeout 20s").ends(6, "starting m1");
+    site.etcdFlags = "";
+    m1.fireweed("recover cancel").ends(0);
+
+    Call refused = m1.node("start").ends(4, "which went back in time for it, was cancelled");
+
+    m1.follow(refused, "node recover").ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
 }

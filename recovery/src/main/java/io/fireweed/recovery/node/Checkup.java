@@ -67,7 +67,10 @@ public final class Checkup implements Inspection {
       MemberCheck.Result result =
           new MemberCheck(machine.get(), network).of(seen, KnownEndpoint.all(head));
       flaws.addAll(result.flaws());
-      head = result.whereabouts().isPresent() ? result.whereabouts().get().into(head) : head;
+      if (result.whereabouts().isPresent()) {
+        Whereabouts found = result.whereabouts().get();
+        head = Mounts.into(found.into(head), found.place());
+      }
       if (voters(seen).size() > 1 && Sharing.isOnOwnDisk(repository)) {
         unshared.add(Sharing.flaw(repository));
       }

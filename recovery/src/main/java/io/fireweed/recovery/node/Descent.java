@@ -22,6 +22,7 @@ import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.UnusedReport;
 import java.io.IOException;
 import java.time.Duration;
@@ -259,6 +260,14 @@ record Descent(
           && Predecessor.of(catalog, restore).stream().anyMatch(Predecessor::hasLaterUsers)) {
         return Optional.of("it was restored, and they have saved changes of users or roles since");
       }
+    }
+    Optional<Plan> withdrawn =
+        Plans.findMaker(plans, cluster)
+            .filter(plan -> plan.opening().at().isPresent() && !isSaved(catalog, cluster))
+            .filter(plan -> plan.has(Step.CANCELLED, "") && plan.having(Step.IN).isEmpty());
+    if (withdrawn.isPresent()) {
+      return Optional.of(
+          "plan %s, which went back in time for it, was cancelled".formatted(withdrawn.get().id()));
     }
     return findLaterPlan(cluster)
         .map(later -> "it has no backups, and plan " + later.id() + " has made another since");

@@ -86,6 +86,11 @@ interface Directories {
   /// @param former where the member has run, which counts however far away it is
   List<MemberDir> neighbours(List<MemberDir> former) throws IOException;
 
+  /// {@return the furthest db in the data directory that no member would open}
+  default Optional<StrayDb> findStray() throws IOException {
+    return Optional.empty();
+  }
+
   /// {@return the voters in a db; none if it cannot be read}
   List<Peer> findVoters(MemberDir at) throws IOException;
 

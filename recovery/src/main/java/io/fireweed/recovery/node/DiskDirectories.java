@@ -184,6 +184,11 @@ final class DiskDirectories implements Directories {
   }
 
   @Override
+  public Optional<StrayDb> findStray() throws IOException {
+    return StrayDb.findFurthest(disk, place, neighbours(List.of()));
+  }
+
+  @Override
   public Optional<RecoveryMark> findMark() throws IOException {
     return RecoveryMark.find(disk, place);
   }

@@ -264,6 +264,9 @@ final class Gathering {
     node.workshop().requireRoom(saved.dbBytes());
     Optional<Unsaved.Found> unsaved = findUnsaved(saved);
     OldDirectory old = new OldDirectory(node, plan, seat().name());
+    if (old.isWanted() && node.orders().directory() == Orders.Directory.ASK) {
+      Mounts.requireMounted(node);
+    }
     old.requireNoneElsewhere(saved.revision());
     old.requireNotOutlived();
     old.requireNotGivenUp();

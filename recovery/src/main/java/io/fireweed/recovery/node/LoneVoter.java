@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Head;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.recovery.plan.Peer;
@@ -9,6 +10,7 @@ import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +19,9 @@ import java.util.Optional;
 final class LoneVoter {
   /// After so long in the backups, the operator is taken to have made the cluster smaller.
   private static final Duration SETTLED = Duration.ofDays(1);
+
+  private static final String RECOVER =
+      "stop etcd on every machine, then on each: fireweed node recover";
 
   private LoneVoter() {}
 
@@ -45,7 +50,23 @@ final class LoneVoter {
                 new Flaw(
                     "%s as the only voter, although %s came in with plan %s: it is an old copy or was forced, and may lack their writes"
                         .formatted(voters.getFirst().name(), plan.having(Step.IN), plan.id()),
-                    "stop etcd on every machine, then on each: fireweed node recover"));
+                    RECOVER));
+  }
+
+  /// {@return what speaks against these voters, by the last backup of their cluster}
+  static Optional<Flaw> findUnseen(long cluster, List<Peer> voters, Catalog catalog) {
+    return catalog.folders().stream()
+        .flatMap(folder -> folder.head().stream())
+        .filter(head -> voters.size() == 1 && head.clusterId() == cluster)
+        .max(Comparator.comparing(Head::reached))
+        .map(head -> head.notes(Checkup.VOTERS))
+        .filter(seen -> seen.size() > 1)
+        .map(
+            seen ->
+                new Flaw(
+                    "%s as the only voter, although the last backup saw %s: it is an old copy or was forced, and may lack their writes"
+                        .formatted(voters.getFirst().name(), seen),
+                    RECOVER));
   }
 
   /// {@return a warning, if endpoints are silent beside a cluster of one}

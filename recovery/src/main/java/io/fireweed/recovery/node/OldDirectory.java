@@ -290,10 +290,24 @@ final class OldDirectory {
                 : best.told(best.disk(), List.of(other.dataDir() + " " + Report.UNUSED));
       }
     }
-    if (best.whole().equals(own.whole())) {
-      requireNoFurtherStranger(place, savedRevision);
-    }
+    requireNoFurtherStranger(
+        place, best.whole().equals(own.whole()) ? savedRevision : best.whole().revision());
+    requireNoStray(Math.max(savedRevision, best.whole().revision()));
     return isWanted() ? new EarlierReports(node, plan).orBest(best, seat) : best;
+  }
+
+  private void requireNoStray(long reached) throws IOException {
+    Optional<StrayDb> stray =
+        isWanted() && node.orders().directory() == Orders.Directory.ASK
+            ? node.directories().findStray().filter(db -> db.revision() > reached)
+            : Optional.empty();
+    if (stray.isPresent()) {
+      throw new RefusedException(
+          "%s: expected no db beyond revision %d, which the directory and the backups give, found one at %d"
+              .formatted(stray.get().file(), reached, stray.get().revision()),
+          "if that is this member's, move it back to %s, with its own log or none, and run the command again. Else add --directory use, which loses the writes that only it holds"
+              .formatted(node.machine().place().db()));
+    }
   }
 
   /// {@return where a voter's whole log ends, if it has all of the segments and not all of the
@@ -351,7 +365,16 @@ final class OldDirectory {
     }
     // A repository that does not know its plan may be an old copy, or the other of two.
     return Neighbours.findTag(other).filter(tag -> !tag.equals(Directories.JOIN_TAG)).isPresent()
-        && !node.isRecent(other);
+        && (!node.isRecent(other) || hasReportedStranger());
+  }
+
+  /// {@return whether the operator has given a cluster that the repository does not know}
+  private boolean hasReportedStranger() throws IOException {
+    return node.orders().directory() == Orders.Directory.USE
+        && Optional.ofNullable(plan.reports().get(seat))
+            .map(report -> report.trace().cluster())
+            .filter(id -> id != 0 && !plan.opening().oldClusters().contains(id))
+            .isPresent();
   }
 
   private boolean isOwn(MemberDir other) throws IOException {

@@ -11,6 +11,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Roster;
 import io.fireweed.recovery.salvage.UncommittedTail;
@@ -151,12 +152,11 @@ public final class StartCheck {
 
   private void requireNotAlone(long cluster) throws IOException {
     MemberDir place = node.machine().place();
+    List<Peer> voters = node.directories().findVoters(place);
+    Catalog catalog = node.backups().catalog();
     Optional<Flaw> lone =
-        LoneVoter.find(
-            cluster,
-            node.directories().findVoters(place),
-            node.plans().all(),
-            node.backups().catalog());
+        LoneVoter.find(cluster, voters, node.plans().all(), catalog)
+            .or(() -> LoneVoter.findUnseen(cluster, voters, catalog));
     if (lone.isPresent()) {
       throw new Flaw(
               place.dataDir() + ": expected a member of several, found " + lone.get().message(),

@@ -1,0 +1,63 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Fault;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A db that lies in a data directory where etcd does not look for it, such as `snap/db.bak`.
+record StrayDb(Path file, long revision) {
+  private static final int MAX_DEPTH = 4;
+  private static final int MAX_ENTRIES = 5000;
+
+  /// {@return the one with the highest revision}
+  ///
+  /// @param known directories that are judged as a whole
+  static Optional<StrayDb> findFurthest(Disk disk, MemberDir place, List<MemberDir> known) {
+    return below(place.dataDir(), MAX_DEPTH)
+        .limit(MAX_ENTRIES)
+        .filter(file -> !file.equals(place.db()) && !file.toString().endsWith(".snap.db"))
+        .filter(file -> known.stream().noneMatch(other -> file.startsWith(other.snapDir())))
+        .flatMap(file -> read(disk, file).stream())
+        .max(Comparator.comparingLong(StrayDb::revision));
+  }
+
+  private static Stream<Path> below(Path folder, int depth) {
+    List<Path> entries;
+    try (Stream<Path> listed = Files.list(folder)) {
+      entries = listed.limit(MAX_ENTRIES).toList();
+    } catch (IOException | UncheckedIOException closed) {
+      return Stream.empty();
+    }
+    return entries.stream()
+        .flatMap(
+            one ->
+                Files.isDirectory(one, LinkOption.NOFOLLOW_LINKS) && depth > 1 && !isOurs(one)
+                    ? below(one, depth - 1)
+                    : Stream.of(one).filter(Files::isRegularFile));
+  }
+
+  private static boolean isOurs(Path folder) {
+    return Neighbours.findTag(MemberDir.of(folder)).isPresent()
+        || folder.toString().endsWith(Neighbours.STAGE);
+  }
+
+  private static Optional<StrayDb> read(Disk disk, Path file) {
+    try (DbFile db = DbFile.open(disk, file);
+        ReadTx tx = db.read()) {
+      return Optional.of(new StrayDb(file, Extent.of(tx).revision()));
+    } catch (Fault | IOException noDb) {
+      return Optional.empty();
+    }
+  }
+}
