@@ -291,7 +291,7 @@ class MovedAsideIT extends Scenarios {
   }
 
   @ParameterizedTest
-  @CsvSource({"snap/db, snap/db.bak", "snap, snap.bak", "snap, old/snap"})
+  @CsvSource({"snap/db, snap/db.bak", "snap, snap.bak", "snap, old/2026/12/snap"})
   void aDbIsFoundUnderAnyNameInTheDataDirectory(String from, String to) throws IOException {
     site.size = 1;
     site.begin();
@@ -299,7 +299,7 @@ class MovedAsideIT extends Scenarios {
     m1.etcdctl("defrag").requireSuccess();
     m1.kill();
     Path member = m1.data.resolve("member");
-    Files.createDirectory(member.resolve("old"));
+    Files.createDirectories(member.resolve("old/2026/12"));
     Site.run("mv", member.resolve(from), member.resolve(to));
     Site.run("rm", "-r", m1.walDir());
 

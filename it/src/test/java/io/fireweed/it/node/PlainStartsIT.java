@@ -559,4 +559,33 @@ class PlainStartsIT extends Scenarios {
     m1.follow(refused, "node recover").ends(0);
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
+
+  @Test
+  void aRestoredClusterIsNotTakenWhileItsOriginServesAtAnotherAddress() {
+    site.size = 1;
+    site.begin();
+    restore(site.repository, List.of(m2));
+    m2.header();
+
+    m2.node("wait --all --timeout 2s").ends(6, m1.clientUrl, "still takes writes");
+    m2.kill();
+    m2.node("start").ends(4, m1.clientUrl, "still takes writes");
+    m1.kill();
+    m2.node("start").ends(0);
+  }
+
+  @Test
+  void machinesThatHaveEachRestoredOnlyThemselvesStartOneClusterAtMost() {
+    site.begin();
+    site.all().forEach(Box::wipe);
+    for (Box box : List.of(m1, m2)) {
+      restore(site.repository, List.of(box));
+      box.put("of-" + box.name);
+      box.kill();
+    }
+
+    m2.node("start").ends(4, "was restored from the same backups");
+
+    assertThat(m2.findPid()).isEmpty();
+  }
 }

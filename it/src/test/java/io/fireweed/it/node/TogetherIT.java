@@ -182,6 +182,7 @@ class TogetherIT extends Scenarios {
     site.write("after");
     long before = m2.header().getMemberId();
     site.lose(m2);
+    List.of(m1, m3).forEach(Box::header);
     m2.fireweed("node guard").ends(4, "fireweed node join");
     m2.node("recover").ends(4, "fireweed node join");
     m2.node("join").ends(0);

@@ -1,9 +1,11 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
@@ -66,6 +68,24 @@ final class LoneVoter {
                 new Flaw(
                     "%s as the only voter, although the last backup saw %s: it is an old copy or was forced, and may lack their writes"
                         .formatted(voters.getFirst().name(), seen),
+                    RECOVER));
+  }
+
+  /// {@return what shows that each machine may have restored a cluster of its own}
+  static Optional<Flaw> findRestoredApart(long cluster, List<Peer> voters, Catalog catalog)
+      throws IOException {
+    Optional<Elsewhere.Restored> own =
+        Elsewhere.Restored.find(catalog, cluster)
+            .filter(_ -> voters.size() == 1 && !catalog.hasBackupsOf(cluster));
+    return catalog.restores().values().stream()
+        .filter(other -> own.isPresent() && other.clusterId() != 0 && other.clusterId() != cluster)
+        .filter(other -> other.reached() == own.orElseThrow().record().reached())
+        .findFirst()
+        .map(
+            other ->
+                new Flaw(
+                    "%s restored as the only voter, although cluster.endpoints lists more, and cluster %s was restored from the same backups: it may have taken writes on another machine"
+                        .formatted(voters.getFirst().name(), new ClusterId(other.clusterId())),
                     RECOVER));
   }
 

@@ -266,6 +266,17 @@ public final class MemberWait {
       if (split.isPresent()) {
         return Agreement.awaitingOne(split.get());
       }
+      Optional<String> origin =
+          hasBackups
+                  && look instanceof Agreement.Look.Agreed(Agreement agreed)
+                  && plans.orElseThrow().findMaker(agreed.cluster().value()).isEmpty()
+              ? new FormerAddresses(network, machine.cluster().client(), catalog(plans.get()))
+                  .findOrigin(agreed.cluster().value())
+              : Optional.empty();
+      if (origin.isPresent()) {
+        return new Agreement.Look.Pending(
+            "for one cluster; found also " + origin.get() + "; " + FormerAddresses.STOP_ORIGIN);
+      }
       if (look instanceof Agreement.Look.Agreed(Agreement agreed)) {
         LoneVoter.findDoubt(call, agreed.cluster().value(), endpoints)
             .ifPresent(doubt -> patience.say("warning: " + doubt));

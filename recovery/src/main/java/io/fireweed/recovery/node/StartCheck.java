@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
+import io.fireweed.client.ClientOptions;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -53,10 +54,12 @@ public final class StartCheck {
     if (own.isEmpty() || node.directories().isInUse()) {
       return;
     }
+    List<Peer> voters = node.directories().findVoters(node.machine().place());
     if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
       requireNotReplaced(own.get());
       requireOfTheBackups(own.get());
-      requireNotAlone(own.get());
+      requireNotAlone(
+          LoneVoter.find(own.get(), voters, node.plans().all(), node.backups().catalog()));
       requireOwnLog();
     }
     try (RollCall call = callAllKnown(own.get())) {
@@ -67,9 +70,7 @@ public final class StartCheck {
         requireSameLog(serving.get());
         check.requireOfNeighbours();
       } else if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
-        new MovedAside(node)
-            .requireNoneNewer(
-                "To start this one all the same, and give up what only that has: fireweed node start --accept-other-history");
+        requireFitToFound(own.get(), voters);
       }
     }
   }
@@ -150,20 +151,39 @@ public final class StartCheck {
     return withLog.isEmpty() ? Optional.empty() : descent.findBeyond(cluster, withLog.get());
   }
 
-  private void requireNotAlone(long cluster) throws IOException {
-    MemberDir place = node.machine().place();
-    List<Peer> voters = node.directories().findVoters(place);
-    Catalog catalog = node.backups().catalog();
-    Optional<Flaw> lone =
-        LoneVoter.find(cluster, voters, node.plans().all(), catalog)
-            .or(() -> LoneVoter.findUnseen(cluster, voters, catalog));
+  private void requireNotAlone(Optional<Flaw> lone) {
     if (lone.isPresent()) {
       throw new Flaw(
-              place.dataDir() + ": expected a member of several, found " + lone.get().message(),
+              node.machine().place().dataDir()
+                  + ": expected a member of several, found "
+                  + lone.get().message(),
               "if the others have a quorum, this replaces it, and loses the writes that only it has: fireweed node join --directory ignore. If not, "
                   + lone.get().hint()
                   + ". To go on alone, and lose the writes that only the others have: fireweed node start --accept-other-history")
           .refusal();
+    }
+  }
+
+  /// Refuses to found a cluster with a directory that something speaks against.
+  private void requireFitToFound(long cluster, List<Peer> voters) throws IOException {
+    Catalog catalog = node.backups().catalog();
+    ClientOptions client = node.machine().cluster().client();
+    requireNotAlone(LoneVoter.findUnseen(cluster, voters, catalog));
+    new MovedAside(node)
+        .requireNoneNewer(
+            "To start this one all the same, and give up what only that has: fireweed node start --accept-other-history");
+    if (node.plans().findMaker(cluster).isPresent()) {
+      return;
+    }
+    Optional<String> origin =
+        new FormerAddresses(node.network(), client, catalog).findOrigin(cluster);
+    if (origin.isPresent()) {
+      throw new Flaw(
+              "expected one cluster, found also " + origin.get(), FormerAddresses.STOP_ORIGIN)
+          .refusal();
+    }
+    if (client.endpoints().size() > 1) {
+      requireNotAlone(LoneVoter.findRestoredApart(cluster, voters, catalog));
     }
   }
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /// A db that lies in a data directory where etcd does not look for it, such as `snap/db.bak`.
 record StrayDb(Path file, long revision) {
-  private static final int MAX_DEPTH = 4;
+  private static final int MAX_DEPTH = 12;
   private static final int MAX_ENTRIES = 5000;
 
   /// {@return the one with the highest revision}
