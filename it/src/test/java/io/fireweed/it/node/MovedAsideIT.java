@@ -337,4 +337,17 @@ class MovedAsideIT extends Scenarios {
       Site.succeeds("umount -l '" + disk + "'");
     }
   }
+
+  @Test
+  void whatAKilledBuildHasLeftIsNoDirectoryWithWrites() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    Path half = m1.data.resolveSibling(".data.fireweed-new.restoring");
+    Site.run("cp", "-a", m1.data, half);
+    Files.writeString(half.resolve("member/snap/db"), "half");
+    Site.run("sh", "-c", "truncate -s 200 '" + half + "'/member/wal/*.wal");
+
+    m1.node("recover").ends(0);
+  }
 }

@@ -485,8 +485,8 @@ class PlainStartsIT extends Scenarios {
     m3.header();
     site.write("paid", List.of(m1, m2));
 
-    m3.node("wait --timeout 2s").ends(6, "for one cluster", m1.clientUrl);
-    m1.node("wait --timeout 2s").ends(6, "for one cluster", m3.clientUrl);
+    m3.node("wait --timeout 2s").ends(6, "fits the backups as well");
+    m1.node("wait --timeout 2s").ends(6, "fits the backups as well");
     m3.node("join").ends(4, "expected one cluster");
     m3.kill();
     m1.node("wait").ends(0);
@@ -528,6 +528,7 @@ class PlainStartsIT extends Scenarios {
     m1.header();
 
     m1.node("wait --timeout 2s").ends(6, m3.clientUrl, "at revision 13", "only up to 9");
+    m2.node("join --peer-urls " + m2.peerUrl).ends(4, m3.clientUrl, "only up to 9");
   }
 
   @Test
@@ -568,6 +569,7 @@ class PlainStartsIT extends Scenarios {
     m2.header();
 
     m2.node("wait --all --timeout 2s").ends(6, m1.clientUrl, "still takes writes");
+    m2.node("join").ends(4, m1.clientUrl, "still takes writes");
     m2.kill();
     m2.node("start").ends(4, m1.clientUrl, "still takes writes");
     m1.kill();
@@ -585,6 +587,35 @@ class PlainStartsIT extends Scenarios {
     }
 
     m2.node("start").ends(4, "was restored from the same backups");
+
+    assertThat(m2.findPid()).isEmpty();
+  }
+
+  @Test
+  void aRestoredClusterIsNotStartedBesideTheSuccessorOfItsOrigin() {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    m1.node("recover").ends(0);
+    site.backup(m1);
+    restorePoint("@rev:5", List.of(m2));
+    m2.header();
+    m2.kill();
+
+    m2.node("start").ends(4, m1.clientUrl, "still takes writes");
+  }
+
+  @Test
+  void membersThatTheBackupsSawForcedOutAreNotStarted() {
+    site.begin();
+    site.all().forEach(Box::kill);
+    m1.force();
+    m1.header();
+    m1.fireweed("backup").exitCode();
+    m1.put("paid");
+    m1.kill();
+
+    m2.node("start --timeout 5s").ends(4, "which saw [m1], found m2");
 
     assertThat(m2.findPid()).isEmpty();
   }

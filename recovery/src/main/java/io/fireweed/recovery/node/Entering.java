@@ -126,6 +126,19 @@ record Entering(Node node) {
       }
     }
     new JoinCheck(node, serving).require();
+    // With that flag, the other member may be the one that this machine gives up.
+    if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS
+        && node.orders().directory() != Orders.Directory.IGNORE) {
+      Optional<String> ahead =
+          node.descent()
+              .findAhead(call, serving.clusterId(), node.machine().cluster().client().endpoints());
+      if (ahead.isPresent()) {
+        throw new RefusedException(
+            "expected one cluster, found also " + ahead.get(),
+            "for those writes, stop etcd on every machine, then on each: fireweed node recover. To go on without them, stop that member, and keep its data directory");
+      }
+      node.requireNoneBeside(serving.clusterId());
+    }
     MemberWait.warnOfOther(call, serving.clusterId(), node.machine(), node.patience());
     return true;
   }

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 /// Where the backups have seen members of a cluster. The other side of a split may serve there,
 /// when no member and no configuration lists it any more.
 record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
-  static final String STOP_ORIGIN =
+  static final String STOP_OTHER =
       "if that one counts, stop this one and join that. If not, stop it, and keep its data directories. For a rehearsal beside it, which loses what the other is given, add --accept-other-history";
 
   /// {@return as [RollCall#findSplit], with the addresses that a call has not asked}
@@ -31,25 +32,27 @@ record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
     }
   }
 
-  /// {@return the cluster that one without backups was restored from, if that still has a quorum}
-  Optional<String> findOrigin(long cluster) throws IOException {
-    Optional<Elsewhere.Restored> restored =
-        Elsewhere.Restored.find(catalog, cluster)
-            .filter(one -> one.originId() != cluster && !catalog.hasBackupsOf(cluster));
-    if (restored.isEmpty()) {
+  /// {@return another cluster with a quorum, beside one that was restored by hand and has no
+  /// backups} One that has started empty is behind the restored point, and does not count.
+  Optional<String> findBeside(long cluster, Plans plans) throws IOException {
+    Optional<Elsewhere.Restored> restored = Elsewhere.Restored.find(catalog, cluster);
+    if (restored.isEmpty()
+        || catalog.hasBackupsOf(cluster)
+        || plans.findMaker(cluster).isPresent()) {
       return Optional.empty();
     }
-    long origin = restored.get().originId();
-    try (RollCall call =
-        new RollCall(network, client, urls(heads(catalog), origin), RollCall.Haste.QUICK)) {
-      return call.findServing(id -> id == origin)
-          .filter(
-              voice ->
-                  voice.status().getHeader().getRevision() >= restored.get().record().revision())
+    long point = restored.get().record().revision();
+    List<String> urls =
+        heads(catalog).flatMap(head -> head.addresses().keySet().stream()).distinct().toList();
+    try (RollCall call = new RollCall(network, client, urls, RollCall.Haste.QUICK)) {
+      return call.voices().stream()
+          .filter(voice -> voice.clusterId() != cluster)
+          .filter(voice -> voice.findRevision().filter(found -> found >= point).isPresent())
+          .findFirst()
           .map(
               voice ->
-                  "cluster %s at %s, from whose backups this one was restored, and which still takes writes"
-                      .formatted(new ClusterId(origin), voice.endpoint()));
+                  "cluster %s at %s, where the backups saw a member, and which still takes writes"
+                      .formatted(new ClusterId(voice.clusterId()), voice.endpoint()));
     } catch (RefusedException stranger) {
       return Optional.empty();
     }

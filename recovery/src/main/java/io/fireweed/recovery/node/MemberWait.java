@@ -266,16 +266,15 @@ public final class MemberWait {
       if (split.isPresent()) {
         return Agreement.awaitingOne(split.get());
       }
-      Optional<String> origin =
-          hasBackups
-                  && look instanceof Agreement.Look.Agreed(Agreement agreed)
-                  && plans.orElseThrow().findMaker(agreed.cluster().value()).isEmpty()
-              ? new FormerAddresses(network, machine.cluster().client(), catalog(plans.get()))
-                  .findOrigin(agreed.cluster().value())
+      Optional<String> beside =
+          hasBackups && look instanceof Agreement.Look.Agreed(Agreement agreed)
+              ? new FormerAddresses(
+                      network, machine.cluster().client(), catalog(plans.orElseThrow()))
+                  .findBeside(agreed.cluster().value(), plans.get())
               : Optional.empty();
-      if (origin.isPresent()) {
+      if (beside.isPresent()) {
         return new Agreement.Look.Pending(
-            "for one cluster; found also " + origin.get() + "; " + FormerAddresses.STOP_ORIGIN);
+            "for one cluster; found also " + beside.get() + "; " + FormerAddresses.STOP_OTHER);
       }
       if (look instanceof Agreement.Look.Agreed(Agreement agreed)) {
         LoneVoter.findDoubt(call, agreed.cluster().value(), endpoints)

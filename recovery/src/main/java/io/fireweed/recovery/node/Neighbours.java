@@ -62,7 +62,7 @@ final class Neighbours {
     for (Path one : found.stream().distinct().toList()) {
       if (Files.isDirectory(MemberDir.of(one).snapDir())
           && !(Files.exists(data) && Files.isSameFile(one, data))
-          && !String.valueOf(one.getFileName()).endsWith(STAGE)) {
+          && !isStage(one)) {
         neighbours.add(withLog(one, place));
       } else if (Files.isRegularFile(MemberDir.ofRenamed(one).db()) && !one.endsWith("member")) {
         neighbours.add(MemberDir.ofRenamed(one));
@@ -81,6 +81,11 @@ final class Neighbours {
       }
     }
     return neighbours;
+  }
+
+  /// {@return whether a member is being built in it} A restore adds an ending of its own meanwhile.
+  static boolean isStage(Path folder) {
+    return String.valueOf(folder.getFileName()).contains(STAGE);
   }
 
   /// {@return whether it is only a log, which stands for its data directory too}

@@ -143,6 +143,17 @@ record Node(
             .orElse(now()));
   }
 
+  /// Refuses a cluster that was restored by hand, while another serves where the backups saw one.
+  void requireNoneBeside(long cluster) throws IOException {
+    Optional<String> other =
+        new FormerAddresses(network, machine.cluster().client(), backups.catalog())
+            .findBeside(cluster, plans);
+    if (other.isPresent()) {
+      throw new Flaw("expected one cluster, found also " + other.get(), FormerAddresses.STOP_OTHER)
+          .refusal();
+    }
+  }
+
   /// {@return the backups that a plan restores}
   Line lineOf(Plan plan) throws IOException {
     return plan.lineIn(backups.catalog());

@@ -5,7 +5,6 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
-import io.fireweed.client.ClientOptions;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -167,23 +166,40 @@ public final class StartCheck {
   /// Refuses to found a cluster with a directory that something speaks against.
   private void requireFitToFound(long cluster, List<Peer> voters) throws IOException {
     Catalog catalog = node.backups().catalog();
-    ClientOptions client = node.machine().cluster().client();
     requireNotAlone(LoneVoter.findUnseen(cluster, voters, catalog));
     new MovedAside(node)
         .requireNoneNewer(
             "To start this one all the same, and give up what only that has: fireweed node start --accept-other-history");
-    if (node.plans().findMaker(cluster).isPresent()) {
-      return;
-    }
-    Optional<String> origin =
-        new FormerAddresses(node.network(), client, catalog).findOrigin(cluster);
-    if (origin.isPresent()) {
-      throw new Flaw(
-              "expected one cluster, found also " + origin.get(), FormerAddresses.STOP_ORIGIN)
-          .refusal();
-    }
-    if (client.endpoints().size() > 1) {
+    requireNotRemoved(cluster, voters);
+    node.requireNoneBeside(cluster);
+    if (node.plans().findMaker(cluster).isEmpty()
+        && node.machine().cluster().client().endpoints().size() > 1) {
       requireNotAlone(LoneVoter.findRestoredApart(cluster, voters, catalog));
+    }
+  }
+
+  /// Members that a forced one has removed do not know that, and are a quorum among themselves.
+  ///
+  /// One that was added since the last backup is not listed either, but was never seen before.
+  private void requireNotRemoved(long cluster, List<Peer> voters) {
+    String name = node.machine().name();
+    List<Head> heads =
+        FormerAddresses.heads(node.backups().catalog())
+            .filter(head -> head.clusterId() == cluster)
+            .sorted(Comparator.comparing(Head::reached))
+            .toList();
+    List<String> last = heads.isEmpty() ? List.of() : heads.getLast().notes(Checkup.VOTERS);
+    List<String> seenAt = FormerAddresses.urls(heads.stream(), cluster);
+    boolean wasSeen =
+        voters.stream()
+            .filter(voter -> voter.name().equals(name))
+            .anyMatch(own -> !Collections.disjoint(own.clientUrls(), seenAt));
+    if (!last.isEmpty() && !last.contains(name) && wasSeen) {
+      throw new Flaw(
+              "%s: expected a voter of the last backup, which saw %s, found %s; it was removed, as by --force-new-cluster, and may lack the writes since"
+                  .formatted(node.machine().place().dataDir(), last, name),
+              "start those, then here: fireweed node join. If they are lost, on each machine: fireweed node recover. If it was added again, or to give up their writes: fireweed node start --accept-other-history")
+          .refusal();
     }
   }
 

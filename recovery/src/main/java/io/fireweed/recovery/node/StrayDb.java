@@ -48,8 +48,7 @@ record StrayDb(Path file, long revision) {
   }
 
   private static boolean isOurs(Path folder) {
-    return Neighbours.findTag(MemberDir.of(folder)).isPresent()
-        || folder.toString().endsWith(Neighbours.STAGE);
+    return Neighbours.findTag(MemberDir.of(folder)).isPresent() || Neighbours.isStage(folder);
   }
 
   private static Optional<StrayDb> read(Disk disk, Path file) {
