@@ -1,6 +1,7 @@
 package io.fireweed.archive.capture;
 
 import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
@@ -129,6 +130,19 @@ public final class HeadCheck {
             return rows.agreesWith(hash.get());
           }
         });
+  }
+
+  /// {@return how its cluster stands to backups whose end it has compacted}
+  ///
+  /// @throws Fault if the member does not answer
+  public static Survivors.Finding survivorsOf(
+      EtcdClient client,
+      Endpoint endpoint,
+      StatusResponse status,
+      CompactedEnd end,
+      SnapshotCheck bySnapshot)
+      throws IOException {
+    return ask(client, endpoint, status, now -> bySnapshot.survivorsOf(now, end));
   }
 
   private interface Question<T> {

@@ -20,11 +20,11 @@ import java.util.stream.Stream;
 /// The last head that a machine wrote to some repository or its spool, as its work directory has
 /// it.
 ///
-/// @param job the name of its folder there: the cluster's name and the machine's id come first
+/// @param folder of its [Workspace]
 /// @param spooled the last object of its history that waits in a spool
 /// @param keyId of the link key that made its digests, if its repository is encrypted
 public record KeptHead(
-    String job, Head head, Optional<ObjectName> spooled, Optional<String> keyId) {
+    Path folder, Head head, Optional<ObjectName> spooled, Optional<String> keyId) {
   private static final int MAX_HEAD_BYTES = 1 << 20;
 
   /// By when they last saw their cluster: a run that fails writes its head again.
@@ -98,11 +98,7 @@ public record KeptHead(
           .map(
               label -> {
                 Head head = Head.of(label);
-                return new KeptHead(
-                    String.valueOf(job.getFileName()),
-                    head,
-                    findLast(head, spooled),
-                    label.findKeyId());
+                return new KeptHead(job, head, findLast(head, spooled), label.findKeyId());
               });
     } catch (Fault | IOException unread) {
       return Optional.empty();
@@ -111,6 +107,11 @@ public record KeptHead(
 
   /// {@return whether that machine wrote it for that cluster}
   public boolean isOf(String cluster, String machine) {
-    return job.startsWith(BackupJob.workspacePrefix(cluster, machine));
+    return job().startsWith(BackupJob.workspacePrefix(cluster, machine));
+  }
+
+  /// {@return the name of its folder: the cluster's name and the machine's id come first}
+  public String job() {
+    return String.valueOf(folder.getFileName());
   }
 }

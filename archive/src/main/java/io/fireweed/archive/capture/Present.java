@@ -34,6 +34,7 @@ final class Present {
   private final Leases leases;
   private final Staleness staleness;
   private final int ordinal;
+  private final boolean isNewTerm;
   private final List<MemberRow> formerMembers;
 
   /// As this attempt found it.
@@ -61,6 +62,7 @@ final class Present {
             .map(ObjectName::to)
             .orElse(0L);
     this.now = Reading.take(member, run.clock());
+    this.isNewTerm = !run.workspace().find(TERM).equals(Optional.of(term()));
     this.continuity = new Continuity(run.keys(), now);
     this.backlog = new Backlog(run.workspace(), now);
     this.lastRow = new LastRow(run.workspace());
@@ -200,7 +202,12 @@ final class Present {
     return hasPassed(
             run.job().schedule().every().multipliedBy(3).dividedBy(2).plus(writer.head().run()),
             writer.head().reached())
-        || !run.workspace().find(TERM).equals(Optional.of(term()));
+        || isNewTerm;
+  }
+
+  /// {@return whether there may have been an election since the last run}
+  boolean isNewTerm() {
+    return isNewTerm;
   }
 
   /// Rows that a witness has spoken against are followed by a base. While a first base is uploaded,

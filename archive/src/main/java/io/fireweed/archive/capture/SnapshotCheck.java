@@ -1,5 +1,6 @@
 package io.fireweed.archive.capture;
 
+import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
@@ -8,22 +9,34 @@ import io.fireweed.archive.rows.Users;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
+import io.fireweed.host.Room;
 import io.fireweed.host.TemporaryFolders;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Holds the snapshot of a small db against a head, where no call tells enough: after a compaction,
+/// Holds a snapshot against the backups, where no call tells enough: after a compaction,
 /// and for the users of etcd 3.4. A command that waits asks often, so answers are remembered.
 public final class SnapshotCheck {
-  private static final Duration SNAPSHOT_LIMIT = Duration.ofMinutes(2);
+  private static final Duration SMALL_LIMIT = Duration.ofMinutes(2);
+  private static final Duration LARGE_LIMIT = Duration.ofMinutes(30);
 
   private final Map<Question, Optional<String>> answers = new ConcurrentHashMap<>();
+  private final Map<Question, Survivors.Finding> survivors = new ConcurrentHashMap<>();
 
   /// A member that was put back from a copy since has held an election.
-  private record Question(Endpoint endpoint, long term, ObjectName base, ObjectName newest) {}
+  private record Question(Endpoint endpoint, long term, List<ObjectName> end) {
+    Question(Reading now, List<ObjectName> end) {
+      this(now.member().endpoint(), now.status().getRaftTerm(), end);
+    }
+  }
+
+  private interface Comparison<T> {
+    T of(TakenSnapshot taken, Scratch scratch) throws IOException;
+  }
 
   /// {@return why the member's cluster is not the one that was saved}
   Optional<String> findContradiction(Continuity continuity, Head head) throws IOException {
@@ -34,15 +47,28 @@ public final class SnapshotCheck {
     if (!continuity.needsSnapshot(head) && !(hidesUsers && now.member().isSmall())) {
       return Optional.empty();
     }
-    Question question =
-        new Question(
-            now.member().endpoint(), now.status().getRaftTerm(), head.base(), head.newest());
+    Question question = new Question(now, List.of(head.base(), head.newest()));
     Optional<String> answer = answers.get(question);
     if (answer == null) {
       answer = compare(continuity, head);
       answers.put(question, answer);
     }
     return answer;
+  }
+
+  /// {@return how the member's cluster stands to backups whose end it has compacted}
+  Survivors.Finding survivorsOf(Reading now, CompactedEnd end) throws IOException {
+    Question question = new Question(now, end.lastObjects());
+    Survivors.Finding found = survivors.get(question);
+    if (found == null) {
+      long bytes = 2 * now.status().getDbSize();
+      found =
+          Room.fits(TemporaryFolders.withRoom(bytes), bytes)
+              ? bySnapshot(now, end::compare, Survivors.Finding.UNSHOWN)
+              : Survivors.Finding.UNSHOWN;
+      survivors.put(question, found);
+    }
+    return found;
   }
 
   private static Optional<String> compare(Continuity continuity, Head head) throws IOException {
@@ -52,28 +78,40 @@ public final class SnapshotCheck {
         head.findBaseUsers()
             .filter(users -> users.areBeyond(0) && Accounts.isOfLists(head.accounts()))
             .flatMap(_ -> Accounts.findListsFor(head, member));
+    return bySnapshot(
+        continuity.now(),
+        (taken, _) -> {
+          if (head.findBaseUsers()
+                  .filter(users -> users.areBeyond(taken.authRevision()))
+                  .isPresent()
+              || lists
+                  .filter(now -> hasOtherLists(head, now, taken.users(), continuity.keys()))
+                  .isPresent()) {
+            return Optional.of(HeadCheck.USERS_GONE);
+          }
+          return Optional.of("it has other keys or values at revision " + head.revision())
+              .filter(_ -> taken.hasOtherLiving(continuity.keys(), head));
+        },
+        Optional.of("the db of " + member + " is damaged, and cannot be compared"));
+  }
+
+  private static <T> T bySnapshot(Reading now, Comparison<T> comparison, T ifDamaged)
+      throws IOException {
+    AnsweringMember member = now.member();
     try (Scratch scratch = new Scratch(TemporaryFolders.withRoom(2 * member.first().getDbSize()))) {
       LiveSnapshot live =
           LiveSnapshot.save(
               member.client(),
               member.endpoint(),
-              SNAPSHOT_LIMIT,
+              member.isSmall() ? SMALL_LIMIT : LARGE_LIMIT,
               scratch.disk(),
               scratch.fresh("cluster.db"),
               Progress.NONE);
       if (live.examination().contents().isEmpty()) {
-        return Optional.of("the db of " + member + " is damaged, and cannot be compared");
+        return ifDamaged;
       }
-      try (TakenSnapshot taken =
-          new TakenSnapshot(live, scratch.disk(), continuity.now().asked())) {
-        if (head.findBaseUsers().filter(users -> users.areBeyond(taken.authRevision())).isPresent()
-            || lists
-                .filter(now -> hasOtherLists(head, now, taken.users(), continuity.keys()))
-                .isPresent()) {
-          return Optional.of(HeadCheck.USERS_GONE);
-        }
-        return Optional.of("it has other keys or values at revision " + head.revision())
-            .filter(_ -> taken.hasOtherLiving(continuity.keys(), head));
+      try (TakenSnapshot taken = new TakenSnapshot(live, scratch.disk(), now.asked())) {
+        return comparison.of(taken, scratch);
       }
     }
   }

@@ -89,14 +89,17 @@ final class Split {
   /// Asks also where earlier runs saw members, and notes all in the head.
   ///
   /// @param earlier the head with which the run began
-  static void check(Run run, LiveCluster cluster, AnsweringMember own, Optional<Head> earlier)
-      throws IOException {
+  static void check(Run run, Present present, Optional<Head> earlier) throws IOException {
+    LiveCluster cluster = present.cluster();
+    AnsweringMember own = present.now().member();
     Optional<Head> same = earlier.filter(head -> head.clusterId() == own.clusterId());
     Split split = new Split(cluster, own);
     Map<String, Instant> addresses =
         split.addresses(same.map(Head::addresses).orElse(Map.of()), run.clock().instant());
     cluster.greetFormer(addresses.keySet());
     split.hear(cluster.answering());
+    Membership members = Membership.of(run, present, split.agreeing);
+    members.forced().forEach(split::missForced);
     if (same.isPresent()) {
       split.recall(same.get(), run.writer().head());
     }
@@ -107,6 +110,7 @@ final class Split {
                 head.withAlarms(Alarm.Kind.SPLIT, split.findings)
                     .withApart(split.apart)
                     .withSide(split.side())
+                    .withMembers(members.seen())
                     .withAddresses(addresses));
     run.writer().flagSplit(earlier);
   }
@@ -257,6 +261,14 @@ final class Split {
             "expected one cluster, found that member %s disagreed with the others, and has not answered since"
                 .formatted(new MemberId(id)));
       }
+    }
+  }
+
+  private void missForced(long id) {
+    if (apart.add(id)) {
+      findings.add(
+          "expected one cluster, found members that %s had removed, as by --force-new-cluster; it does not answer, and may have writes that they lack"
+              .formatted(new MemberId(id)));
     }
   }
 

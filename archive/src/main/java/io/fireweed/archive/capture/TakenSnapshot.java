@@ -70,9 +70,12 @@ final class TakenSnapshot implements AutoCloseable {
   boolean goesOnFrom(Workspace workspace, Head head) throws IOException {
     try (RowLedger saved = new RowLedger()) {
       return !workspace.loadLedger(saved, head.position().link())
-          || (saved.hasSurvivorsOf(ledger, head.revision())
-              && saved.hadKeysOf(tx, head.revision()));
+          || goesOnFrom(saved, head.revision());
     }
+  }
+
+  boolean goesOnFrom(RowLedger saved, long revision) {
+    return saved.hasSurvivorsOf(ledger, revision) && saved.hadKeysOf(tx, revision);
   }
 
   boolean hasOtherLiving(Keys keys, Head head) {

@@ -147,12 +147,20 @@ final class Workspace implements AutoCloseable {
 
   /// Fills an empty ledger. {@return whether what was kept leads to that link}
   boolean loadLedger(RowLedger ledger, Bytes link) throws IOException {
+    boolean isWhole = readLedger(disk, root, ledger, link);
+    if (!isWhole) {
+      empty(root.resolve("ledger"));
+    }
+    return isWhole;
+  }
+
+  /// The same without the lock. A run that replaces a piece meanwhile only breaks the chain.
+  static boolean readLedger(Disk disk, Path root, RowLedger ledger, Bytes link) throws IOException {
     String name = START;
     while (!name.equals(link.toHex())) {
       try (DiskFile file = disk.openRead(root.resolve("ledger").resolve(name))) {
         name = ledger.load(file).map(Bytes::toHex).orElse("damaged");
       } catch (NoSuchFileException broken) {
-        empty(root.resolve("ledger"));
         return false;
       }
     }

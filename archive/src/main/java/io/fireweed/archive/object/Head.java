@@ -419,6 +419,14 @@ public final class Head {
                     .toList()));
   }
 
+  public SeenMembers members() {
+    return SeenMembers.of(label);
+  }
+
+  public Head withMembers(SeenMembers seen) {
+    return new Head(seen.into(label));
+  }
+
   public long seenRevision() {
     return label.number("seen");
   }

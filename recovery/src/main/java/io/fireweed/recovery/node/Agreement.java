@@ -25,6 +25,8 @@ import java.util.function.LongPredicate;
 ///
 /// @param names of those that were compared
 public record Agreement(ClusterId cluster, List<String> names, long revision, long hash) {
+  static final String FOR_QUORUM = "for a quorum of the cluster to answer at cluster.endpoints";
+
   private static final Duration HASH_LIMIT = Duration.ofMinutes(3);
   private static final String REPLACE =
       "keep clients out; stop the member that differs. This replaces it there, and loses the writes that only it has, which fireweed salvage gets from its old directory: fireweed node join --directory ignore";
@@ -54,7 +56,7 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
     List<Member> listed = serving.map(RollCall.Voice::members).orElse(List.of());
     Optional<Long> revision = serving.flatMap(RollCall.Voice::findRevision);
     if (listed.isEmpty() || revision.isEmpty()) {
-      return new Look.Pending("for a quorum of the cluster to answer at cluster.endpoints");
+      return new Look.Pending(FOR_QUORUM);
     }
     Optional<String> split = call.findSplit(serving.orElseThrow().clusterId());
     if (split.isPresent()) {
@@ -155,7 +157,7 @@ public record Agreement(ClusterId cluster, List<String> names, long revision, lo
         .or(() -> at.apply(revision));
   }
 
-  static Look awaitingOne(String split) {
+  private static Look awaitingOne(String split) {
     return new Look.Pending("for one cluster; found " + split + "; " + RollCall.AFTER_SPLIT);
   }
 }

@@ -78,11 +78,16 @@ public record Decisions(List<String> lost, List<String> without, UncommittedTail
                       + Bytes.ofUtf8(name),
                   "correct the name, and run the command again; --lost also takes an address, as HOST:PORT. For a machine that is no member any more, give its address in cluster.endpoints to --lost alone");
             });
-    if (without.containsAll(opening.founder().map(List::of).orElse(expected))) {
+    if (leavesNone(without, opening, expected)) {
       throw new RefusedException(
           "--without expected to leave a member to start with, found none",
           "for other members or another founder: fireweed recover cancel REPO, then a new plan");
     }
+  }
+
+  /// {@return whether no member could start without these machines}
+  static boolean leavesNone(List<String> without, Opening opening, List<String> expected) {
+    return without.containsAll(opening.founder().map(List::of).orElse(expected));
   }
 
   public void record(Plan plan) throws IOException {

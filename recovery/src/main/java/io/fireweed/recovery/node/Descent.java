@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.CompactedEnd;
 import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.capture.LastTick;
@@ -9,6 +10,7 @@ import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Predecessor;
+import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Keys;
@@ -16,7 +18,7 @@ import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.client.Endpoint;
+import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
@@ -30,11 +32,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Whether a cluster that answers is the one of the backups, or was restored from them.
 ///
@@ -51,6 +55,8 @@ record Descent(
   private static final Duration SETTLED = Duration.ofDays(1);
 
   private static final String OTHER_ID = "they are of another cluster id";
+
+  static final String OTHER_SURVIVORS = "the keys that its compaction has left read differently";
 
   /// What a look has found.
   sealed interface Finding {
@@ -82,39 +88,48 @@ record Descent(
     return serving.stream().findFirst();
   }
 
-  /// {@return another cluster at these endpoints that the backups fit too, so that they choose
-  /// none}
-  Optional<String> findEqual(RollCall call, long cluster, List<Endpoint> endpoints)
-      throws IOException {
-    Set<Long> replaced = Plans.replaced(plans).keySet();
-    for (RollCall.Voice voice : call.others(cluster, endpoints).toList()) {
-      if (!replaced.contains(voice.clusterId()) && of(voice) instanceof Finding.Continues) {
-        return Optional.of(RollCall.toldOther(voice) + ", and fits the backups as well");
-      }
-    }
-    return Optional.empty();
+  /// {@return the calls of `fireweed restore` that have made a cluster}
+  List<RestoreRecord> restoresByHand(long cluster) throws IOException {
+    return isPlanned(cluster) ? List.of() : restores(cluster, Long.MAX_VALUE);
   }
 
-  /// {@return a member at these endpoints with writes that the restore of a cluster has missed}
-  ///
-  /// It needs no quorum to tell its revision.
-  Optional<String> findAhead(RollCall call, long cluster, List<Endpoint> endpoints)
-      throws IOException {
-    for (RestoreRecord restore :
-        isPlanned(cluster) ? List.<RestoreRecord>of() : restores(cluster, Long.MAX_VALUE)) {
-      for (RollCall.Voice voice : call.voices()) {
-        long revision = voice.status().getHeader().getRevision();
-        if (voice.clusterId() != cluster
-            && endpoints.contains(voice.endpoint())
-            && restore.lacks(revision)
-            && catalog.origins(restore).stream().anyMatch(old -> isOf(old, voice.clusterId()))) {
-          return Optional.of(
-              "%s, at revision %d, although the restore has its writes only up to %d"
-                  .formatted(RollCall.toldOther(voice), revision, restore.revision()));
-        }
-      }
+  /// {@return what the backups of a cluster have seen of its members}
+  List<SeenMembers> seenMembers(long cluster) throws IOException {
+    if (awaitsBackup(cluster)) {
+      return List.of();
     }
-    return Optional.empty();
+    List<Line> lines =
+        history.isPresent() && isSaved(catalog, cluster)
+            ? List.of(new Lines(catalog).choose(new Moment.Latest(), history))
+            : candidates(cluster, Long.MAX_VALUE);
+    return lines.size() > 1
+        ? List.of()
+        : Stream.concat(
+                lines.stream()
+                    .flatMap(line -> line.folders().stream())
+                    .flatMap(folder -> folder.head().stream()),
+                findRemembered(cluster, Long.MAX_VALUE).map(KeptHead::head).stream())
+            .filter(head -> head.clusterId() == cluster)
+            .map(Head::members)
+            .toList();
+  }
+
+  /// {@return whether it breaks with these backups, and no further one or `--history` changes that}
+  boolean refutes(RollCall.Voice serving) throws IOException {
+    return !awaitsBackup(serving.clusterId())
+        && (history.isPresent() || candidates(serving.clusterId(), Long.MAX_VALUE).size() <= 1)
+        && byCatalog(serving) instanceof Finding.Breaks;
+  }
+
+  /// After a restore under a cluster's own token, it may take a backup to tell the two apart.
+  private boolean awaitsBackup(long cluster) throws IOException {
+    Map.Entry<ObjectName, RestoreRecord> last = catalog.restores().lastEntry();
+    return last != null
+        && last.getValue().clusterId() == cluster
+        && isSaved(catalog, cluster)
+        && catalog.folders().stream()
+            .flatMap(folder -> folder.record().stream())
+            .noneMatch(record -> record.restore().equals(Optional.of(last.getKey())));
   }
 
   Finding of(RollCall.Voice serving) throws IOException {
@@ -143,7 +158,7 @@ record Descent(
     return catalog.folders().stream().anyMatch(folder -> isOf(folder, cluster));
   }
 
-  private static boolean isOf(Folder folder, long cluster) {
+  static boolean isOf(Folder folder, long cluster) {
     return folder.findClusterId().equals(Optional.of(cluster));
   }
 
@@ -184,10 +199,12 @@ record Descent(
       Optional<String> broken =
           outdated.isPresent() ? outdated : findBreak(serving, revision.get(), lines);
       Optional<String> passed = findPassed(serving.clusterId());
-      return (broken.isPresent() ? broken : findUnstored(serving, revision.get()))
-          .or(() -> findUnshown(serving, lines))
-          .<Finding>map(why -> breaks(serving, revision.get(), why))
-          .orElseGet(() -> new Finding.Continues(findDoubt(serving, lines).or(() -> passed)));
+      Optional<String> why =
+          (broken.isPresent() ? broken : findUnstored(serving, revision.get()))
+              .or(() -> findUnshown(serving, lines));
+      return why.isPresent()
+          ? breaks(serving, revision.get(), why.get())
+          : new Finding.Continues(findDoubt(serving, lines).or(() -> passed));
     } catch (UnavailableException silent) {
       return new Finding.Unknown();
     }
@@ -356,17 +373,33 @@ record Descent(
     return Plans.findMaker(plans, cluster).isPresent();
   }
 
-  private static Optional<String> findDoubt(RollCall.Voice serving, List<Line> lines) {
-    return lines.stream()
-        .filter(line -> isOf(line, serving.clusterId()))
-        .map(Line::knownRevision)
-        .max(Comparator.naturalOrder())
-        .filter(serving::hasCompacted)
-        .map(
-            saved ->
-                "the cluster has compacted revision "
-                    + saved
-                    + ", where the backups end, so nothing shows that it is the one that they saved; look at its keys");
+  private Optional<String> findDoubt(RollCall.Voice serving, List<Line> lines) throws IOException {
+    Optional<Line> compacted =
+        lines.stream()
+            .filter(line -> isOf(line, serving.clusterId()))
+            .max(Comparator.comparingLong(Line::knownRevision))
+            .filter(line -> serving.hasCompacted(line.knownRevision()));
+    return compacted.isEmpty() || survivorsOf(serving, compacted.get()) == Survivors.Finding.HAS_END
+        ? Optional.empty()
+        : Optional.of(
+            "the cluster has compacted revision "
+                + compacted.get().knownRevision()
+                + ", where the backups end, so nothing shows that it is the one that they saved; look at its keys");
+  }
+
+  private Survivors.Finding survivorsOf(RollCall.Voice serving, Line line) throws IOException {
+    return serving
+        .line()
+        .survivorsOf(
+            new CompactedEnd(
+                line.folders().stream()
+                    .max(Comparator.comparingLong(Folder::lastRevision))
+                    .map(folder -> new CompactedEnd.Stored(catalog, folder)),
+                remembered.filter(
+                    kept ->
+                        kept.head().clusterId() == serving.clusterId()
+                            && line.folders().stream()
+                                .anyMatch(folder -> folder.id().equals(kept.head().history())))));
   }
 
   /// A forced member may have lacked the last saved writes, and only rows would show it.
@@ -468,6 +501,9 @@ record Descent(
       why = findContradiction(serving, line, head.get());
       if (why.isEmpty() && serving.hasCompacted(head.get().revision())) {
         why = findRival(serving, line, all);
+        if (why.isEmpty() && survivorsOf(serving, line) == Survivors.Finding.DIFFERS) {
+          why = Optional.of(OTHER_SURVIVORS);
+        }
       }
     } else {
       // Every machine has left that history for another.

@@ -6,7 +6,6 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
-import io.fireweed.recovery.plan.RenamedPlan;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -58,16 +57,18 @@ record Entering(Node node) {
   }
 
   private void requireNotRenamed() throws IOException {
-    Optional<RenamedPlan> renamed =
-        node.orders().kin() == Orders.Kin.OF_THE_BACKUPS
-            ? RenamedPlan.find(node.plans(), node.backups().catalog(), Optional.empty(), node.now())
-            : Optional.empty();
+    Optional<ClusterCheck.Objection> renamed =
+        isOfTheBackups() ? node.clusterCheck().findRenamed() : Optional.empty();
     if (renamed.isPresent()) {
       throw new Flaw(
-              "expected no recovery under another name, found that " + renamed.get().told(),
-              renamed.get().advice() + ". If that was for a clone, first: fireweed backup")
+              "expected no recovery under another name, found " + renamed.get().found(),
+              renamed.get().hint())
           .refusal();
     }
+  }
+
+  private boolean isOfTheBackups() {
+    return node.orders().kin() == Orders.Kin.OF_THE_BACKUPS;
   }
 
   /// {@return a member of the cluster of the backups if one serves, else of any that may run}
@@ -84,8 +85,7 @@ record Entering(Node node) {
           "expected a cluster to join, found only the one that plan "
               + passedOver.get().id()
               + " has replaced",
-          "stop its members, and start the new ones, or if those are lost, run on each machine: fireweed node recover. Or, "
-              + passedOver.get().howToAbandon());
+          ClusterCheck.insteadOfReplaced(passedOver.get()));
     }
     return serving;
   }
@@ -93,54 +93,38 @@ record Entering(Node node) {
   /// Refuses another cluster than that of the backups and of this disk. {@return false if it has
   /// stopped answering}
   private boolean isWanted(RollCall.Voice serving, RollCall call) throws IOException {
-    Optional<String> split = call.findSplit(serving.clusterId());
-    if (split.isEmpty()) {
-      split =
-          new FormerAddresses(
-                  node.network(), node.machine().cluster().client(), node.backups().catalog())
-              .findSplit(call, serving.clusterId());
-    }
-    if (split.isPresent()) {
-      throw new Flaw("expected one cluster, found " + split.get(), RollCall.AFTER_SPLIT).refusal();
-    }
-    if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
+    Optional<ClusterCheck.Objection> objection = Optional.empty();
+    if (isOfTheBackups()) {
       node.files().requireReadableSpools();
-      switch (node.descent().of(serving)) {
-        case Descent.Finding.Continues(Optional<String> doubt) ->
+      switch (node.clusterCheck().of(call, serving)) {
+        case ClusterCheck.Counts(Optional<String> doubt) ->
             doubt.ifPresent(text -> node.patience().say("warning: " + text));
-        case Descent.Finding.Unknown _ -> {
+        case ClusterCheck.Unknown _ -> {
           return false;
         }
-        case Descent.Finding.Breaks(String found, String hint) ->
-            throw new RefusedException(
-                "expected the cluster of the backups, found " + found + OldQuorum.UNTOUCHED,
-                hint
-                    + ". To join it all the same, and give up what the backups and this disk hold, add --accept-other-history");
+        case ClusterCheck.Objection found -> objection = Optional.of(found);
       }
-      Optional<String> equal =
-          node.descent()
-              .findEqual(call, serving.clusterId(), node.machine().cluster().client().endpoints());
-      if (equal.isPresent()) {
-        throw new RefusedException(
-            "expected one cluster, found also " + equal.get(), RollCall.STOP_ONE);
-      }
+    } else {
+      objection = node.clusterCheck().findSplit(call, serving.clusterId());
     }
+    if (objection.filter(found -> found.kind() != ClusterCheck.Kind.LEFT_BEHIND).isPresent()) {
+      throw refusal(objection.orElseThrow());
+    }
+    // What was left behind may be this machine's member, of which its directory tells more.
     new JoinCheck(node, serving).require();
-    // With that flag, the other member may be the one that this machine gives up.
-    if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS
-        && node.orders().directory() != Orders.Directory.IGNORE) {
-      Optional<String> ahead =
-          node.descent()
-              .findAhead(call, serving.clusterId(), node.machine().cluster().client().endpoints());
-      if (ahead.isPresent()) {
-        throw new RefusedException(
-            "expected one cluster, found also " + ahead.get(),
-            "for those writes, stop etcd on every machine, then on each: fireweed node recover. To go on without them, stop that member, and keep its data directory");
-      }
-      node.requireNoneBeside(serving.clusterId());
+    if (objection.isPresent() && node.orders().directory() != Orders.Directory.IGNORE) {
+      throw refusal(objection.get());
     }
     MemberWait.warnOfOther(call, serving.clusterId(), node.machine(), node.patience());
     return true;
+  }
+
+  private static RefusedException refusal(ClusterCheck.Objection objection) {
+    String overruling =
+        objection.kind() == ClusterCheck.Kind.NOT_SAVED
+            ? ". To join it all the same, and give up what the backups and this disk hold, add --accept-other-history"
+            : "";
+    return new Flaw(objection.flaw().message(), objection.hint() + overruling).refusal();
   }
 
   /// A cluster of one has nobody to join.

@@ -105,9 +105,8 @@ final class Gathering {
             .pause(
                 "for the reports of "
                     + unreported
-                    + ": run this command there too. Or go on with --without "
-                    + String.join(",", unreported)
-                    + ", which loses the writes after the last backup that only their disks hold; first make sure that no etcd serves there"
+                    + ": run this command there too. "
+                    + howToGoOn(unreported)
                     + Sharing.doubt(node, plan));
       } else if (!unkept.isEmpty()) {
         node.patience()
@@ -498,5 +497,13 @@ final class Gathering {
               + id
               + ". Then this command on each machine");
     }
+  }
+
+  private String howToGoOn(List<String> unreported) {
+    return Decisions.leavesNone(unreported, plan.opening(), plan.expected())
+        ? "No member can start without them. If they are lost, write a plan with other members, after: fireweed recover cancel REPO"
+        : "Or go on with --without "
+            + String.join(",", unreported)
+            + ", which loses the writes after the last backup that only their disks hold; first make sure that no etcd serves there";
   }
 }

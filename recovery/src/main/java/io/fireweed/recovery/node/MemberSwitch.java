@@ -4,6 +4,7 @@ import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.wal.WalMetadata;
@@ -42,19 +43,27 @@ public record MemberSwitch(Machine machine, Patience patience) {
       throws IOException {
     try (Closeable _ = new WorkFiles.OnDisk(DISK, machine).lock()) {
       Directories directories = new DiskDirectories(DISK, machine.place());
-      boolean hadQuorum = !directories.isInUse() && requireStartable(directories);
+      Optional<WalMetadata> own = directories.findWholeIdentity();
+      boolean wasDown = !directories.isInUse();
+      boolean hadQuorum = wasDown && requireStartable(directories);
       process().start();
       boolean isRecovering = plans.flatMap(all -> all.findOpen(Instant.now())).isPresent();
-      Agreement agreement =
+      MemberWait wait =
           new MemberWait(
-                  machine,
-                  keys,
-                  new MemberWait.Wish(
-                      isRecovering ? MemberWait.Scope.ALL : MemberWait.Scope.THIS_MEMBER,
-                      kin,
-                      history),
-                  patience)
-              .await(plans, other, InstantSource.system());
+              machine,
+              keys,
+              new MemberWait.Wish(
+                  isRecovering ? MemberWait.Scope.ALL : MemberWait.Scope.THIS_MEMBER, kin, history),
+              patience);
+      if (wasDown && own.isPresent()) {
+        wait.onRefuted(
+            (cluster, flaw) -> {
+              if (cluster == own.get().clusterId()) {
+                throw stopAgain(flaw);
+              }
+            });
+      }
+      Agreement agreement = wait.await(plans, other, InstantSource.system());
       if (hadQuorum) {
         try (RollCall call = rollCall()) {
           ForcedStart.requireNone(call, agreement);
@@ -75,6 +84,15 @@ public record MemberSwitch(Machine machine, Patience patience) {
       }
       return agreement;
     }
+  }
+
+  /// Clients would write to the wrong cluster for as long as the command waits for the right one.
+  private RefusedException stopAgain(Flaw flaw) throws IOException {
+    process().stop();
+    return new RefusedException(
+        flaw.message() + "; " + machine.name() + " was stopped again",
+        flaw.hint()
+            + ". To start it all the same, and give up what only the backups have: fireweed node start --accept-other-history");
   }
 
   /// Refuses what would make a second cluster.

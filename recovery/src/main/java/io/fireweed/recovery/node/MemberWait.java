@@ -7,12 +7,12 @@ import io.fireweed.client.Endpoint;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
-import io.fireweed.recovery.plan.RenamedPlan;
 import io.fireweed.recovery.plan.ReplacedBackups;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
@@ -21,9 +21,11 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
@@ -38,7 +40,8 @@ public final class MemberWait {
   private final Recollection recollection;
   private final Wish wish;
   private final Patience patience;
-  private boolean hasWarned;
+  private final Set<String> warnings = new HashSet<>();
+  private Optional<Reaction> toRefuted = Optional.empty();
 
   /// The last list of the backups, and when it was read.
   private Optional<Map.Entry<Duration, Catalog>> listed = Optional.empty();
@@ -53,6 +56,11 @@ public final class MemberWait {
   ///
   /// @param history of the backups, where they have several
   public record Wish(Scope scope, Orders.Kin kin, Optional<String> history) {}
+
+  /// What is done about a cluster that no waiting will make the right one.
+  interface Reaction {
+    void to(long cluster, Flaw flaw) throws IOException;
+  }
 
   public MemberWait(Machine machine, Keys keys, Wish wish, Patience patience) {
     this(
@@ -77,6 +85,10 @@ public final class MemberWait {
     this.network = network;
     this.wish = wish;
     this.patience = patience;
+  }
+
+  void onRefuted(Reaction reaction) {
+    toRefuted = Optional.of(reaction);
   }
 
   /// @param plans nothing if the store is out of reach: then the directory's mark tells whom to
@@ -122,171 +134,187 @@ public final class MemberWait {
               + " to make its cluster; if it is not wanted: fireweed recover cancel REPO");
     }
     Map<Long, Plan> replaced = plans.isPresent() ? plans.get().replaced() : Map.of();
+    LongPredicate allowed =
+        id -> open.isEmpty() ? !replaced.containsKey(id) : made.equals(Optional.of(id));
     Agreement.Demand demand = demand(plans, open);
-    List<Endpoint> endpoints = machine.cluster().client().endpoints();
     try (RollCall call =
         new RollCall(network, machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
-      LongPredicate wanted =
-          id -> open.isEmpty() ? !replaced.containsKey(id) : made.equals(Optional.of(id));
       boolean isChecked = wish.kin() == Orders.Kin.OF_THE_BACKUPS && !call.voices().isEmpty();
-      boolean hasBackups = false;
-      if (isChecked && plans.isPresent()) {
-        Descent descent =
-            new Descent(
-                catalog(plans.get()),
-                plans.get().all(),
-                wish.history(),
-                recollection.saved(),
-                second);
-        hasBackups = !descent.catalog().folders().isEmpty();
-        if (!hasBackups && !hasWarned) {
-          hasWarned = true;
-          patience.say(
-              "warning: "
-                  + plans.get().repository().store().location()
-                  + " has no backups of "
-                  + machine.cluster().name()
-                  + ", so only what this machine remembers tells the right cluster from one that started empty; check repository and cluster.name");
-        }
-        Optional<RenamedPlan> renamed =
-            RenamedPlan.find(plans.get(), descent.catalog(), Optional.empty(), clock.instant());
-        if (renamed.isPresent()) {
-          return forTheBackups(
-              "that " + renamed.get().told(),
-              renamed.get().advice() + "; if that was for a clone: fireweed backup");
-        }
-        Optional<RollCall.Voice> serving = descent.findServing(call, wanted);
-        Descent.Finding finding =
-            serving.isPresent() ? descent.of(serving.get()) : new Descent.Finding.Unknown();
-        if (finding instanceof Descent.Finding.Breaks(String found, String hint)) {
-          return forTheBackups(found, hint);
-        }
-        if (finding instanceof Descent.Finding.Continues && hasBackups) {
-          long cluster = serving.orElseThrow().clusterId();
-          Optional<String> ahead = descent.findAhead(call, cluster, endpoints);
-          Optional<String> rival = descent.findEqual(call, cluster, endpoints).or(() -> ahead);
-          if (rival.isPresent()) {
-            return besideAnother(rival.get());
-          }
-        }
-        Optional<Flaw> lone =
-            serving.isPresent() && open.isEmpty() && wish.scope() == Scope.ALL
-                ? LoneVoter.find(
-                    serving.get().clusterId(),
-                    serving.get().voters(),
-                    plans.get().all(),
-                    descent.catalog())
-                : Optional.empty();
-        if (lone.isPresent()) {
-          return forTheBackups(lone.get().message(), lone.get().hint());
-        }
-        if (finding instanceof Descent.Finding.Continues(Optional<String> doubt)
-            && doubt.isPresent()
-            && !hasWarned) {
-          hasWarned = true;
-          patience.say("warning: " + doubt.get());
-        }
-        wanted =
-            id ->
-                finding instanceof Descent.Finding.Continues
-                    && id == serving.orElseThrow().clusterId();
-      }
-      if (isChecked && !hasBackups) {
-        Optional<RollCall.Voice> serving = call.findServing(wanted);
-        Optional<String> objection =
-            serving.isPresent()
-                ? findWithoutBackups(serving.get(), plans, second)
-                : Optional.empty();
-        if (objection.isPresent()) {
-          return new Agreement.Look.Pending(
-              "for the cluster of the backups; found cluster %s at %s, at revision %d, although %s. To take that one, and give up what it lacks, add --accept-other-history. Else stop it, and check the store, repository and cluster.name"
-                  .formatted(
-                      new ClusterId(serving.orElseThrow().clusterId()),
-                      serving.get().endpoint(),
-                      serving.get().status().getHeader().getRevision(),
-                      objection.get()));
-        }
-        Optional<Descent.Finding> there =
-            serving.isPresent() && plans.isEmpty() && wish.history().isEmpty()
-                ? SecondOpinion.alone(second, recollection.replaced()).of(serving.get())
-                : Optional.empty();
-        if (there.orElse(null) instanceof Descent.Finding.Breaks(String found, String hint)) {
-          return forTheBackups(found, hint);
-        }
-        for (RollCall.Voice rival :
-            serving.stream().flatMap(own -> call.others(own.clusterId(), endpoints)).toList()) {
-          if (wanted.test(rival.clusterId())
-              && findWithoutBackups(rival, plans, second).isEmpty()) {
-            return besideAnother(RollCall.toldOther(rival));
-          }
-        }
-        wanted = id -> there.isEmpty() && serving.isPresent() && id == serving.get().clusterId();
-      }
-      Optional<RollCall.Voice> forced =
-          isChecked && wish.scope() == Scope.ALL ? call.findServing(wanted) : Optional.empty();
-      if (forced.isPresent()
-          && isForcedOut(forced.get())
-          && call.findSplit(forced.get().clusterId()).isEmpty()) {
-        return new Agreement.Look.Pending(
-            "for "
-                + machine.name()
-                + ", which the cluster no longer lists, as after --force-new-cluster; "
-                + machine.place().dataDir()
-                + " may have writes that it lacks. Compare them, and bring it in: fireweed node join");
+      Optional<ClusterCheck> check =
+          isChecked && plans.isPresent()
+              ? Optional.of(check(plans.get(), second, clock.instant()))
+              : Optional.empty();
+      Optional<RollCall.Voice> serving =
+          check.isPresent()
+              ? check.get().descent().findServing(call, allowed)
+              : call.findServing(allowed);
+      Optional<String> awaited =
+          check.isPresent() ? findByBackups(check.get(), call, serving) : Optional.empty();
+      if (awaited.isEmpty()
+          && isChecked
+          && serving.isPresent()
+          && check.filter(MemberWait::hasBackups).isEmpty()) {
+        awaited = findByMemory(call, serving.get(), allowed, plans, second);
       }
       // Clients that know the same endpoints would write to both.
-      String other = passedOver(call, replaced);
-      if (!other.isEmpty()) {
-        return new Agreement.Look.Pending("for the new cluster alone" + other);
+      awaited = awaited.or(() -> findReplaced(call, replaced));
+      if (awaited.isEmpty() && isChecked && serving.isPresent() && wish.scope() == Scope.ALL) {
+        awaited = findLeftOut(call, serving.get(), check);
+      }
+      if (awaited.isPresent() || serving.isEmpty()) {
+        return new Agreement.Look.Pending(awaited.orElse(Agreement.FOR_QUORUM));
+      }
+      return compareMembers(call, serving.get().clusterId(), demand, plans, clock.instant());
+    }
+  }
+
+  private ClusterCheck check(Plans plans, OtherRepository second, Instant now) throws IOException {
+    return new ClusterCheck(
+        machine,
+        network,
+        plans,
+        new Descent(catalog(plans), plans.all(), wish.history(), recollection.saved(), second),
+        now);
+  }
+
+  private static boolean hasBackups(ClusterCheck check) {
+    return !check.descent().catalog().folders().isEmpty();
+  }
+
+  /// {@return what to wait for, by the repository}
+  private Optional<String> findByBackups(
+      ClusterCheck check, RollCall call, Optional<RollCall.Voice> serving) throws IOException {
+    if (!hasBackups(check)) {
+      warn(
+          "%s has no backups of %s, so only what this machine remembers tells the right cluster from one that started empty; check repository and cluster.name"
+              .formatted(check.plans().repository().store().location(), machine.cluster().name()));
+    }
+    if (serving.isEmpty()) {
+      return check.findRenamed().map(MemberWait::awaited);
+    }
+    return switch (check.of(call, serving.get())) {
+      case ClusterCheck.Unknown _ -> Optional.of(Agreement.FOR_QUORUM);
+      case ClusterCheck.Counts(Optional<String> doubt) -> {
+        doubt.ifPresent(this::warn);
+        yield Optional.empty();
+      }
+      case ClusterCheck.Objection objection -> {
+        if (toRefuted.isPresent()
+            && objection.kind() == ClusterCheck.Kind.NOT_SAVED
+            && check.descent().refutes(serving.get())) {
+          toRefuted.get().to(serving.get().clusterId(), objection.flaw());
+        }
+        yield Optional.of(awaited(objection));
+      }
+    };
+  }
+
+  /// {@return what to wait for, where the backups are not found}
+  private Optional<String> findByMemory(
+      RollCall call,
+      RollCall.Voice serving,
+      LongPredicate allowed,
+      Optional<Plans> plans,
+      OtherRepository second)
+      throws IOException {
+    Optional<String> objection = findWithoutBackups(serving, plans, second);
+    if (objection.isPresent()) {
+      return Optional.of(
+          "for the cluster of the backups; found cluster %s at %s, at revision %d, although %s. To take that one, and give up what it lacks, add --accept-other-history. Else stop it, and check the store, repository and cluster.name"
+              .formatted(
+                  new ClusterId(serving.clusterId()),
+                  serving.endpoint(),
+                  serving.status().getHeader().getRevision(),
+                  objection.get()));
+    }
+    Optional<Descent.Finding> there =
+        plans.isEmpty() && wish.history().isEmpty()
+            ? SecondOpinion.alone(second, recollection.replaced()).of(serving)
+            : Optional.empty();
+    if (there.orElse(null) instanceof Descent.Finding.Breaks(String found, String hint)) {
+      return Optional.of(forTheBackups(found, hint));
+    }
+    for (RollCall.Voice rival : call.others(serving.clusterId(), endpoints()).toList()) {
+      if (allowed.test(rival.clusterId()) && findWithoutBackups(rival, plans, second).isEmpty()) {
+        return Optional.of(forOne("also " + RollCall.toldOther(rival), RollCall.STOP_ONE));
+      }
+    }
+    return there.map(_ -> Agreement.FOR_QUORUM);
+  }
+
+  /// {@return members to wait for that the cluster does not list}
+  private Optional<String> findLeftOut(
+      RollCall call, RollCall.Voice serving, Optional<ClusterCheck> check) throws IOException {
+    if (check.isPresent()) {
+      Catalog catalog = check.get().descent().catalog();
+      Plans plans = check.get().plans();
+      Instant now = check.get().now();
+      Optional<Flaw> lone =
+          plans.findOpen(now).isEmpty()
+              ? LoneVoter.find(serving.clusterId(), serving.voters(), plans.all(), catalog)
+              : Optional.empty();
+      if (lone.isPresent()) {
+        return Optional.of(forTheBackups(lone.get().message(), lone.get().hint()));
       }
       Optional<ReplacedBackups> apart =
-          hasBackups && wish.scope() == Scope.ALL
-              ? ReplacedBackups.findRunning(
-                  catalog(plans.orElseThrow()),
-                  plans.get().all(),
-                  head -> BackupReads.isFresh(head, clock.instant()))
-              : Optional.empty();
+          ReplacedBackups.findRunning(catalog, plans.all(), head -> BackupReads.isFresh(head, now));
       if (apart.isPresent()) {
-        return new Agreement.Look.Pending(
-            "for the new cluster alone; "
-                + apart.get().text()
-                + ". This ends two runs after you "
-                + apart.get().hint());
+        return Optional.of(
+            "for the new cluster alone; %s. This ends two runs after you %s"
+                .formatted(apart.get().text(), apart.get().hint()));
       }
-      Agreement.Look look =
-          wish.scope() == Scope.ALL
-              ? Agreement.lookForClients(call, wanted, demand, endpoints)
-              : Agreement.look(call, wanted, demand);
-      Optional<String> split =
-          hasBackups && look instanceof Agreement.Look.Agreed(Agreement agreed)
-              ? new FormerAddresses(
-                      network, machine.cluster().client(), catalog(plans.orElseThrow()))
-                  .findSplit(call, agreed.cluster().value())
-              : Optional.empty();
-      if (split.isPresent()) {
-        return Agreement.awaitingOne(split.get());
-      }
-      Optional<String> beside =
-          hasBackups && look instanceof Agreement.Look.Agreed(Agreement agreed)
-              ? new FormerAddresses(
-                      network, machine.cluster().client(), catalog(plans.orElseThrow()))
-                  .findBeside(agreed.cluster().value(), plans.get())
-              : Optional.empty();
-      if (beside.isPresent()) {
-        return new Agreement.Look.Pending(
-            "for one cluster; found also " + beside.get() + "; " + FormerAddresses.STOP_OTHER);
-      }
-      if (look instanceof Agreement.Look.Agreed(Agreement agreed)) {
-        LoneVoter.findDoubt(call, agreed.cluster().value(), endpoints)
-            .ifPresent(doubt -> patience.say("warning: " + doubt));
-        if (wish.scope() == Scope.ALL) {
-          warnOfDirectory(call, agreed);
-        } else {
-          warnOfOther(call, agreed.cluster().value(), machine, patience);
-        }
-      }
-      return look;
     }
+    return isForcedOut(serving) && call.findSplit(serving.clusterId()).isEmpty()
+        ? Optional.of(
+            "for %s, which the cluster no longer lists, as after --force-new-cluster; %s may have writes that it lacks. Compare them, and bring it in: fireweed node join"
+                .formatted(machine.name(), machine.place().dataDir()))
+        : Optional.empty();
+  }
+
+  private Agreement.Look compareMembers(
+      RollCall call, long cluster, Agreement.Demand demand, Optional<Plans> plans, Instant now)
+      throws IOException {
+    Agreement.Look look =
+        wish.scope() == Scope.ALL
+            ? Agreement.lookForClients(call, id -> id == cluster, demand, endpoints())
+            : Agreement.look(call, id -> id == cluster, demand);
+    if (look instanceof Agreement.Look.Agreed(Agreement agreed)) {
+      LoneVoter.findDoubt(call, cluster, endpoints()).ifPresent(this::warn);
+      if (wish.scope() == Scope.ALL) {
+        warnOfDirectory(call, agreed);
+        plans.ifPresent(all -> warnOfLosses(all, cluster, now));
+      } else {
+        warnOfOther(call, cluster, machine, patience);
+      }
+    }
+    return look;
+  }
+
+  /// Whoever lets the clients in may not have seen how the recovery ended.
+  private void warnOfLosses(Plans plans, long cluster, Instant now) {
+    try {
+      Optional<Plan> recent =
+          plans
+              .findMaker(cluster)
+              .filter(plan -> Duration.between(plan.opening().time(), now).toDays() == 0);
+      if (recent.isPresent()) {
+        recent.get().findVerdict().stream()
+            .flatMap(verdict -> verdict.offer().losses().stream())
+            .forEach(loss -> warn("left out of this cluster: " + loss));
+      }
+    } catch (Fault | IOException unread) {
+      warn("what its recovery has left out could not be read: " + unread.getMessage());
+    }
+  }
+
+  private void warn(String text) {
+    if (warnings.add(text)) {
+      patience.say("warning: " + text);
+    }
+  }
+
+  private List<Endpoint> endpoints() {
+    return machine.cluster().client().endpoints();
   }
 
   /// {@return what speaks against a cluster whose backups are not found}
@@ -364,17 +392,24 @@ public final class MemberWait {
         && Leftover.mayBeForced(directories, place, serving.voters());
   }
 
-  private static Agreement.Look forTheBackups(String found, String hint) {
-    return new Agreement.Look.Pending(
-        "for the cluster of the backups; found "
-            + found
-            + ". To take that one, and give up what it lacks, add --accept-other-history. Else, "
-            + hint);
+  private static String awaited(ClusterCheck.Objection objection) {
+    return objection.kind() == ClusterCheck.Kind.NOT_SAVED
+        ? forTheBackups(objection.found(), objection.hint())
+        : forOne(objection.found(), objection.hint());
   }
 
-  private static Agreement.Look besideAnother(String other) {
-    return new Agreement.Look.Pending(
-        "for one cluster; found also " + other + ". " + RollCall.STOP_ONE);
+  private static String forTheBackups(String found, String hint) {
+    return "for the cluster of the backups; found "
+        + found
+        + ". To take that one, and give up what it lacks, add --accept-other-history. Else, "
+        + hint;
+  }
+
+  private static String forOne(String found, String hint) {
+    return "for one cluster; found "
+        + found
+        + (Character.isUpperCase(hint.charAt(0)) ? ". " : "; ")
+        + hint;
   }
 
   private Catalog catalog(Plans plans) throws IOException {
@@ -423,15 +458,14 @@ public final class MemberWait {
                 .toList();
   }
 
-  private static String passedOver(RollCall call, Map<Long, Plan> replaced) {
+  private static Optional<String> findReplaced(RollCall call, Map<Long, Plan> replaced) {
     return call.findServing(replaced::containsKey)
         .map(voice -> replaced.get(voice.clusterId()))
         .map(
             plan ->
-                "; the cluster that plan "
+                "for the new cluster alone; the cluster that plan "
                     + plan.id()
                     + " has replaced answers, and does not count: stop it; or, "
-                    + plan.howToAbandon())
-        .orElse("");
+                    + plan.howToAbandon());
   }
 }

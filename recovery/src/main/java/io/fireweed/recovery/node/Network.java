@@ -1,6 +1,8 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.CompactedEnd;
 import io.fireweed.archive.capture.LastTick;
+import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
@@ -51,6 +53,11 @@ interface Network {
     /// {@return whether its cluster had all rows of a db, and no others; nothing if it cannot tell}
     default Optional<Boolean> hashesAs(ReadTx db) throws IOException {
       return Optional.empty();
+    }
+
+    /// {@return how its cluster stands to backups whose end it has compacted}
+    default Survivors.Finding survivorsOf(CompactedEnd end) throws IOException {
+      return Survivors.Finding.UNSHOWN;
     }
 
     /// Saves a snapshot of its db in a file that is not there yet, and refuses one that is damaged.

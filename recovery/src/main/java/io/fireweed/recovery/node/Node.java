@@ -80,6 +80,10 @@ record Node(
         backups.catalog(), plans.all(), orders.history(), files.findLastHead(), backups.other());
   }
 
+  ClusterCheck clusterCheck() {
+    return new ClusterCheck(machine, network, plans, descent(), now());
+  }
+
   /// Lets the guard know what the plans say now, for a start without the store.
   void remember() {
     try {
@@ -141,17 +145,6 @@ record Node(
             .max(Comparator.naturalOrder())
             .filter(now()::isAfter)
             .orElse(now()));
-  }
-
-  /// Refuses a cluster that was restored by hand, while another serves where the backups saw one.
-  void requireNoneBeside(long cluster) throws IOException {
-    Optional<String> other =
-        new FormerAddresses(network, machine.cluster().client(), backups.catalog())
-            .findBeside(cluster, plans);
-    if (other.isPresent()) {
-      throw new Flaw("expected one cluster, found also " + other.get(), FormerAddresses.STOP_OTHER)
-          .refusal();
-    }
   }
 
   /// {@return the backups that a plan restores}

@@ -215,16 +215,15 @@ record OldQuorum(Node node, RollCall call) {
             + serving.endpoint()
             + ", at revision "
             + serving.status().getHeader().getRevision();
-    Optional<String> split = call.findSplit(serving.clusterId());
-    if (split.isPresent()) {
-      return new Finding.Alive("expected no quorum, found " + split.get(), RollCall.AFTER_SPLIT);
-    }
-    return switch (node.descent().of(serving)) {
-      case Descent.Finding.Continues _ -> new Finding.Alive(evidence, HEAL);
-      case Descent.Finding.Unknown _ ->
+    return switch (node.clusterCheck().of(call, serving)) {
+      case ClusterCheck.Counts _ -> new Finding.Alive(evidence, HEAL);
+      case ClusterCheck.Unknown _ ->
           new Finding.Alive(evidence, "it has stopped answering since; run the command again");
-      case Descent.Finding.Breaks(String found, String hint) ->
+      case ClusterCheck.Objection(ClusterCheck.Kind kind, String found, String hint)
+          when kind == ClusterCheck.Kind.NOT_SAVED ->
           new Finding.Alive("expected no quorum, found " + found, hint);
+      case ClusterCheck.Objection(_, String found, String hint) ->
+          new Finding.Alive(evidence + "; found " + found, hint);
     };
   }
 

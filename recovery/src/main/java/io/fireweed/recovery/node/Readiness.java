@@ -30,7 +30,6 @@ import io.fireweed.recovery.files.MachineFiles;
 import io.fireweed.recovery.kubeadm.StaticPods;
 import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.plan.Peer;
-import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.ReplacedBackups;
 import java.io.IOException;
@@ -165,10 +164,6 @@ public final class Readiness {
     items.add(new Item(part, state, flaw.message(), Optional.of(flaw.hint())));
   }
 
-  private List<Plan> plans(Catalog catalog) throws IOException {
-    return Guard.read(new Plans(catalog.repository(), machine.cluster().name()));
-  }
-
   /// {@return its voters}
   private List<Peer> examineCluster(Optional<Catalog> catalog, Optional<String> history)
       throws IOException {
@@ -215,36 +210,17 @@ public final class Readiness {
                   "correct cluster.endpoints, or stop the member that does not belong"));
         }
       }
-      switch (catalog.isPresent()
-          ? new Descent(
-                  catalog.get(),
-                  plans(catalog.get()),
-                  history,
-                  new WorkFiles.OnDisk(new LocalDisk(), machine).findLastHead(),
-                  other)
-              .of(serving)
-          : new Descent.Finding.Unknown()) {
-        case Descent.Finding.Breaks(String found, String hint) ->
-            add(
-                Part.CLUSTER,
-                State.FAILED,
-                new Flaw("expected the cluster of the backups, found " + found, hint));
-        case Descent.Finding.Continues(Optional<String> doubt) ->
-            doubt.ifPresent(
-                text ->
+      if (catalog.isPresent()) {
+        examineDescent(call, serving, catalog.get(), history);
+      } else {
+        call.findSplit(serving.clusterId())
+            .ifPresent(
+                split ->
                     add(
                         Part.CLUSTER,
-                        State.WARNING,
-                        new Flaw(text, "if they are right, back up: fireweed backup -c FILE")));
-        case Descent.Finding.Unknown _ -> {}
+                        State.FAILED,
+                        new Flaw("expected one cluster, found " + split, RollCall.AFTER_SPLIT)));
       }
-      call.findSplit(serving.clusterId())
-          .ifPresent(
-              split ->
-                  add(
-                      Part.CLUSTER,
-                      State.FAILED,
-                      new Flaw("expected one cluster, found " + split, RollCall.AFTER_SPLIT)));
       attempt(
           Part.CLUSTER,
           () -> {
@@ -278,6 +254,36 @@ public final class Readiness {
       }
       attempt(Part.SETTINGS, () -> examineSettings(seen, catalog));
       return voters;
+    }
+  }
+
+  private void examineDescent(
+      RollCall call, RollCall.Voice serving, Catalog catalog, Optional<String> history)
+      throws IOException {
+    Plans plans = new Plans(catalog.repository(), machine.cluster().name());
+    Descent descent =
+        new Descent(
+            catalog,
+            Guard.read(plans),
+            history,
+            new WorkFiles.OnDisk(new LocalDisk(), machine).findLastHead(),
+            other);
+    switch (new ClusterCheck(machine, network, plans, descent, now).of(call, serving)) {
+      case ClusterCheck.Objection objection -> add(Part.CLUSTER, State.FAILED, objection.flaw());
+      case ClusterCheck.Counts(Optional<String> doubt) ->
+          doubt.ifPresent(
+              text ->
+                  add(
+                      Part.CLUSTER,
+                      State.WARNING,
+                      new Flaw(text, "if they are right, back up: fireweed backup -c FILE")));
+      case ClusterCheck.Unknown _ ->
+          add(
+              Part.CLUSTER,
+              State.WARNING,
+              new Flaw(
+                  "the cluster stopped answering before it was compared with the backups",
+                  "run the command again"));
     }
   }
 

@@ -1,6 +1,8 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.CompactedEnd;
 import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.format.disk.LocalDisk;
@@ -51,6 +53,11 @@ record Recollection(Optional<KeptHead> saved, Set<Long> replaced, Keys keys) {
     }
     if (head.clusterId() != serving.clusterId()) {
       return Optional.of("this machine has saved cluster " + new ClusterId(head.clusterId()));
+    }
+    if (serving.hasCompacted(head.revision())
+        && serving.line().survivorsOf(new CompactedEnd(Optional.empty(), Optional.of(kept)))
+            == Survivors.Finding.DIFFERS) {
+      return Optional.of("this machine has saved another: " + Descent.OTHER_SURVIVORS);
     }
     boolean canCompare =
         kept.keyId().equals(keys.hasLinkKey() ? Optional.of(keys.id()) : Optional.empty());

@@ -39,8 +39,8 @@ final class Sharing {
     return new Flaw(
         "repository expected a place that all machines share, found "
             + repository.store().location()
-            + " on this machine's own disk, where no other machine has saved",
-        "name a store or a network disk; if the others do reach this one, run there: fireweed backup");
+            + " on this machine's own disk, where no other machine has saved, or all have one machine-id",
+        "name a store or a network disk; if the others do reach this one, give each its own machine-id, and run there: fireweed backup");
   }
 
   /// {@return what to add where a command waits for other machines that may never see it}

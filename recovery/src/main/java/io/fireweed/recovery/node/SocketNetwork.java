@@ -1,10 +1,12 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.capture.CompactedEnd;
 import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.capture.LiveSnapshot;
 import io.fireweed.archive.capture.SnapshotCheck;
+import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
@@ -81,6 +83,11 @@ final class SocketNetwork implements Network {
     @Override
     public Optional<Boolean> hashesAs(ReadTx db) throws IOException {
       return HeadCheck.hashesAs(client, endpoint, status, db);
+    }
+
+    @Override
+    public Survivors.Finding survivorsOf(CompactedEnd end) throws IOException {
+      return HeadCheck.survivorsOf(client, endpoint, status, end, bySnapshot);
     }
 
     @Override

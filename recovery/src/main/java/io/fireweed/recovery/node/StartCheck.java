@@ -171,10 +171,37 @@ public final class StartCheck {
         .requireNoneNewer(
             "To start this one all the same, and give up what only that has: fireweed node start --accept-other-history");
     requireNotRemoved(cluster, voters);
-    node.requireNoneBeside(cluster);
+    requireNoOldCopy(cluster);
+    Optional<ClusterCheck.Objection> beside = node.clusterCheck().findBeside(cluster);
+    if (beside.isPresent()) {
+      throw beside.get().flaw().refusal();
+    }
     if (node.plans().findMaker(cluster).isEmpty()
         && node.machine().cluster().client().endpoints().size() > 1) {
       requireNotAlone(LoneVoter.findRestoredApart(cluster, voters, catalog));
+    }
+  }
+
+  /// A member may be behind its cluster, but never behind itself. Old copies that hold an election
+  /// outvote the true directories, so they are refused before they run.
+  private void requireNoOldCopy(long cluster) throws IOException {
+    long member = node.directories().findWholeIdentity().orElseThrow().nodeId();
+    long seen =
+        node.descent().seenMembers(cluster).stream()
+            .mapToLong(one -> one.revisionOf(member))
+            .max()
+            .orElse(0);
+    if (node.directories().findRoster().map(Roster::revision).orElse(1L) >= seen) {
+      return;
+    }
+    MemberDir place = node.machine().place();
+    long here = node.workshop().findRevision(place, UncommittedTail.KEEP).orElse(seen);
+    if (here < seen) {
+      throw new Flaw(
+              "%s: expected the directory on which a backup saw %s at revision %d, found an old copy at revision %d; it could outvote the members that have the later writes"
+                  .formatted(place.dataDir(), node.machine().name(), seen, here),
+              "if most members have their own directories, start those first, then here: fireweed node join. If not, on each machine: fireweed node recover. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history")
+          .refusal();
     }
   }
 

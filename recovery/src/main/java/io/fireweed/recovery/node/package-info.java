@@ -10,7 +10,7 @@
 /// | who is this machine, and are these its directories? | [PlanRole], [Selfcheck], [Whereabouts] |
 /// | who else may be a member? | [Census] |
 /// | may a quorum live? | [Vigil], by [OldQuorum], [DownSteps] and [BackupReads] |
-/// | is this cluster the one of the backups? | [Descent] |
+/// | is this cluster the one that counts? | [ClusterCheck], by [Descent] and [FormerAddresses] |
 /// | is a write on this disk passed over? | [OldDirectory], [JoinCheck] |
 /// | would all that work tonight? | [Checkup] in each backup, [Readiness] when asked |
 ///

@@ -28,11 +28,7 @@ enum PlansMutant {
   SILENT_VOTERS_COUNT_AS_STOPPED(
       new Edit(
           "node.OldQuorum", "|| !(electorate.stopped()", "|| false && !(electorate.stopped()")),
-  A_JOIN_TAKES_ANY_CLUSTER(
-      new Edit(
-          "node.Entering",
-          "if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {",
-          "if (false) {")),
+  A_JOIN_TAKES_ANY_CLUSTER(new Edit("node.Entering", "if (isOfTheBackups()) {", "if (false) {")),
   A_JOIN_READS_NO_DIRECTORY(
       Edit.returning("node.JoinCheck", "void require() throws IOException {", "")),
   A_WAIT_TAKES_ANY_CLUSTER(

@@ -1,0 +1,74 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.api.rpc.Member;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.SeenMembers;
+import io.fireweed.format.fault.Fault;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// One run's look at who the members are, held against what earlier runs have seen.
+///
+/// @param seen for the next head
+/// @param forced silent members that had removed some of those who serve now
+record Membership(SeenMembers seen, List<Long> forced) {
+  /// @param agreeing the members that are of one cluster with the saved one
+  static Membership of(Run run, Present present, Set<Long> agreeing) {
+    LiveCluster cluster = present.cluster();
+    AnsweringMember own = present.now().member();
+    Head head = run.writer().head();
+    boolean hasSilent =
+        cluster.listOf(own).stream().anyMatch(member -> !agreeing.contains(member.getID()));
+    // That takes a list of all objects. Members that were down and come back hold an election.
+    List<SeenMembers> others = hasSilent && present.isNewTerm() ? ofOtherMachines(run) : List.of();
+    Set<Long> members;
+    try {
+      if (!others.isEmpty()) {
+        // After this read, the member knows of every removal that those heads do.
+        long _ = own.revision();
+      }
+      members = LiveCluster.listedBy(own).stream().map(Member::getID).collect(Collectors.toSet());
+    } catch (MemberFailure gone) {
+      return new Membership(head.members(), List.of());
+    }
+    for (SeenMembers known : Stream.concat(Stream.of(head.members()), others.stream()).toList()) {
+      List<Long> forced =
+          known.wentOnWithout(members).stream().filter(id -> !agreeing.contains(id)).toList();
+      if (!forced.isEmpty()) {
+        return new Membership(known, forced);
+      }
+    }
+    Map<Long, Long> revisions =
+        cluster.answering().stream()
+            .filter(one -> agreeing.contains(one.id()))
+            .collect(
+                Collectors.toMap(
+                    AnsweringMember::id, one -> one.first().getHeader().getRevision(), Math::min));
+    return new Membership(head.members().after(members, revisions), List.of());
+  }
+
+  private static List<SeenMembers> ofOtherMachines(Run run) {
+    Head own = run.writer().head();
+    try {
+      return new Lines(run.readCatalog())
+          .current().stream()
+              .flatMap(line -> line.folders().stream())
+              .flatMap(folder -> folder.head().stream())
+              .filter(
+                  head ->
+                      head.clusterId() == own.clusterId() && !own.rivals().contains(head.history()))
+              .map(Head::members)
+              .filter(seen -> !seen.removed().isEmpty())
+              .toList();
+    } catch (Fault | IOException unread) {
+      run.note(
+          "the members were not compared with those of other machines: " + unread.getMessage());
+      return List.of();
+    }
+  }
+}

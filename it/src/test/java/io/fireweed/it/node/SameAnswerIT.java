@@ -1,0 +1,139 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.Slow;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Every command gives the same answer to whether a cluster is the one that counts.
+@Slow
+class SameAnswerIT extends Scenarios {
+  private static void requireRefusedByAll(Box box, String words) {
+    box.node("wait --timeout 1s").ends(6, words);
+    box.node("join --timeout 5s").ends(4, words);
+    box.fireweed("doctor").ends(3, words);
+    assertThat(box.node("recover --timeout 5s").ends(4, words).text())
+        .doesNotContain("heal the cluster");
+  }
+
+  private void writeBeyondTheBackupsAndCompact() {
+    IntStream.range(0, 60).forEach(i -> m1.put("later-" + i));
+    m1.compact();
+  }
+
+  private void startEmpty() {
+    site.lose(m1, m2, m3);
+    site.all().forEach(Box::start);
+  }
+
+  @Test
+  void aWipedClusterThatHasCompactedTheEndOfTheBackupsIsRefused() {
+    site.begin();
+    startEmpty();
+    writeBeyondTheBackupsAndCompact();
+
+    requireRefusedByAll(m2, "its compaction has left");
+    Site.run("mv", site.store(), site.folder.resolve("away"));
+    m1.node("wait --timeout 1s").ends(6, "its compaction has left");
+  }
+
+  @Test
+  void theTrueClusterIsTakenAfterSuchACompaction() {
+    site.begin();
+    m1.put("stays");
+    site.backup(m1);
+    writeBeyondTheBackupsAndCompact();
+
+    assertThat(m2.node("wait --all").ends(0).text()).doesNotContain("warning");
+    Site.run("mv", site.store(), site.folder.resolve("away"));
+    m1.node("wait --all").ends(0);
+  }
+
+  @Test
+  void anOldCopyIsRefusedBeforeItCanVote() {
+    site.begin();
+    List<Path> images = copiesOfTheOthers();
+    site.write("saved");
+    site.backup(m1);
+    site.write("newer");
+    site.all().forEach(Box::kill);
+    m2.putBack(images.getFirst());
+    m3.putBack(images.getLast());
+
+    site.onEach(List.of(m2, m3), "start --timeout 10s", 4);
+    m2.node("start").ends(4, "found an old copy", "nothing was touched");
+    assertThat(m2.findPid()).isEmpty();
+    site.recover();
+    site.requireRecovered();
+  }
+
+  @Test
+  void aMemberThatWasOnlyDownStartsBeforeTheOthers() {
+    site.begin();
+    m3.kill();
+    site.write("missed");
+    site.backup(m1);
+    site.all().forEach(Box::kill);
+
+    Call first = m3.node("start").says("starting m3");
+    site.onEach(List.of(m1, m2), "start", 0);
+    first.ends(0);
+    site.requireOneCluster(site.all());
+  }
+
+  @Test
+  void aMemberThatTurnsOutToBeOfTheWrongClusterIsStoppedAgain() {
+    site.begin();
+    startEmpty();
+    IntStream.range(0, 60).forEach(i -> m1.put("other-" + i));
+    site.all().forEach(Box::header);
+    site.all().forEach(Box::kill);
+    m2.start();
+
+    Call refused = m1.node("start --timeout 60s").ends(4, "m1 was stopped again");
+    assertThat(m1.findPid()).isEmpty();
+    Site.requireNoWrites(m2);
+    m1.follow(refused, "start --accept-other-history").ends(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void membersThatAForcedOneHasRemovedCountOnlyWhenThatIsGivenUp(int machine) {
+    Box saving = site.all().get(machine);
+    site.begin();
+    site.backup(m2);
+    m1.noteCommitted();
+    site.all().forEach(Box::kill);
+    m1.force();
+    site.backup(m1);
+    m1.put("forced");
+    m1.kill();
+    List.of(m2, m3).forEach(Box::start);
+    IntStream.range(0, 60).forEach(_ -> m2.noteCommitted());
+
+    requireRefusedByAll(m2, "m1 had removed");
+    saving.fireweed("backup").ends(3, "had removed");
+    saving.fireweed("backup").ends(3, "had removed");
+    m2.node("wait --timeout 1s").ends(6, "m1 had removed");
+
+    m1.node("join --directory ignore").ends(0);
+    m2.node("wait --all").ends(0);
+    site.all().forEach(site::backup);
+    site.requireOneCluster(site.all());
+  }
+
+  @Test
+  void aRestoreThatHasMissedWritesOfARunningMemberIsNotAdvised() throws IOException {
+    loseAllButTheFirst();
+    restore(site.repository, List.of(m2, m3));
+    m2.header();
+
+    requireRefusedByAll(m2, "although the restore has its writes only up to");
+  }
+}

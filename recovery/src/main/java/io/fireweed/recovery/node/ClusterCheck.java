@@ -1,0 +1,190 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.api.rpc.Member;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.object.SeenMembers;
+import io.fireweed.client.Endpoint;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.RenamedPlan;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Whether a cluster that serves is the one that counts. `node start`, `wait`, `join`, `recover`
+/// and `doctor` all ask here, so that none takes or advises what another refuses.
+record ClusterCheck(Machine machine, Network network, Plans plans, Descent descent, Instant now) {
+  /// What a look has found.
+  sealed interface Finding {}
+
+  /// @param doubt what could not be shown
+  record Counts(Optional<String> doubt) implements Finding {}
+
+  /// The member has stopped answering.
+  record Unknown() implements Finding {}
+
+  record Objection(Kind kind, String found, String hint) implements Finding {
+    String expected() {
+      return kind == Kind.NOT_SAVED ? "the cluster of the backups" : "one cluster";
+    }
+
+    Flaw flaw() {
+      return new Flaw("expected " + expected() + ", found " + found, hint);
+    }
+  }
+
+  enum Kind {
+    /// The backups and plans are of another.
+    NOT_SAVED,
+    /// Another serves with as good a claim.
+    RIVAL,
+    /// Members that it has left behind may have later writes. This is looked for last.
+    LEFT_BEHIND
+  }
+
+  Finding of(RollCall call, RollCall.Voice serving) throws IOException {
+    Optional<Objection> objection = findSplit(call, serving.clusterId());
+    if (objection.isEmpty()) {
+      objection = findPlanned(serving);
+    }
+    if (objection.isPresent()) {
+      return objection.get();
+    }
+    return switch (descent.of(serving)) {
+      case Descent.Finding.Unknown _ -> new Unknown();
+      case Descent.Finding.Breaks(String found, String hint) ->
+          new Objection(Kind.NOT_SAVED, found, hint);
+      case Descent.Finding.Continues(Optional<String> doubt) -> {
+        Optional<Objection> other =
+            descent.catalog().folders().isEmpty() ? Optional.empty() : findOther(call, serving);
+        yield other.isPresent() ? other.get() : new Counts(doubt);
+      }
+    };
+  }
+
+  /// {@return the part that `--accept-other-history` does not overrule}
+  Optional<Objection> findSplit(RollCall call, long cluster) throws IOException {
+    Optional<String> split = call.findSplit(cluster);
+    return (split.isPresent() ? split : former().findSplit(call, cluster))
+        .map(found -> new Objection(Kind.RIVAL, found, RollCall.AFTER_SPLIT));
+  }
+
+  /// {@return the part that holds whichever cluster serves, or none}
+  Optional<Objection> findRenamed() throws IOException {
+    return RenamedPlan.find(plans, descent.catalog(), Optional.empty(), now)
+        .map(
+            renamed ->
+                new Objection(
+                    Kind.NOT_SAVED,
+                    "that " + renamed.told(),
+                    renamed.advice() + ". If that was for a clone, first: fireweed backup"));
+  }
+
+  /// {@return the part that holds before a restored cluster has started}
+  Optional<Objection> findBeside(long cluster) throws IOException {
+    return former()
+        .findBeside(cluster, plans)
+        .map(other -> new Objection(Kind.LEFT_BEHIND, "also " + other, FormerAddresses.STOP_OTHER));
+  }
+
+  private Optional<Objection> findPlanned(RollCall.Voice serving) throws IOException {
+    Plan replacing = plans.replaced().get(serving.clusterId());
+    return replacing == null
+        ? findRenamed()
+        : Optional.of(
+            new Objection(
+                Kind.NOT_SAVED,
+                "cluster %s at %s, which plan %s has replaced"
+                    .formatted(
+                        new ClusterId(serving.clusterId()), serving.endpoint(), replacing.id()),
+                insteadOfReplaced(replacing)));
+  }
+
+  static String insteadOfReplaced(Plan replacing) {
+    return "stop its members, and start the new ones, or if those are lost, run on each machine: fireweed node recover. Or, "
+        + replacing.howToAbandon();
+  }
+
+  private Optional<Objection> findOther(RollCall call, RollCall.Voice serving) throws IOException {
+    Optional<Objection> other = findEqual(call, serving.clusterId());
+    if (other.isEmpty()) {
+      other = findAhead(call, serving.clusterId());
+    }
+    if (other.isEmpty()) {
+      other = findBeside(serving.clusterId());
+    }
+    return other.isPresent() ? other : findForced(call, serving);
+  }
+
+  /// {@return another cluster that the backups fit too, so that they choose none}
+  private Optional<Objection> findEqual(RollCall call, long cluster) throws IOException {
+    for (RollCall.Voice voice : call.others(cluster, endpoints()).toList()) {
+      if (!plans.replaced().containsKey(voice.clusterId())
+          && descent.of(voice) instanceof Descent.Finding.Continues) {
+        return Optional.of(
+            new Objection(
+                Kind.RIVAL,
+                "also " + RollCall.toldOther(voice) + ", and fits the backups as well",
+                RollCall.STOP_ONE));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// {@return a member with writes that the restore of a cluster has missed}
+  ///
+  /// It needs no quorum to tell its revision.
+  private Optional<Objection> findAhead(RollCall call, long cluster) throws IOException {
+    for (RestoreRecord restore : descent.restoresByHand(cluster)) {
+      for (RollCall.Voice voice : call.voices()) {
+        long revision = voice.status().getHeader().getRevision();
+        if (voice.clusterId() != cluster
+            && endpoints().contains(voice.endpoint())
+            && restore.lacks(revision)
+            && descent.catalog().origins(restore).stream()
+                .anyMatch(old -> Descent.isOf(old, voice.clusterId()))) {
+          return Optional.of(
+              new Objection(
+                  Kind.LEFT_BEHIND,
+                  "also %s, at revision %d, although the restore has its writes only up to %d"
+                      .formatted(RollCall.toldOther(voice), revision, restore.revision()),
+                  "for those writes, stop etcd on every machine, then on each: fireweed node recover. To go on without them, stop that member, and keep its data directory"));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Members that a forced one has removed do not know that, and are a quorum among themselves.
+  private Optional<Objection> findForced(RollCall call, RollCall.Voice serving) throws IOException {
+    List<Member> listed = serving.members();
+    Set<Long> ids = listed.stream().map(Member::getID).collect(Collectors.toSet());
+    List<SeenMembers> seen = descent.seenMembers(serving.clusterId());
+    return listed.stream()
+        .filter(member -> call.find(serving.clusterId(), member.getID()).isEmpty())
+        .filter(
+            member ->
+                seen.stream().anyMatch(one -> one.wentOnWithout(ids).contains(member.getID())))
+        .findFirst()
+        .map(
+            forced ->
+                new Objection(
+                    Kind.LEFT_BEHIND,
+                    "members that %s had removed, as by --force-new-cluster; it does not answer, and may have writes that they lack"
+                        .formatted(Agreement.nameOf(forced)),
+                    "for those writes, stop these members, start that one, and then on their machines: fireweed node join. To go on, and lose them: etcdctl member remove "
+                        + Long.toHexString(forced.getID())));
+  }
+
+  private List<Endpoint> endpoints() {
+    return machine.cluster().client().endpoints();
+  }
+
+  private FormerAddresses former() {
+    return new FormerAddresses(network, machine.cluster().client(), descent.catalog());
+  }
+}
