@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.tick.TickClaim;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
@@ -15,6 +16,8 @@ import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +44,7 @@ final class Namesakes {
   private final Bytes owed;
   private Optional<Catalog> listed = Optional.empty();
   private boolean hasFailed;
+  private boolean isNewTerm;
 
   /// Made before the step saves.
   Namesakes(Run run) throws IOException {
@@ -60,15 +64,23 @@ final class Namesakes {
 
   private boolean isDue() {
     Head head = run.writer().head();
-    return !owed.isEmpty()
+    return mayHaveBeenDown()
         || run.writer().hasMetOtherHead()
         || earlier
             .filter(last -> last.history().equals(head.history()))
             .filter(last -> last.witnessed().equals(head.witnessed()))
             .filter(last -> last.rivals().equals(head.rivals()))
-            .filter(
-                last ->
-                    Duration.between(last.reached(), head.reached()).abs().compareTo(pause()) <= 0)
+            .isEmpty();
+  }
+
+  /// Directories are swapped while members are down: then a run fails or is missed, or finds that
+  /// there was an election.
+  private boolean mayHaveBeenDown() {
+    Instant now = run.writer().head().reached();
+    return !owed.isEmpty()
+        || isNewTerm
+        || earlier
+            .filter(last -> Duration.between(last.reached(), now).abs().compareTo(pause()) <= 0)
             .isEmpty();
   }
 
@@ -94,6 +106,7 @@ final class Namesakes {
   Optional<String> findUnrecorded(Present present) throws IOException {
     Head head = run.writer().head();
     listed = Optional.empty();
+    isNewTerm = present.isNewTerm();
     if (head.isSplit() || earlier.filter(Head::isSplit).isPresent()) {
       return findBeyond(present, "the cluster was split, and");
     }
@@ -137,7 +150,13 @@ final class Namesakes {
         others.stream()
             .filter(folder -> folder.lastRevision() > revision || lost.areIn(folder))
             .toList();
-    if (ahead.isEmpty() && !run.keys().hasRecipient()) {
+    List<Folder> ticked = new ArrayList<>();
+    for (Folder folder : others) {
+      if (hasOtherTicks(folder, present.now())) {
+        ticked.add(folder);
+      }
+    }
+    if (ahead.isEmpty() && ticked.isEmpty() && !run.keys().hasRecipient()) {
       return Optional.empty();
     }
     Predicate<Folder> isCurrent = Predicate.not(new Lines(catalog)::isReplaced);
@@ -153,10 +172,27 @@ final class Namesakes {
     }
     return new SilentHeads(run)
         .findContradicted(others.stream().filter(isCurrent).toList(), pause())
+        .or(() -> ticked.stream().filter(isCurrent).findFirst())
         .map(
             folder ->
                 "%s lacked the last writes that history %s had saved"
                     .formatted(cause, folder.id()));
+  }
+
+  /// Only one machine stores ticks, so the others' own backups may fit copies that lack those.
+  private boolean hasOtherTicks(Folder folder, Reading now) throws IOException {
+    Head head = run.writer().head();
+    Optional<LastTick> tick =
+        LastTick.find(folder)
+            .filter(_ -> folder.findClusterId().equals(Optional.of(head.clusterId())));
+    if (tick.isEmpty()) {
+      return false;
+    }
+    ObjectName name = tick.get().name();
+    return head.tips().find(name.to()).filter(name::contradicts).isPresent()
+        || (mayHaveBeenDown()
+            && earlier.filter(last -> last.revision() < name.to()).isPresent()
+            && tick.get().isContradictedBy(now, run.keys()));
   }
 
   /// {@return the histories of which no further record need tell}

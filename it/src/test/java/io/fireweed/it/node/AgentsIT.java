@@ -85,7 +85,8 @@ class AgentsIT extends Scenarios {
     agent.await(
         Site.PATIENCE,
         "a tick",
-        () -> site.catalog().folders().getFirst().lastRevision() == ticked);
+        () ->
+            site.catalog().folders().stream().anyMatch(folder -> folder.lastRevision() == ticked));
   }
 
   private void requireAgentsGoOn() throws IOException {
@@ -514,10 +515,12 @@ class AgentsIT extends Scenarios {
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
 
-  private void startCopiesThatAreBehindTheTicks() throws IOException {
+  /// @param saving the machines that have a backup from before the ticks
+  private void startCopiesThatAreBehindTheTicks(Box... saving) throws IOException {
     site.every = "1h";
     site.all().forEach(Box::start);
     long first = site.write("base");
+    List.of(saving).forEach(site::backup);
     List<Box> copied = List.of(m2, m3);
     try (LoggedProcess killed = RunningAgent.process(m1.configure(), Map.of())) {
       killed.awaitLog("revision " + first);
@@ -595,6 +598,29 @@ class AgentsIT extends Scenarios {
     site.write("more");
     m2.fireweed("backup").ends(3, "found another at revision");
     m2.fireweed("get " + site.repository + "@latest last").ends(4, "contradict each other");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 300})
+  void aMachineWhoseOwnBackupsFitOldCopiesComparesTheTicksOfAnother(int writeCount)
+      throws IOException {
+    startCopiesThatAreBehindTheTicks(m2);
+    String ticking =
+        site.catalog().folders().stream()
+            .filter(folder -> folder.machine().equals(m1.id))
+            .findFirst()
+            .orElseThrow()
+            .id();
+    IntStream.range(0, writeCount).forEach(i -> m2.put("other-" + i));
+
+    m2.fireweed("backup").ends(3, "found another at revision");
+    m2.node("wait --timeout 1s").ends(6, "backups with the histories");
+    m2.node("wait --timeout 1s --history " + ticking).ends(6, "the backups do not continue");
+    m1.node("join").ends(4);
+
+    site.all().forEach(Box::kill);
+    site.onEach(site.all(), "recover --history " + ticking, 3);
+    site.requireRecovered();
   }
 
   @Test

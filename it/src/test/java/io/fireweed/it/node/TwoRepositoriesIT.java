@@ -2,12 +2,15 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -60,6 +63,7 @@ class TwoRepositoriesIT extends Scenarios {
         .ends(3, "the other repository has up to 13");
     m1.fireweed("recover").ends(0, "warning", "the other at 13");
     m1.node("recover").ends(3, "the other repository has revisions up to 13");
+    m1.node("wait --all").ends(0, "left out of this cluster", "revisions up to 13");
   }
 
   @Test
@@ -368,5 +372,51 @@ class TwoRepositoriesIT extends Scenarios {
             "restore @latest --plan --members m1=%s --output-dir %s".formatted(m1.peerUrl, m2.data))
         .ends(3, "given up");
     m1.node("recover").ends(4, "given up", "--history");
+  }
+
+  @Test
+  void aReplacedClusterThatReachesOnlyTheOtherRepositoryKeepsClientsOut() throws IOException {
+    begin();
+    replaceByTheSecond();
+    Instant late = Instant.now().plusSeconds(6);
+    Optional<String> far = site.second;
+    m1.start();
+    Eventually.within(Site.PATIENCE, late::toString, () -> Instant.now().isAfter(late));
+    site.second = Optional.empty();
+    site.every = "1h";
+    site.backup(m1);
+    site.second = far;
+
+    m2.node("wait --all --second-repository --timeout 1s").ends(6, "still backs it up");
+    m2.fireweed("doctor --second-repository").ends(3, "still backs it up");
+  }
+
+  @Test
+  void aClockThatWasSetBackHidesNoBackupInTheOtherRepository() throws IOException {
+    begin();
+    String first = site.repository;
+    Optional<String> far = site.second;
+    m2.listed = Optional.of(List.of(m2));
+    site.every = "1m";
+    m1.withClock("+3h", "backup").ends(0);
+    Path head = site.folder.resolve("far").resolve(site.catalog().folders().getFirst().headPath());
+
+    site.repository = far.orElseThrow();
+    site.second = Optional.empty();
+    m1.withClock("+2h", "backup").ends(0);
+    byte[] before = Files.readAllBytes(head);
+    m1.withClock("+2h", "backup").ends(0);
+    Path later = Files.move(head, site.folder.resolve("later-head"));
+    Files.write(head, before);
+    site.repository = first;
+    site.second = far;
+    m1.kill();
+    m2.fireweed("recover --members m2=" + m2.peerUrl + " --lost m1 --without m1").ends(0);
+
+    Call recovery =
+        m2.node("recover --plan " + site.plan().id()).says("for the time of one backup");
+    Files.move(later, head, StandardCopyOption.ATOMIC_MOVE);
+
+    recovery.ends(4, "a backup has just read");
   }
 }

@@ -35,6 +35,8 @@ final class BackupReads {
   /// All by the paths of heads.
   private final Map<String, Head> heads = new HashMap<>();
 
+  private final Map<String, Instant> readsOfFirst = new HashMap<>();
+  private final Map<String, Instant> readsOfOther = new HashMap<>();
   private final Map<String, Long> ticked = new HashMap<>();
 
   /// How long it had watched when the last read or tick appeared.
@@ -65,21 +67,18 @@ final class BackupReads {
   /// @param isLive of a machine: whether a new tick there is one of now, and not from its spool
   Optional<Duration> findFresh(Instant now, Predicate<String> isLive) throws IOException {
     watched = patience.elapsed().minus(began);
-    Map<String, Head> latest = new HashMap<>(backups.heads());
-    backups
-        .other()
-        .heads()
-        .forEach(
-            (path, head) ->
-                latest.merge(
-                    path, head, BinaryOperator.maxBy(Comparator.comparing(Head::reached))));
-    latest.forEach(
-        (path, head) -> {
-          Head before = heads.put(path, head);
-          if (before != null && !before.reached().equals(head.reached())) {
-            appeared.put(path, watched);
-          }
-        });
+    Map<String, Head> first = backups.heads();
+    Map<String, Head> other = backups.other().heads();
+    noteNew(first, readsOfFirst);
+    noteNew(other, readsOfOther);
+    heads.putAll(first);
+    other.forEach(
+        (path, head) ->
+            heads.merge(
+                path,
+                head,
+                BinaryOperator.minBy(
+                    Comparator.comparing(one -> Duration.between(one.reached(), now).abs()))));
     if (watched.minus(listed).compareTo(LIST_PAUSE) >= 0) {
       listed = watched;
       lookForTicks(isLive);
@@ -96,6 +95,17 @@ final class BackupReads {
                       : Duration.between(head.reached(), now).abs()));
         });
     return fresh.values().stream().filter(Duration::isPositive).max(Comparator.naturalOrder());
+  }
+
+  /// Each repository by itself: after a clock was set back, the later read has the earlier time.
+  private void noteNew(Map<String, Head> found, Map<String, Instant> reads) {
+    found.forEach(
+        (path, head) -> {
+          Instant before = reads.put(path, head.reached());
+          if (before != null && !before.equals(head.reached())) {
+            appeared.put(path, watched);
+          }
+        });
   }
 
   /// {@return how long a read of that age still counts}

@@ -11,6 +11,7 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Predecessor;
 import io.fireweed.archive.catalog.Survivors;
+import io.fireweed.archive.catalog.TickDisputes;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Keys;
@@ -32,6 +33,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -100,7 +102,7 @@ record Descent(
     }
     List<Line> lines =
         history.isPresent() && isSaved(catalog, cluster)
-            ? List.of(new Lines(catalog).choose(new Moment.Latest(), history))
+            ? List.of(named(new Lines(catalog)))
             : candidates(cluster, Long.MAX_VALUE);
     return lines.size() > 1
         ? List.of()
@@ -117,7 +119,7 @@ record Descent(
   /// {@return whether it breaks with these backups, and no further one or `--history` changes that}
   boolean refutes(RollCall.Voice serving) throws IOException {
     return !awaitsBackup(serving.clusterId())
-        && (history.isPresent() || candidates(serving.clusterId(), Long.MAX_VALUE).size() <= 1)
+        && contending(candidates(serving.clusterId(), Long.MAX_VALUE)).isEmpty()
         && byCatalog(serving) instanceof Finding.Breaks;
   }
 
@@ -181,14 +183,15 @@ record Descent(
     }
     try {
       List<Line> lines = candidates(serving.clusterId(), revision.get());
-      if (history.isEmpty() && lines.size() > 1) {
+      List<String> contending = contending(lines);
+      if (!contending.isEmpty()) {
         return new Finding.Breaks(
             "cluster "
                 + new ClusterId(serving.clusterId())
                 + " at "
                 + serving.endpoint()
                 + ", and backups with the histories "
-                + lines.stream().map(Line::id).toList()
+                + contending
                 + ": one cluster has started empty, or was replaced or cloned",
             "see them: fireweed points REPO; then run this command again with the right one as --history");
       }
@@ -208,6 +211,36 @@ record Descent(
     } catch (UnavailableException silent) {
       return new Finding.Unknown();
     }
+  }
+
+  /// {@return the histories between which a restore would ask the operator to choose}
+  private List<String> contending(List<Line> lines) throws IOException {
+    if (history.isPresent() || lines.isEmpty()) {
+      return List.of();
+    }
+    return lines.size() > 1
+        ? lines.stream().map(Line::id).toList()
+        : strangers(lines.getFirst()).stream()
+            .flatMap(pair -> Stream.of(pair.one().id(), pair.other().id()))
+            .distinct()
+            .toList();
+  }
+
+  private List<TickDisputes.Strangers> strangers(Line line) throws IOException {
+    return new TickDisputes(catalog, line).strangersAt(line.lastRevision());
+  }
+
+  /// {@return the line of `--history`, without the folders that ticks tell from the named one}
+  private Line named(Lines lines) throws IOException {
+    Line line = lines.choose(new Moment.Latest(), history);
+    String start = history.orElseThrow().strip().toLowerCase(Locale.ROOT);
+    List<Folder> folders = new ArrayList<>(line.folders());
+    for (TickDisputes.Strangers pair : strangers(line)) {
+      if (pair.one().id().startsWith(start) || pair.other().id().startsWith(start)) {
+        folders.removeIf(folder -> pair.has(folder) && !folder.id().startsWith(start));
+      }
+    }
+    return folders.size() == line.folders().size() ? line : lines.lineOf(folders);
   }
 
   /// {@return what shows that a plan's cluster has lost its db} The id is in the log, and stays if
@@ -467,7 +500,7 @@ record Descent(
     }
     Lines lines = new Lines(catalog);
     long id = serving.clusterId();
-    Line line = history.isPresent() ? lines.choose(new Moment.Latest(), history) : all.getFirst();
+    Line line = history.isPresent() ? named(lines) : all.getFirst();
     // The history that the operator names goes on in the cluster that was restored from it.
     List<String> named = line.folders().stream().map(Folder::id).toList();
     for (Line own : isOf(line, id) ? List.<Line>of() : all) {

@@ -257,7 +257,11 @@ public final class MemberWait {
         return Optional.of(forTheBackups(lone.get().message(), lone.get().hint()));
       }
       Optional<ReplacedBackups> apart =
-          ReplacedBackups.findRunning(catalog, plans.all(), head -> BackupReads.isFresh(head, now));
+          check
+              .get()
+              .descent()
+              .other()
+              .findRunning(catalog, plans.all(), head -> BackupReads.isFresh(head, now));
       if (apart.isPresent()) {
         return Optional.of(
             "for the new cluster alone; %s. This ends two runs after you %s"
@@ -297,9 +301,9 @@ public final class MemberWait {
           plans
               .findMaker(cluster)
               .filter(plan -> Duration.between(plan.opening().time(), now).toDays() == 0);
-      if (recent.isPresent()) {
-        recent.get().findVerdict().stream()
-            .flatMap(verdict -> verdict.offer().losses().stream())
+      for (String name : recent.map(plan -> plan.having(Step.IN)).orElse(List.of())) {
+        recent.orElseThrow().find(Step.IN, name).stream()
+            .flatMap(step -> step.all("loss").stream())
             .forEach(loss -> warn("left out of this cluster: " + loss));
       }
     } catch (Fault | IOException unread) {

@@ -14,6 +14,7 @@ import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.host.Errand;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.ReplacedBackups;
 import io.fireweed.recovery.plan.UnusedReport;
 import io.fireweed.recovery.point.LaterWrites;
 import java.io.Closeable;
@@ -32,6 +33,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /// The repository of the configuration that a command does not use. It may know of a later cluster,
 /// of later writes, or of a quorum, so whatever asks the first about those asks it too.
@@ -212,17 +214,27 @@ public final class OtherRepository implements Closeable {
   }
 
   /// What it says of a cluster that answers.
-  interface Judge {
-    Optional<Descent.Finding> of(Catalog catalog, List<Plan> plans) throws IOException;
+  interface Judge<T> {
+    Optional<T> of(Catalog catalog, List<Plan> plans) throws IOException;
   }
 
   /// {@return nothing if it has no objection, or is silent}
-  Optional<Descent.Finding> findObjection(Judge judge) throws IOException {
+  <T> Optional<T> findObjection(Judge<T> judge) throws IOException {
     Optional<Catalog> listed = findCatalog();
     List<Plan> read = plans();
     return listed.isEmpty()
         ? Optional.empty()
         : ask(LIST_LIMIT, _ -> judge.of(listed.get(), read)).flatMap(found -> found);
+  }
+
+  /// {@return a replaced cluster that is still backed up, by the plans and heads of both}
+  Optional<ReplacedBackups> findRunning(
+      Catalog first, List<Plan> firstPlans, Predicate<Head> isRecent) throws IOException {
+    List<Plan> both = Guard.inOrder(List.of(firstPlans, plans()));
+    Optional<ReplacedBackups> running = ReplacedBackups.findRunning(first, both, isRecent);
+    return running.isPresent()
+        ? running
+        : findObjection((listed, _) -> ReplacedBackups.findRunning(listed, both, isRecent));
   }
 
   private interface Question<T> {

@@ -330,7 +330,11 @@ public final class Readiness {
                             + open.id()
                             + ", which a recovery would follow",
                         "see it: fireweed recover status REPO; if it is not wanted: fireweed recover cancel REPO")));
-    ReplacedBackups.find(catalog, plans.cluster(), now)
+    Optional<ReplacedBackups> here = ReplacedBackups.find(catalog, plans.cluster(), now);
+    (here.isPresent()
+            ? here
+            : other.findRunning(
+                catalog, plans.all(), head -> ReplacedBackups.isAlarming(head, now)))
         .ifPresent(
             replaced ->
                 add(Part.BACKUPS, State.FAILED, new Flaw(replaced.text(), replaced.hint())));

@@ -35,6 +35,7 @@ final class Rebuilding {
   private final Workshop workshop;
   private final Joining.Wait waiting;
   private final List<Path> kept = new ArrayList<>();
+  private final List<String> leftOut = new ArrayList<>();
 
   /// @param waiting lets a moment pass, or refuses to wait any longer
   Rebuilding(Node node, Joining.Wait waiting) {
@@ -144,7 +145,8 @@ final class Rebuilding {
             Plan.blank()
                 .with("member", id)
                 .with("revision", agreement.revision())
-                .with("hash", agreement.hash()));
+                .with("hash", agreement.hash())
+                .withAll("loss", leftOut));
     if (agreement.names().containsAll(plan.expected())) {
       directories.deleteMark();
     }
@@ -305,6 +307,7 @@ final class Rebuilding {
   }
 
   private void warnOf(List<String> losses) {
+    leftOut.addAll(losses);
     losses.forEach(text -> node.patience().say("warning: left out of the new cluster: " + text));
   }
 

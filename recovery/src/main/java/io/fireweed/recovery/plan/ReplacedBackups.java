@@ -36,10 +36,7 @@ public record ReplacedBackups(String text, String hint) {
     try {
       Plans plans = new Plans(catalog.repository(), cluster);
       Optional<ReplacedBackups> running =
-          findRunning(
-              catalog,
-              plans.all(),
-              head -> head.reached().plus(Alarms.silence(head.every())).isAfter(now));
+          findRunning(catalog, plans.all(), head -> isAlarming(head, now));
       return running.isPresent() ? running : findAbandoned(catalog, plans);
     } catch (CorruptException
         | NotFoundException
@@ -48,6 +45,11 @@ public record ReplacedBackups(String text, String hint) {
       // The backups are told of all the same.
       return Optional.empty();
     }
+  }
+
+  /// {@return whether a head is recent enough for an alarm}
+  public static boolean isAlarming(Head head, Instant now) {
+    return head.reached().plus(Alarms.silence(head.every())).isAfter(now);
   }
 
   /// {@return the first of a replaced cluster, by the heads that are recent enough}
