@@ -38,6 +38,8 @@ record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse firs
   static final ByteString LOWEST_KEY = ByteString.copyFrom(new byte[1]);
 
   static final Duration CALL_LIMIT = Duration.ofSeconds(15);
+
+  static final String NO_LOGIN = "user name is empty";
   private static final Duration HASH_LIMIT = Duration.ofMinutes(3);
 
   long id() {
@@ -81,7 +83,7 @@ record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse firs
 
   static RuntimeException translated(Fault fault) {
     String words = String.valueOf(fault.getMessage());
-    if (words.contains("permission denied") || words.contains("user name is empty")) {
+    if (words.contains("permission denied") || words.contains(NO_LOGIN)) {
       return new RefusedException(
           words
               + "; a backup needs a user with the role root, as etcd demands for Snapshot and HashKV",

@@ -77,6 +77,9 @@ final class HistoryWriter {
   /// This machine's last head, if its history is gone from the repository.
   private Optional<Head> removed = Optional.empty();
 
+  /// The store's head that was taken up in place of that.
+  private Optional<Head> standIn = Optional.empty();
+
   /// While a base is on its way without which they restore nothing: the segments after it.
   private Optional<List<PackedObject>> held = Optional.empty();
 
@@ -184,6 +187,7 @@ final class HistoryWriter {
       if (isForeign) {
         workspace.keep(ADOPTED, Bytes.ofUtf8(one.history()));
       }
+      standIn = removed.map(_ -> one);
       isHeadAdopted = workspace.find(ADOPTED).equals(Optional.of(Bytes.ofUtf8(one.history())));
       if (store.exists(path + one.base())
           && (one.newest().equals(one.base()) || store.exists(path + one.newest()))) {
@@ -340,7 +344,9 @@ final class HistoryWriter {
       Bytes bytes = head().label(clock.instant(), failure).encode(repository.keys());
       isPublished = false;
       try {
-        if (place == Place.STORE) {
+        // Until a run has saved a cluster, the kept head is all that tells of the lost history.
+        if (place == Place.STORE
+            && !standIn.map(Head::reached).equals(Optional.of(head().reached()))) {
           workspace.keep(Head.NAME, bytes);
         }
       } finally {

@@ -346,6 +346,9 @@ final class Step implements SlowWork {
         failure instanceof CorruptException
             ? "something was damaged; see that machine's log"
             : message;
+    if (message.contains(AnsweringMember.NO_LOGIN)) {
+      run.writer().change(Head::lockedOut);
+    }
     try {
       run.job().requireMounted();
       run.writer().publish(stored.substring(0, Math.min(stored.length(), MAX_FAILURE_LENGTH)));

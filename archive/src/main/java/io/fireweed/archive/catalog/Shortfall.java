@@ -2,6 +2,7 @@ package io.fireweed.archive.catalog;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,8 +40,9 @@ public final class Shortfall {
   /// {@return the revisions, leases and members that are missing}
   public List<String> losses() {
     List<String> losses = new ArrayList<>();
-    if (line.lastRevision() > revision) {
-      losses.add(REACHED + line.lastRevision() + ", but only " + revision + " can be restored");
+    long reached = Math.max(line.lastRevision(), restoredBeyondTheEnd());
+    if (reached > revision) {
+      losses.add(REACHED + reached + ", but only " + revision + " can be restored");
     }
     for (Folder folder : line.folders()) {
       if (folder.knownRevision() >= route.revision()) {
@@ -59,7 +61,35 @@ public final class Shortfall {
       losses.add("the newest changes of leases or members cannot be restored");
     }
     LostHeir.find(catalog, line, revision).map(LostHeir::told).ifPresent(losses::add);
+    line.folders().stream()
+        .flatMap(folder -> folder.head().stream())
+        .max(Comparator.comparing(Head::reached))
+        .filter(head -> head.isLockedOut() && !route.base().time().isAfter(head.written()))
+        .ifPresent(
+            _ ->
+                losses.add(
+                    "a later run was asked for a login, so users may have changed, and authentication may be off in this point; set cluster.user"));
     return losses;
+  }
+
+  /// {@return a revision that was restored from a folder which now ends before it; or 0} No head
+  /// names what a recovery has added from a disk.
+  private long restoredBeyondTheEnd() {
+    // It may have come from the ticks or the branch of a clone.
+    return line.folders().stream()
+        .flatMapToLong(
+            folder ->
+                folder.all(ObjectKind.RESTORE).stream()
+                    .mapToLong(ObjectName::from)
+                    .filter(
+                        restored ->
+                            restored > revision
+                                && catalog.folders().stream()
+                                    .filter(
+                                        any -> any.findClusterId().equals(folder.findClusterId()))
+                                    .allMatch(any -> any.lastRevision() < restored)))
+        .max()
+        .orElse(0);
   }
 
   /// {@return whether a machine saw other users or roles by that revision than those of the base}

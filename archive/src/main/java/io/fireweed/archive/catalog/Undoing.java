@@ -23,7 +23,7 @@ public final class Undoing {
     List<RestoreRecord> restores = new ArrayList<>();
     for (Folder folder : line.folders()) {
       for (ObjectName name : folder.all(ObjectKind.RESTORE)) {
-        if (name.from() < revision && name.from() < name.to()) {
+        if (name.from() < revision && revision < name.to()) {
           catalog.findLabel(folder, name).map(RestoreRecord::of).ifPresent(restores::add);
         }
       }

@@ -525,6 +525,15 @@ public final class Head {
     return new Head(label.withAll("beside", histories));
   }
 
+  /// {@return whether its cluster has asked for a login since the last run that succeeded}
+  public boolean isLockedOut() {
+    return label.find("locked-out").equals(label.find("reached"));
+  }
+
+  public Head lockedOut() {
+    return new Head(label.with("locked-out", label.text("reached")));
+  }
+
   public Optional<String> findFailure() {
     return label.find("failure");
   }

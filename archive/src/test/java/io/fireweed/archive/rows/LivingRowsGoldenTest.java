@@ -52,6 +52,13 @@ class LivingRowsGoldenTest {
   }
 
   @Test
+  void aLockOutLastsUntilARunOfAnyReleaseSucceeds() {
+    Label refused = HEAD.with("reached", 7).with("locked-out", "7");
+    assertThat(Head.of(refused).isLockedOut()).isTrue();
+    assertThat(Head.of(refused.with("reached", 8)).isLockedOut()).isFalse();
+  }
+
+  @Test
   void certainRivalsAreRead() {
     assertThat(Head.of(HEAD.with("certain-rival", "00000000000000bb")).hasCertainRivals()).isTrue();
     assertThat(Head.of(HEAD).hasCertainRivals()).isFalse();

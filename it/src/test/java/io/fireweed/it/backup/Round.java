@@ -246,6 +246,11 @@ final class Round {
       requireModel(saver.restored(), revision);
       return;
     }
+    // A base or witness is made due by a clock that is ahead, which two machines may show.
+    if (histories.size() > 1 && run.exitCode() == 4 && run.err().contains("or a clock is wrong")) {
+      tally.accept("refused: the clocks differ");
+      return;
+    }
     assertThat(owed).as("%s", run).noneMatch(span -> span.contains(revision));
     assertThat(run.exitCode()).as("%s", run).isIn(3, 5);
     if (owed.stream().allMatch(span -> span.last() < revision)) {

@@ -1,6 +1,7 @@
 package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
@@ -70,6 +71,24 @@ class UnreadUsersIT {
       saver.backup();
 
       assertThat(saver.restore("@now").requireSuccess().err()).contains("revision 2");
+    }
+  }
+
+  @Test
+  void aRunThatIsAskedForALoginShowsThatUsersHaveChanged() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      saver.backup();
+      site.etcdctl("user add root:x");
+      site.etcdctl("auth enable");
+      assertThatThrownBy(saver::backup).hasMessageContaining("user name is empty");
+
+      assertThat(saver.restore("@latest").requireExit(3).err()).contains("asked for a login");
+      saver.read("points", "", "--max-age", "1h").requireExit(3);
+
+      site.etcdctl("auth disable --user root:x");
+      saver.backup();
+      saver.restore("@latest").requireSuccess();
     }
   }
 }

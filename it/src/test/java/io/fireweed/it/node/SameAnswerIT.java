@@ -2,10 +2,12 @@ package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,5 +137,55 @@ class SameAnswerIT extends Scenarios {
     m2.header();
 
     requireRefusedByAll(m2, "although the restore has its writes only up to");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStartOnAnotherDirectoryThanTheConfiguredOneIsRefused(boolean isInTheCommand) {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    Path copy = m1.image("copy");
+    m1.start();
+    site.write("newer");
+    m1.signal("TERM");
+    Eventually.within(Site.PATIENCE, m1::log, () -> m1.findPid().isEmpty());
+    m1.configuredData = Optional.of(m1.data);
+    m1.data = copy;
+    m1.startWords = isInTheCommand ? " etcd --data-dir " + copy : "";
+
+    m1.node("start").ends(4, isInTheCommand ? "on which member.start starts" : "was stopped again");
+    assertThat(m1.findPid()).isEmpty();
+
+    m1.start();
+    m1.header();
+    m1.node("wait --timeout 1s").ends(6, "has later writes");
+    m1.node("start").ends(4, "nothing was touched");
+    assertThat(m1.findPid()).isPresent();
+  }
+
+  @Test
+  void aMemberThatWasAddedAgainByHandIsComparedWithItsOldDirectory() {
+    forceALaggingMember(box -> box.put("missed"));
+    Site.run("mv", m2.data, m2.data + ".left");
+    m1.etcdctl("member add m2 --peer-urls " + m2.peerUrl).requireSuccess();
+    m2.founding = Optional.of(List.of(m1, m2));
+    site.etcdFlags = "--initial-cluster-state existing";
+    m2.start();
+    m2.noteCommitted();
+    m2.kill();
+    m2.node("start").ends(4, "data.left");
+
+    m2.start();
+    m3.node("join --directory ignore --peer-urls " + m3.peerUrl).ends(0);
+    m2.kill();
+    m1.header();
+    m2.node("start").ends(4, "data.left");
+
+    m2.node("join --directory ignore").ends(0);
+    String member = Long.toHexString(m2.header().getMemberId());
+    assertThat(Site.run("sh", "-c", "cat " + m2.home + "/work/node-*.joined")).isEqualTo(member);
+    m2.kill();
+    m2.node("start").ends(0);
   }
 }

@@ -10,6 +10,9 @@ import java.util.function.Supplier;
 
 /// Holds `member.data-dir` and `member.wal-dir` against the locks and files of a member that runs.
 record DirectoryCheck(Directories directories, Supplier<List<RunningMember>> running) {
+  static final String NAME_THE_NEWER =
+      "name the newer of the two directories in member.data-dir and in etcd's --data-dir alike";
+
   /// {@return how they differ from those of this machine's member}
   ///
   /// @param own is known to run on this machine

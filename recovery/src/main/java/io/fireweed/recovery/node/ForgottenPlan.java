@@ -25,6 +25,8 @@ record ForgottenPlan(Node node, Plan plan) {
   /// A run that has read before a plan was written may seem later by its machine's clock.
   private static final Duration LAST_RUN = Duration.ofMinutes(1);
 
+  private static final String AHEAD = "it was dated by a clock that is ahead of this machine's";
+
   /// Refuses a plan after which the backups have gone on.
   void requireNone() throws IOException {
     if (node.orders().plan().isPresent() || !plan.having(Step.IN).isEmpty()) {
@@ -111,10 +113,17 @@ record ForgottenPlan(Node node, Plan plan) {
   }
 
   private void requireRecent(long revision) {
-    if (folders().stream().anyMatch(folder -> isBackedUpAfter(folder, LONG))) {
+    boolean isAhead = plan.opening().time().isAfter(node.now().plus(LONG));
+    if (isAhead || folders().stream().anyMatch(folder -> isBackedUpAfter(folder, LONG))) {
       throw new RefusedException(
-          "plan %s goes back to revision %d; expected it to be recent, found that the cluster has been backed up for over %d minutes since"
-              .formatted(plan.id(), revision, LONG.toMinutes()),
+          "plan %s goes back to revision %d; expected it to be recent, found that %s"
+              .formatted(
+                  plan.id(),
+                  revision,
+                  isAhead
+                      ? AHEAD
+                      : "the cluster has been backed up for over %d minutes since"
+                          .formatted(LONG.toMinutes())),
           "to go back all the same, add --plan "
               + plan.id()
               + ". For the newest point, first: fireweed recover cancel REPO");
@@ -139,11 +148,7 @@ record ForgottenPlan(Node node, Plan plan) {
       throw new RefusedException(
           "plan %s leaves out %s; expected it to be of this outage, found that %s"
               .formatted(
-                  plan.id(),
-                  leftOut,
-                  isAhead
-                      ? "it was dated by a clock that is ahead of this machine's"
-                      : "the cluster has been backed up since"),
+                  plan.id(), leftOut, isAhead ? AHEAD : "the cluster has been backed up since"),
           "to ask every machine, first: fireweed recover cancel REPO. To go on, and lose the writes that only their disks hold, add --plan "
               + plan.id());
     }

@@ -44,7 +44,7 @@ record JoinCheck(Node node, RollCall.Voice serving) {
 
   /// The part for what the operator has moved out of the way.
   ///
-  /// It is for a member that stays. One that this has replaced was compared, or given up, then.
+  /// It is for a member that stays. One that a join has replaced was compared, or given up, then.
   void requireOfNeighbours() throws IOException {
     Optional<WalMetadata> own = node.directories().findIdentity();
     List<MemberDir> others = new ArrayList<>();
@@ -53,6 +53,9 @@ record JoinCheck(Node node, RollCall.Voice serving) {
       if (identity.equals(own)
           || identity.filter(one -> one.clusterId() == serving.clusterId()).isEmpty()) {
         others.add(other);
+      } else if (isOfTheBackups() && new MovedAside(node).isReplacedByHand(other)) {
+        // Members that were replaced one by one look like a forced start, so only proof counts.
+        requireNoLack(new Leftover(node, other), serving.clusterId(), false, false);
       }
     }
     requireOf(others);
@@ -277,8 +280,13 @@ record JoinCheck(Node node, RollCall.Voice serving) {
         restore.isEmpty()
             && !isCopyOfListed(place.get())
             && Leftover.mayBeForced(node.directories(), place.get(), serving.voters());
+    requireNoLack(old, cluster, mayBeForced, restore.isPresent());
+  }
+
+  private void requireNoLack(Leftover old, long cluster, boolean mayBeForced, boolean isRestored)
+      throws IOException {
     try (Workshop.Later later =
-        node.workshop().later(serving, findSaved(cluster), mayBeForced || restore.isPresent())) {
+        node.workshop().later(serving, findSaved(cluster), mayBeForced || isRestored)) {
       Optional<Leftover.Lack> lack =
           old.findLack(later, mayBeForced, node.orders().decisions().uncommitted());
       if (lack.isPresent()) {

@@ -57,6 +57,7 @@ final class Joining {
     Optional<Long> fit = own.isPresent() && isOfAnotherLog(own.get()) ? Optional.empty() : own;
     long member = enlist(fit);
     if (!fit.equals(Optional.of(member))) {
+      new MovedAside(node).noteJoined(member);
       installer.install(member);
     }
     return member;

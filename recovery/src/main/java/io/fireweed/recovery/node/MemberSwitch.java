@@ -45,7 +45,7 @@ public record MemberSwitch(Machine machine, Patience patience) {
       Directories directories = new DiskDirectories(DISK, machine.place());
       Optional<WalMetadata> own = directories.findWholeIdentity();
       boolean wasDown = !directories.isInUse();
-      boolean hadQuorum = wasDown && requireStartable(directories);
+      boolean hadQuorum = wasDown && requireStartable(directories, kin);
       process().start();
       boolean isRecovering = plans.flatMap(all -> all.findOpen(Instant.now())).isPresent();
       MemberWait wait =
@@ -64,6 +64,16 @@ public record MemberSwitch(Machine machine, Patience patience) {
             });
       }
       Agreement agreement = wait.await(plans, other, InstantSource.system());
+      if (wasDown
+          && own.isPresent()
+          && kin == Orders.Kin.OF_THE_BACKUPS
+          && !directories.isInUse()) {
+        throw stopAgain(
+            new Flaw(
+                "member.start expected to start %s on %s, found it running on another directory"
+                    .formatted(machine.name(), machine.place().dataDir()),
+                DirectoryCheck.NAME_THE_NEWER));
+      }
       if (hadQuorum) {
         try (RollCall call = rollCall()) {
           ForcedStart.requireNone(call, agreement);
@@ -92,13 +102,13 @@ public record MemberSwitch(Machine machine, Patience patience) {
     return new RefusedException(
         flaw.message() + "; " + machine.name() + " was stopped again",
         flaw.hint()
-            + ". To start it all the same, and give up what only the backups have: fireweed node start --accept-other-history");
+            + ". To start it all the same, and give up the writes that it lacks: fireweed node start --accept-other-history");
   }
 
   /// Refuses what would make a second cluster.
   ///
   /// @return whether the cluster of the directory serves, and has other members
-  private boolean requireStartable(Directories directories) throws IOException {
+  private boolean requireStartable(Directories directories, Orders.Kin kin) throws IOException {
     Optional<WalMetadata> own = directories.findWholeIdentity();
     if (own.isEmpty()) {
       return false;
@@ -119,6 +129,15 @@ public record MemberSwitch(Machine machine, Patience patience) {
                         new ClusterId(own.get().clusterId()),
                         other.get()),
                 "if that one counts: fireweed node join. If not, stop it and keep its data directories, or correct the endpoints; then run the command again")
+            .refusal();
+      }
+      Optional<RollCall.Voice> running = call.find(own.get().clusterId(), own.get().nodeId());
+      if (running.isPresent() && kin == Orders.Kin.OF_THE_BACKUPS && !directories.isInUse()) {
+        throw new Flaw(
+                "%s: expected its member to be stopped, found it running at %s on another directory"
+                    .formatted(machine.place().dataDir(), running.get().endpoint()),
+                "if this machine is a clone, correct cluster.endpoints. Else "
+                    + DirectoryCheck.NAME_THE_NEWER)
             .refusal();
       }
       boolean hasQuorum = serving.filter(voice -> voice.id() != own.get().nodeId()).isPresent();

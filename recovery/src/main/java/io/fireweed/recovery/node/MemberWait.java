@@ -14,6 +14,7 @@ import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.ReplacedBackups;
+import io.fireweed.recovery.plan.Roster;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -161,6 +162,9 @@ public final class MemberWait {
       if (awaited.isEmpty() && isChecked && serving.isPresent() && wish.scope() == Scope.ALL) {
         awaited = findLeftOut(call, serving.get(), check);
       }
+      if (awaited.isEmpty() && isChecked && serving.isPresent()) {
+        awaited = findBySettings(call, serving.get());
+      }
       if (awaited.isPresent() || serving.isEmpty()) {
         return new Agreement.Look.Pending(awaited.orElse(Agreement.FOR_QUORUM));
       }
@@ -275,6 +279,60 @@ public final class MemberWait {
         : Optional.empty();
   }
 
+  /// {@return what shows that the member which answers under this name is not the configured one}
+  private Optional<String> findBySettings(RollCall call, RollCall.Voice serving)
+      throws IOException {
+    List<Peer> voters = serving.voters();
+    Optional<Peer> own =
+        voters.stream().filter(voter -> voter.name().equals(machine.name())).findFirst();
+    if (own.isEmpty() || call.find(serving.clusterId(), own.get().id()).isEmpty()) {
+      return Optional.empty();
+    }
+    if (!network.isLocal(own.get())) {
+      return voters.stream()
+          .filter(
+              voter ->
+                  network.isLocal(voter) && call.find(serving.clusterId(), voter.id()).isEmpty())
+          .findFirst()
+          .map(
+              here ->
+                  "for %s, whose address this machine has; correct member.name, which is %s"
+                      .formatted(here.name(), machine.name()));
+    }
+    long idle = idleRevision(serving.clusterId());
+    if (idle == 0 || serving.findRevision().filter(revision -> revision < idle).isEmpty()) {
+      return Optional.empty();
+    }
+    String found =
+        "it on another directory, while %s has later writes, up to revision %d"
+            .formatted(machine.place().dataDir(), idle);
+    if (toRefuted.isPresent()) {
+      toRefuted
+          .get()
+          .to(
+              serving.clusterId(),
+              new Flaw(
+                  "expected " + machine.name() + " on member.data-dir, found " + found,
+                  DirectoryCheck.NAME_THE_NEWER));
+    }
+    return Optional.of(
+        "for %s on member.data-dir; found %s. Stop it, and %s"
+            .formatted(machine.name(), found, DirectoryCheck.NAME_THE_NEWER));
+  }
+
+  /// {@return that of the data directory, if it is of that cluster and no member runs on it; or 0}
+  private long idleRevision(long cluster) {
+    try {
+      return MemberCheck.isOpen(machine.place().dataDir())
+              && !directories.isInUse()
+              && directories.findIdentity().filter(own -> own.clusterId() == cluster).isPresent()
+          ? directories.findRoster().map(Roster::revision).orElse(0L)
+          : 0;
+    } catch (IOException hidden) {
+      return 0;
+    }
+  }
+
   private Agreement.Look compareMembers(
       RollCall call, long cluster, Agreement.Demand demand, Optional<Plans> plans, Instant now)
       throws IOException {
@@ -284,8 +342,8 @@ public final class MemberWait {
             : Agreement.look(call, id -> id == cluster, demand);
     if (look instanceof Agreement.Look.Agreed(Agreement agreed)) {
       LoneVoter.findDoubt(call, cluster, endpoints()).ifPresent(this::warn);
+      warnOfDirectory(call, agreed);
       if (wish.scope() == Scope.ALL) {
-        warnOfDirectory(call, agreed);
         plans.ifPresent(all -> warnOfLosses(all, cluster, now));
       } else {
         warnOfOther(call, cluster, machine, patience);

@@ -5,6 +5,7 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
@@ -14,6 +15,28 @@ import java.util.Optional;
 /// Holds the directories that the operator has moved out of the way against the data directory.
 /// Without a cluster that runs, nothing else would show that this is an old copy.
 record MovedAside(Node node) {
+  /// The ending of the work file with the id of the member that a join has made.
+  private static final String JOINED = ".joined";
+
+  /// Notes that the directories before a member were compared with the cluster, or given up.
+  void noteJoined(long member) throws IOException {
+    node.files().keep(JOINED, Bytes.ofUtf8(Long.toHexString(member)));
+  }
+
+  /// {@return whether it is this member under an earlier id, and no join has made the present one}
+  boolean isReplacedByHand(MemberDir other) throws IOException {
+    Optional<WalMetadata> own = node.directories().findIdentity();
+    Optional<WalMetadata> then = findIdentity(other);
+    return own.isPresent()
+        && then.isPresent()
+        && then.get().clusterId() == own.get().clusterId()
+        && then.get().nodeId() != own.get().nodeId()
+        && findOwnVoter(other, then.get()).isPresent()
+        && !node.files()
+            .find(JOINED)
+            .equals(Optional.of(Bytes.ofUtf8(Long.toHexString(own.get().nodeId()))));
+  }
+
   /// Refuses to start a stopped member beside a directory of its own that has more.
   ///
   /// @param overruling how to start it all the same
@@ -104,7 +127,8 @@ record MovedAside(Node node) {
     if (identity.isEmpty()
         || (!identity.get().equals(own)
             && (identity.get().clusterId() == own.clusterId()
-                || findOwnVoter(other, identity.get()).isEmpty()))) {
+                ? !isReplacedByHand(other)
+                : findOwnVoter(other, identity.get()).isEmpty()))) {
       return Optional.empty();
     }
     long cluster = identity.get().clusterId();

@@ -225,8 +225,10 @@ final class OldDirectory {
   /// Refuses an empty directory beside one of this member that has more than the backups.
   void requireNoneElsewhere(long savedRevision) throws IOException {
     if (findCluster(find()).isEmpty()) {
-      for (MemberDir other : neighbours().stream().filter(one -> !isPutAside(one)).toList()) {
-        requireNotFurther(other, savedRevision);
+      for (MemberDir other : neighbours()) {
+        if (!isPutAside(other)) {
+          requireNotFurther(other, savedRevision);
+        }
       }
     }
   }
@@ -335,8 +337,23 @@ final class OldDirectory {
         : Optional.empty();
   }
 
-  private static boolean isPutAside(MemberDir other) {
-    return Neighbours.findTag(other).isPresent();
+  /// {@return whether a command has moved it, and this one can tell what that means}
+  ///
+  /// It cannot if the repository knows neither that plan nor its cluster, and nothing is as far.
+  private boolean isPutAside(MemberDir other) throws IOException {
+    Optional<String> tag = Neighbours.findTag(other);
+    if (tag.isEmpty()
+        || tag.get().equals(Directories.JOIN_TAG)
+        || node.plans().all().stream().map(Plan::id).anyMatch(tag.get()::equals)
+        || findCluster(Optional.of(other))
+            .map(plan.opening().oldClusters()::contains)
+            .orElse(true)) {
+      return tag.isPresent();
+    }
+    long there = findRevision(other).orElse(0L);
+    Optional<MemberDir> own = node.directories().findRemains();
+    return there <= node.lineOf(plan).lastRevision()
+        || (own.isPresent() && there <= findRevision(own.get()).orElse(0L));
   }
 
   /// {@return the other directories here that may be this member's}

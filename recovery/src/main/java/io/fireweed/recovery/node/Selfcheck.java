@@ -214,22 +214,25 @@ record Selfcheck(Node node) {
                   + " without a whole member",
               "set them as etcd's --data-dir and --wal-dir"));
     }
-    requireAsStarted(own);
+    Optional<Flaw> started = findStartedElsewhere(own.id());
+    if (started.isPresent()) {
+      throw overruled(started.get());
+    }
   }
 
   /// Of a stopped member that no backup has seen there, only its own flags tell where it is. In a
   /// container they name other paths, so they count only where that member is found.
-  private void requireAsStarted(Peer own) throws IOException {
+  Optional<Flaw> findStartedElsewhere(long member) throws IOException {
     Directories directories = node.directories();
     MemberDir place = directories.place();
     for (MemberDir named : directories.isInUse() ? List.<MemberDir>of() : node.process().named()) {
-      if (directories.findIdentity(named).filter(one -> one.nodeId() == own.id()).isPresent()
+      if (directories.findIdentity(named).filter(one -> one.nodeId() == member).isPresent()
           && !(Files.exists(place.walDir()) && Files.isSameFile(named.walDir(), place.walDir()))) {
-        throw overruled(
+        return Optional.of(
             new Flaw(
                 "member.data-dir and member.wal-dir expected those on which member.start starts %s, %s and %s, found %s and %s"
                     .formatted(
-                        own.name(),
+                        node.machine().name(),
                         named.dataDir(),
                         named.walDir(),
                         place.dataDir(),
@@ -237,6 +240,7 @@ record Selfcheck(Node node) {
                 "set them as etcd's --data-dir and --wal-dir"));
       }
     }
+    return Optional.empty();
   }
 
   private Optional<Flaw> findWhileRunning(Peer own) throws IOException {

@@ -55,6 +55,7 @@ public final class StartCheck {
     }
     List<Peer> voters = node.directories().findVoters(node.machine().place());
     if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
+      requireStartedHere();
       requireNotReplaced(own.get());
       requireOfTheBackups(own.get());
       requireNotAlone(
@@ -71,6 +72,16 @@ public final class StartCheck {
       } else if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
         requireFitToFound(own.get(), voters);
       }
+    }
+  }
+
+  /// All that is checked here is worth nothing if etcd starts on another directory.
+  private void requireStartedHere() throws IOException {
+    Optional<Flaw> elsewhere =
+        new Selfcheck(node)
+            .findStartedElsewhere(node.directories().findWholeIdentity().orElseThrow().nodeId());
+    if (elsewhere.isPresent()) {
+      throw new Flaw(elsewhere.get().message(), DirectoryCheck.NAME_THE_NEWER).refusal();
     }
   }
 
