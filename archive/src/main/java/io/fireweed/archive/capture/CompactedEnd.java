@@ -31,6 +31,11 @@ public record CompactedEnd(Optional<Stored> stored, Optional<KeptHead> kept) {
         .toList();
   }
 
+  boolean isReadable() {
+    return stored.isPresent()
+        || kept.map(KeptHead::folder).filter(Workspace::hasLedger).isPresent();
+  }
+
   Survivors.Finding compare(TakenSnapshot taken, Scratch scratch) throws IOException {
     if (kept.filter(one -> contradicts(one, taken, scratch.disk())).isPresent()) {
       return Survivors.Finding.DIFFERS;

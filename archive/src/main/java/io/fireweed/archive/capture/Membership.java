@@ -1,13 +1,16 @@
 package io.fireweed.archive.capture;
 
 import io.fireweed.api.rpc.Member;
+import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,15 +20,19 @@ import java.util.stream.Stream;
 /// @param seen for the next head
 /// @param forced silent members that had removed some of those who serve now
 record Membership(SeenMembers seen, List<Long> forced) {
+  /// A file in the [Workspace].
+  private static final String TERM = "members-term";
+
   /// @param agreeing the members that are of one cluster with the saved one
-  static Membership of(Run run, Present present, Set<Long> agreeing) {
+  static Membership of(Run run, Present present, Set<Long> agreeing) throws IOException {
     LiveCluster cluster = present.cluster();
     AnsweringMember own = present.now().member();
     Head head = run.writer().head();
     boolean hasSilent =
         cluster.listOf(own).stream().anyMatch(member -> !agreeing.contains(member.getID()));
-    // That takes a list of all objects. Members that were down and come back hold an election.
-    List<SeenMembers> others = hasSilent && present.isNewTerm() ? ofOtherMachines(run) : List.of();
+
+    List<SeenMembers> others =
+        hasSilent ? ofOtherMachines(run, present.now().status().getRaftTerm()) : List.of();
     Set<Long> members;
     try {
       if (!others.isEmpty()) {
@@ -52,19 +59,23 @@ record Membership(SeenMembers seen, List<Long> forced) {
     return new Membership(head.members().after(members, revisions), List.of());
   }
 
-  private static List<SeenMembers> ofOtherMachines(Run run) {
+  /// That takes a list of all objects, so once in a term: members that come back hold an election.
+  private static List<SeenMembers> ofOtherMachines(Run run, long term) throws IOException {
+    if (run.workspace().find(TERM).equals(Optional.of(Bytes.ofLong(term)))) {
+      return List.of();
+    }
     Head own = run.writer().head();
     try {
-      return new Lines(run.readCatalog())
-          .current().stream()
-              .flatMap(line -> line.folders().stream())
-              .flatMap(folder -> folder.head().stream())
-              .filter(
-                  head ->
-                      head.clusterId() == own.clusterId() && !own.rivals().contains(head.history()))
-              .map(Head::members)
-              .filter(seen -> !seen.removed().isEmpty())
-              .toList();
+      List<Line> lines = new Lines(run.readCatalog()).current();
+      run.workspace().keep(TERM, Bytes.ofLong(term));
+      return lines.stream()
+          .flatMap(line -> line.folders().stream())
+          .flatMap(folder -> folder.head().stream())
+          .filter(
+              head -> head.clusterId() == own.clusterId() && !own.rivals().contains(head.history()))
+          .map(Head::members)
+          .filter(seen -> !seen.removed().isEmpty())
+          .toList();
     } catch (Fault | IOException unread) {
       run.note(
           "the members were not compared with those of other machines: " + unread.getMessage());

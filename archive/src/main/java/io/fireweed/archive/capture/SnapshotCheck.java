@@ -12,6 +12,8 @@ import io.fireweed.host.Progress;
 import io.fireweed.host.Room;
 import io.fireweed.host.TemporaryFolders;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -61,14 +63,18 @@ public final class SnapshotCheck {
     Question question = new Question(now, end.lastObjects());
     Survivors.Finding found = survivors.get(question);
     if (found == null) {
-      long bytes = 2 * now.status().getDbSize();
-      found =
-          Room.fits(TemporaryFolders.withRoom(bytes), bytes)
-              ? bySnapshot(now, end::compare, Survivors.Finding.UNSHOWN)
-              : Survivors.Finding.UNSHOWN;
+      found = compare(now, end);
       survivors.put(question, found);
     }
     return found;
+  }
+
+  private static Survivors.Finding compare(Reading now, CompactedEnd end) throws IOException {
+    long bytes = 2 * now.status().getDbSize();
+    Path folder = TemporaryFolders.withRoom(bytes);
+    return end.isReadable() && Files.isWritable(folder) && Room.fits(folder, bytes)
+        ? bySnapshot(now, end::compare, Survivors.Finding.UNSHOWN)
+        : Survivors.Finding.UNSHOWN;
   }
 
   private static Optional<String> compare(Continuity continuity, Head head) throws IOException {

@@ -32,6 +32,7 @@ import java.util.Optional;
 /// | `last-row` | a [LastRow] |
 /// | `users` | the [KeptUsers] |
 /// | `term` | the raft term of the last run |
+/// | `members-term` | that in which the [Membership] of other machines was last read |
 /// | `ledger/` | a [RowLedger]: `start`, then a piece a segment, named by the link before it |
 /// | `look-again` | empty, unless a run is at work or the next must look for [Namesakes] |
 /// | `compared` | the [SilentHeads] that need no further look |
@@ -165,6 +166,10 @@ final class Workspace implements AutoCloseable {
       }
     }
     return true;
+  }
+
+  static boolean hasLedger(Path root) {
+    return Files.isReadable(root.resolve("ledger").resolve(START));
   }
 
   /// {@return a new file in [#scratch]}

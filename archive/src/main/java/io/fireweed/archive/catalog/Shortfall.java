@@ -23,6 +23,9 @@ public final class Shortfall {
   private static final String REACHED = "the cluster reached revision ";
   private static final String ACCOUNTS = "users or roles changed after revision ";
 
+  private static final String LOCKED_OUT =
+      "a later run was asked for a login, so users may have changed, and authentication may be off in this point; set cluster.user";
+
   private final Catalog catalog;
   private final Line line;
   private final Route route;
@@ -65,10 +68,7 @@ public final class Shortfall {
         .flatMap(folder -> folder.head().stream())
         .max(Comparator.comparing(Head::reached))
         .filter(head -> head.isLockedOut() && !route.base().time().isAfter(head.written()))
-        .ifPresent(
-            _ ->
-                losses.add(
-                    "a later run was asked for a login, so users may have changed, and authentication may be off in this point; set cluster.user"));
+        .ifPresent(_ -> losses.add(LOCKED_OUT));
     return losses;
   }
 
@@ -139,6 +139,11 @@ public final class Shortfall {
         .filter(head -> head.base().equals(route.base()))
         .flatMap(Head::findBaseUsers)
         .map(users -> Math.max(1, users.authRevision()));
+  }
+
+  /// {@return whether some of these losses may tell of missing revisions, and not only of users}
+  public static boolean tellsOfRevisions(List<String> losses) {
+    return losses.stream().anyMatch(loss -> !loss.startsWith(ACCOUNTS) && !loss.equals(LOCKED_OUT));
   }
 
   public static String toldAccounts(Route route) {

@@ -48,12 +48,15 @@ import java.util.stream.Stream;
 ///
 /// @param history the operator's choice, where the backups have several
 /// @param remembered the last head that this machine wrote, to whatever place
+/// @param comparedRevision backups that end by this are not worth a snapshot: later ones were
+///     compared
 record Descent(
     Catalog catalog,
     List<Plan> plans,
     Optional<String> history,
     Optional<KeptHead> remembered,
-    OtherRepository other) {
+    OtherRepository other,
+    long comparedRevision) {
   private static final Duration SETTLED = Duration.ofDays(1);
 
   private static final String OTHER_ID = "they are of another cluster id";
@@ -71,6 +74,15 @@ record Descent(
     /// @param found names the cluster, and what speaks against it
     /// @param hint how to get the cluster of the backups back
     record Breaks(String found, String hint) implements Finding {}
+  }
+
+  Descent(
+      Catalog catalog,
+      List<Plan> plans,
+      Optional<String> history,
+      Optional<KeptHead> remembered,
+      OtherRepository other) {
+    this(catalog, plans, history, remembered, other, 0);
   }
 
   /// {@return a member that shows a quorum: of the backups' cluster if several clusters answer}
@@ -125,13 +137,17 @@ record Descent(
 
   /// After a restore under a cluster's own token, it may take a backup to tell the two apart.
   private boolean awaitsBackup(long cluster) throws IOException {
-    Map.Entry<ObjectName, RestoreRecord> last = catalog.restores().lastEntry();
-    return last != null
-        && last.getValue().clusterId() == cluster
-        && isSaved(catalog, cluster)
-        && catalog.folders().stream()
-            .flatMap(folder -> folder.record().stream())
-            .noneMatch(record -> record.restore().equals(Optional.of(last.getKey())));
+    Set<ObjectName> continued =
+        catalog.folders().stream()
+            .flatMap(folder -> folder.record().flatMap(HistoryRecord::restore).stream())
+            .collect(Collectors.toSet());
+    return isSaved(catalog, cluster)
+        && catalog.restores().reversed().entrySet().stream()
+            .filter(one -> one.getValue().clusterId() == cluster)
+            .limit(1)
+            .filter(last -> !continued.contains(last.getKey()))
+            .map(Map.Entry::getValue)
+            .anyMatch(last -> !last.lacks(reachOf(last)) && !isForgotten(last));
   }
 
   Finding of(RollCall.Voice serving) throws IOException {
@@ -151,7 +167,12 @@ record Descent(
             Plans.findMaker(plans, id),
             isSaved(catalog, id) || isPlanned(id)
                 ? Optional.empty()
-                : Elsewhere.Restored.find(catalog, id))
+                : Elsewhere.Restored.find(catalog, id),
+            catalog.folders().stream()
+                .filter(folder -> isOf(folder, id))
+                .mapToLong(Folder::lastRevision)
+                .max()
+                .orElse(0))
         .of(serving)
         .orElse(own);
   }
@@ -421,6 +442,9 @@ record Descent(
   }
 
   private Survivors.Finding survivorsOf(RollCall.Voice serving, Line line) throws IOException {
+    if (line.lastRevision() <= comparedRevision) {
+      return Survivors.Finding.UNSHOWN;
+    }
     return serving
         .line()
         .survivorsOf(

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Shortfall;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
@@ -349,7 +350,9 @@ final class Gathering {
         new Unsaved(node, plan)
             .findBeyond(saved.revision())
             .filter(
-                _ -> saved.losses().isEmpty() && node.orders().access() == Orders.Access.SHARED);
+                _ ->
+                    !Shortfall.tellsOfRevisions(saved.losses())
+                        && node.orders().access() == Orders.Access.SHARED);
     if (found.isPresent()
         && node.orders().directory() == Orders.Directory.ASK
         && node.directories().findWholeIdentity().isEmpty()) {

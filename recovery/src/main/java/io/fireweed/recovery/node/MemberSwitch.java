@@ -55,7 +55,8 @@ public record MemberSwitch(Machine machine, Patience patience) {
               new MemberWait.Wish(
                   isRecovering ? MemberWait.Scope.ALL : MemberWait.Scope.THIS_MEMBER, kin, history),
               patience);
-      if (wasDown && own.isPresent()) {
+      // Beside a quorum, a stop would keep no client out.
+      if (wasDown && own.isPresent() && !hadQuorum) {
         wait.onRefuted(
             (cluster, flaw) -> {
               if (cluster == own.get().clusterId()) {
@@ -66,6 +67,7 @@ public record MemberSwitch(Machine machine, Patience patience) {
       Agreement agreement = wait.await(plans, other, InstantSource.system());
       if (wasDown
           && own.isPresent()
+          && agreement.names().contains(machine.name())
           && kin == Orders.Kin.OF_THE_BACKUPS
           && !directories.isInUse()) {
         throw stopAgain(

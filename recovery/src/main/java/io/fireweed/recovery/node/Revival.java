@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Shortfall;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.RefusedException;
@@ -149,7 +150,7 @@ record Revival(Node node, Plan plan) {
     Offer point = verdict.get().offer();
     return Optional.of(node.lineOf(plan).lastRevision())
         .filter(saved -> saved > Math.max(point.revision(), verdict.get().droppedRevision()))
-        .filter(_ -> point.losses().isEmpty());
+        .filter(_ -> !Shortfall.tellsOfRevisions(point.losses()));
   }
 
   /// A clone that the operator has passed over with `--history` may go on backing up. The histories

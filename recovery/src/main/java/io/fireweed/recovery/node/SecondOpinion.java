@@ -21,17 +21,19 @@ import java.util.stream.Stream;
 /// @param restored those of them that were restored from there
 /// @param maker the plan there that has made this cluster
 /// @param unsaved the `fireweed restore` that has made this cluster, until its first backup
+/// @param savedRevision up to which the repository of the command has this cluster
 record SecondOpinion(
     OtherRepository other,
     Set<Long> known,
     Set<Long> restored,
     Optional<Plan> maker,
-    Optional<Elsewhere.Restored> unsaved) {
+    Optional<Elsewhere.Restored> unsaved,
+    long savedRevision) {
   /// {@return that of a command whose own repository is out of reach}
   ///
   /// @param known the clusters that this machine remembers to have been replaced
   static SecondOpinion alone(OtherRepository other, Set<Long> known) {
-    return new SecondOpinion(other, known, Set.of(), Optional.empty(), Optional.empty());
+    return new SecondOpinion(other, known, Set.of(), Optional.empty(), Optional.empty(), 0);
   }
 
   /// {@return nothing if it has no objection}
@@ -95,7 +97,8 @@ record SecondOpinion(
             Stream.concat(plans.stream(), maker.stream()).toList(),
             Optional.empty(),
             Optional.empty(),
-            OtherRepository.NONE)
+            OtherRepository.NONE,
+            savedRevision)
         .of(serving)) {
       case Descent.Finding.Continues _ -> Optional.empty();
       case Descent.Finding.Unknown unknown -> Optional.of(unknown);

@@ -252,4 +252,23 @@ final class ModelWorld {
           .isEqualTo(caller.peer(0).peerUrls());
     }
   }
+
+  /// Adds the machines of a cluster that is down. {@return what each directory holds}
+  Holding addStopped(int size) {
+    for (int i = 1; i <= size; i++) {
+      endpoints.addAll(add("m" + i).peer(0).clientUrls());
+    }
+    founders = machines.stream().map(one -> one.peer(nextNumber())).toList();
+    Holding holding = Holding.founded(FIRST_LIFE, founders).with(1);
+    for (int i = 0; i < size; i++) {
+      machines
+          .get(i)
+          .folders
+          .put(
+              ModelMachine.DATA,
+              new ModelMachine.Folder(
+                  new WalMetadata(founders.get(i).id(), FIRST_CLUSTER_ID), holding));
+    }
+    return holding;
+  }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fireweed.format.fault.RefusedException;
-import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.ReplacedBackups;
@@ -32,22 +31,7 @@ class WatchedBackupsTest {
 
   /// {@return the first machine, after the last has backed up and all have stopped}
   private ModelMachine begin(int size) throws IOException {
-    for (int i = 1; i <= size; i++) {
-      world.endpoints.addAll(world.add("m" + i).peer(0).clientUrls());
-    }
-    world.founders = world.machines.stream().map(one -> one.peer(world.nextNumber())).toList();
-    Holding holding = Holding.founded(ModelWorld.FIRST_LIFE, world.founders).with(1);
-    for (int i = 0; i < size; i++) {
-      world
-          .machines
-          .get(i)
-          .folders
-          .put(
-              ModelMachine.DATA,
-              new ModelMachine.Folder(
-                  new WalMetadata(world.founders.get(i).id(), ModelWorld.FIRST_CLUSTER_ID),
-                  holding));
-    }
+    Holding holding = world.addStopped(size);
     world.backups.every = RUN;
     world.backups.save(holding, List.of(world.machines.getLast()));
     world.backups.readAgain();

@@ -1,0 +1,45 @@
+package io.fireweed.recovery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.recovery.plan.Plans;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/// `fireweed node wait` on machines with addresses of their own.
+class MemberWaitTest {
+  private final ModelWorld world = new ModelWorld();
+
+  private Agreement await(ModelMachine machine) throws IOException {
+    return new MemberWait(
+            machine.machine(),
+            machine.directories(),
+            new ModelNetwork(machine),
+            new Recollection(Optional.empty(), Set.of(), Keys.NONE),
+            new MemberWait.Wish(
+                MemberWait.Scope.THIS_MEMBER, Orders.Kin.OF_THE_BACKUPS, Optional.empty()),
+            new Patience(Duration.ZERO, _ -> {}))
+        .await(
+            Optional.of(new Plans(world.repository, ModelWorld.CLUSTER)),
+            OtherRepository.NONE,
+            world::now);
+  }
+
+  @Test
+  void aCopiedNameDoesNotStandInForTheMemberOfThisMachine() throws IOException {
+    world.backups.save(world.addStopped(3), world.machines);
+    world.machines.forEach(ModelMachine::start);
+    ModelMachine wiped = world.machines.getLast();
+    wiped.wipe();
+    wiped.configuredName = "m1";
+
+    assertThat(await(world.machines.getFirst()).names()).containsExactly("m1", "m2");
+    assertThatThrownBy(() -> await(wiped))
+        .hasMessageContaining("for m3, whose address this machine has");
+  }
+}
