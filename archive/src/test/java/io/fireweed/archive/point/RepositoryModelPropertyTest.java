@@ -91,6 +91,11 @@ class RepositoryModelPropertyTest {
     play(new Random(249240892821492L), folder);
   }
 
+  @Test
+  void aLineOfWhichOnlyEmptyFilesAreLeftIsGone() throws IOException {
+    play(new Random(110444918846487L), folder);
+  }
+
   static void play(Random random, Path below) throws IOException {
     Path scratch = Files.createTempDirectory(below, "seed");
     Story story = new Story(random, scratch);
@@ -604,7 +609,8 @@ class RepositoryModelPropertyTest {
 
     private boolean remains(String path) {
       String head = path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1) + "head";
-      return site.store.isOnline(path + site.saved.get(path).getLast())
+      String last = path + site.saved.get(path).getLast();
+      return (site.store.isOnline(last) && !site.store.content(last).isEmpty())
           || (site.store.isOnline(head)
               && site.store
                   .content(head)
