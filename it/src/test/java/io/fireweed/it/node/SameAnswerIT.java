@@ -184,7 +184,8 @@ class SameAnswerIT extends Scenarios {
 
     m2.node("join --directory ignore").ends(0);
     String member = Long.toHexString(m2.header().getMemberId());
-    assertThat(Site.run("sh", "-c", "cat " + m2.home + "/work/node-*.joined")).isEqualTo(member);
+    assertThat(Site.run("sh", "-c", "cat " + m2.home.resolve("work/node-*.joined")))
+        .isEqualTo(member);
     m2.kill();
     m2.node("start").ends(0);
   }
