@@ -5,7 +5,10 @@ import io.fireweed.format.fault.Fault;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 
 /// A failed call in the words of etcd's own client, for programs that stand in for it.
 public final class CallWords {
@@ -22,6 +25,23 @@ public final class CallWords {
   /// {@return whether the call failed with that error of etcd}
   public static boolean isAbout(Fault fault, EtcdError error) {
     return findStatus(fault).flatMap(EtcdError::find).filter(error::equals).isPresent();
+  }
+
+  /// {@return whether a member has refused the login, or wants one with more rights}
+  public static boolean isDenied(Fault fault) {
+    return Stream.of(
+            EtcdError.AUTH_FAILED,
+            EtcdError.USER_EMPTY,
+            EtcdError.PERMISSION_DENIED,
+            EtcdError.MAINTENANCE_PERMISSION_DENIED)
+        .anyMatch(error -> isAbout(fault, error));
+  }
+
+  /// {@return whether a server has answered, and one of the two does not take the other's TLS}
+  public static boolean isDistrusted(Fault fault) {
+    return !isSlowHandshake(fault)
+        && Stream.iterate(fault.getCause(), Objects::nonNull, Throwable::getCause)
+            .anyMatch(SSLException.class::isInstance);
   }
 
   /// {@return whether nobody could be reached, or nobody answered in time}

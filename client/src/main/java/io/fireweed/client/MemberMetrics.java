@@ -11,34 +11,60 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The page `/metrics` on a member's client port, for what no call tells.
 public record MemberMetrics(Endpoint endpoint, TlsFiles tls) {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final int MAX_PAGE_BYTES = 16 << 20;
+  private static final Pattern SERVER_ID =
+      Pattern.compile("etcd_server_id\\{server_id=\"([0-9a-f]{1,16})\"} .*");
+  private static final Pattern HAS_LEADER = Pattern.compile("etcd_server_has_leader 1(\\.0)?");
 
   /// {@return a metric without labels; nothing if the member does not serve the page, or lacks it}
   public OptionalDouble find(String name) {
     try {
-      return read()
-          .lines()
+      return lines().stream()
           .filter(line -> line.startsWith(name + " "))
           .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
           .findFirst();
+    } catch (NumberFormatException odd) {
+      return OptionalDouble.empty();
+    }
+  }
+
+  /// {@return the member's id, if it has a leader} Unlike a call, this takes no login.
+  public Optional<Long> findFollower() {
+    List<String> lines = lines();
+    return lines.stream()
+        .map(SERVER_ID::matcher)
+        .filter(Matcher::matches)
+        .map(line -> HexFormat.fromHexDigitsToLong(line.group(1)))
+        .findFirst()
+        .filter(_ -> lines.stream().anyMatch(HAS_LEADER.asMatchPredicate()));
+  }
+
+  private List<String> lines() {
+    try {
+      return read().lines().toList();
     } catch (IOException
         | URISyntaxException
         | GeneralSecurityException
         | ExecutionException
         | TimeoutException
         | IllegalArgumentException unserved) {
-      return OptionalDouble.empty();
+      return List.of();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return OptionalDouble.empty();
+      return List.of();
     }
   }
 

@@ -37,6 +37,9 @@ record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse firs
   /// A watch from this key to this end is one of all keys.
   static final ByteString LOWEST_KEY = ByteString.copyFrom(new byte[1]);
 
+  static final RangeRequest SMALLEST_READ =
+      RangeRequest.newBuilder().setKey(LOWEST_KEY).setCountOnly(true).build();
+
   static final Duration CALL_LIMIT = Duration.ofSeconds(15);
 
   static final String NO_LOGIN = "user name is empty";
@@ -70,7 +73,12 @@ record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse firs
   }
 
   <Q, A> A ask(Rpc<Q, A> rpc, Q request) {
-    return guarded(() -> client.askOnce(endpoint, rpc, request, CALL_LIMIT));
+    return guarded(() -> call(rpc, request));
+  }
+
+  /// {@return the same; it fails with the client's own [Fault]}
+  <Q, A> A call(Rpc<Q, A> rpc, Q request) {
+    return client.askOnce(endpoint, rpc, request, CALL_LIMIT);
   }
 
   <T> T guarded(Supplier<T> call) {
@@ -123,10 +131,10 @@ record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse firs
   }
 
   long revision(Duration limit) {
-    RangeRequest request = RangeRequest.newBuilder().setKey(LOWEST_KEY).setCountOnly(true).build();
+
     try {
       ResponseHeader header =
-          guarded(() -> client.askOnce(endpoint, Rpc.RANGE, request, limit)).getHeader();
+          guarded(() -> client.askOnce(endpoint, Rpc.RANGE, SMALLEST_READ, limit)).getHeader();
       requireSame(header);
       return header.getRevision();
     } catch (MemberFailure failure) {

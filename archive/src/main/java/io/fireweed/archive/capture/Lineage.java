@@ -321,7 +321,7 @@ final class Lineage {
         : Optional.of(
             "this cluster could not be compared with history "
                 + String.join(", ", open)
-                + ", whose last revision it has compacted; to compare them, with the identity if they are encrypted: fireweed verify REPO@latest");
+                + ", whose last revision it has compacted, or which another machine is just beginning; to compare them, with the identity if they are encrypted: fireweed verify REPO@latest");
   }
 
   /// {@return what the operator must hear of the last [#record]}

@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -49,7 +50,7 @@ final class LiveCluster {
   private final List<AnsweringMember> greeted = new ArrayList<>();
   private final List<AnsweringMember> proxies = new ArrayList<>();
   private final Set<Endpoint> asked = new HashSet<>();
-  private final Set<Endpoint> wantingUser = ConcurrentHashMap.newKeySet();
+  private final Map<Endpoint, Fault> failedAt = new ConcurrentHashMap<>();
 
   /// The members, as the voter or proxy at each address first listed them.
   private final SequencedMap<Endpoint, List<Member>> lists = new LinkedHashMap<>();
@@ -168,6 +169,7 @@ final class LiveCluster {
       }
       proxies.add(answering);
     } catch (Fault silent) {
+      failedAt.put(answering.endpoint(), silent);
       failures.add(silent);
     }
     return false;
@@ -189,7 +191,14 @@ final class LiveCluster {
     }
     List<AnsweringMember> all =
         new ArrayList<>(greet(dialer.open(ClientOptions.of(former).withTls(options.tls()))));
-    List<Endpoint> guarded = former.stream().filter(wantingUser::contains).toList();
+    List<Endpoint> guarded =
+        former.stream()
+            .filter(
+                one ->
+                    findFailure(one)
+                        .filter(fault -> CallWords.isAbout(fault, EtcdError.USER_EMPTY))
+                        .isPresent())
+            .toList();
     if (!guarded.isEmpty()) {
       all.addAll(greet(dialer.to(given, guarded)));
     }
@@ -211,7 +220,7 @@ final class LiveCluster {
     return endpoints(urls).filter(one -> !asked.contains(one)).distinct().toList();
   }
 
-  private static Stream<Endpoint> endpoints(Collection<String> urls) {
+  static Stream<Endpoint> endpoints(Collection<String> urls) {
     return urls.stream().flatMap(LiveCluster::endpoint);
   }
 
@@ -277,11 +286,22 @@ final class LiveCluster {
               StatusRequest.getDefaultInstance(),
               AnsweringMember.CALL_LIMIT));
     } catch (Fault failure) {
-      if (CallWords.isAbout(failure, EtcdError.USER_EMPTY)) {
-        wantingUser.add(endpoint);
-      }
+      failedAt.put(endpoint, failure);
       throw failure;
     }
+  }
+
+  Optional<Fault> findFailure(Endpoint endpoint) {
+    return Optional.ofNullable(failedAt.get(endpoint));
+  }
+
+  Set<Endpoint> asked() {
+    return Set.copyOf(asked);
+  }
+
+  /// {@return a client of one address that will log in anew}
+  EtcdClient dial(Endpoint endpoint) {
+    return dialer.to(given, List.of(endpoint));
   }
 
   /// {@return who of this cluster has answered, at each address}
@@ -301,7 +321,7 @@ final class LiveCluster {
   }
 
   /// An address that several members advertise, such as `localhost`, is none of theirs here.
-  private long advertiserCount(Endpoint endpoint) {
+  long advertiserCount(Endpoint endpoint) {
     return listed()
         .filter(member -> endpoints(member.getClientURLsList()).anyMatch(endpoint::equals))
         .map(Member::getID)

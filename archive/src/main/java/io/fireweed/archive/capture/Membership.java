@@ -31,8 +31,13 @@ record Membership(SeenMembers seen, List<Long> forced) {
     boolean hasSilent =
         cluster.listOf(own).stream().anyMatch(member -> !agreeing.contains(member.getID()));
 
-    List<SeenMembers> others =
-        hasSilent ? ofOtherMachines(run, present.now().status().getRaftTerm()) : List.of();
+    // That takes a list of all objects, so once in a term: members that come back hold an election.
+    Bytes term = Bytes.ofLong(present.now().status().getRaftTerm());
+    Optional<List<SeenMembers>> read =
+        hasSilent && !run.workspace().find(TERM).equals(Optional.of(term))
+            ? findOfOtherMachines(run)
+            : Optional.empty();
+    List<SeenMembers> others = read.orElse(List.of());
     Set<Long> members;
     try {
       if (!others.isEmpty()) {
@@ -50,6 +55,9 @@ record Membership(SeenMembers seen, List<Long> forced) {
         return new Membership(known, forced);
       }
     }
+    if (read.isPresent()) {
+      keepTerm(run, term);
+    }
     Map<Long, Long> revisions =
         cluster.answering().stream()
             .filter(one -> agreeing.contains(one.id()))
@@ -59,27 +67,33 @@ record Membership(SeenMembers seen, List<Long> forced) {
     return new Membership(head.members().after(members, revisions), List.of());
   }
 
-  /// That takes a list of all objects, so once in a term: members that come back hold an election.
-  private static List<SeenMembers> ofOtherMachines(Run run, long term) throws IOException {
-    if (run.workspace().find(TERM).equals(Optional.of(Bytes.ofLong(term)))) {
-      return List.of();
+  private static void keepTerm(Run run, Bytes term) {
+    try {
+      run.workspace().keep(TERM, term);
+    } catch (IOException full) {
+      // The next run compares again.
     }
+  }
+
+  private static Optional<List<SeenMembers>> findOfOtherMachines(Run run) {
     Head own = run.writer().head();
     try {
       List<Line> lines = new Lines(run.readCatalog()).current();
-      run.workspace().keep(TERM, Bytes.ofLong(term));
-      return lines.stream()
-          .flatMap(line -> line.folders().stream())
-          .flatMap(folder -> folder.head().stream())
-          .filter(
-              head -> head.clusterId() == own.clusterId() && !own.rivals().contains(head.history()))
-          .map(Head::members)
-          .filter(seen -> !seen.removed().isEmpty())
-          .toList();
+
+      return Optional.of(
+          lines.stream()
+              .flatMap(line -> line.folders().stream())
+              .flatMap(folder -> folder.head().stream())
+              .filter(
+                  head ->
+                      head.clusterId() == own.clusterId() && !own.rivals().contains(head.history()))
+              .map(Head::members)
+              .filter(seen -> !seen.removed().isEmpty())
+              .toList());
     } catch (Fault | IOException unread) {
       run.note(
           "the members were not compared with those of other machines: " + unread.getMessage());
-      return List.of();
+      return Optional.empty();
     }
   }
 }

@@ -4,7 +4,9 @@ import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +46,8 @@ final class Split {
   private final LiveCluster cluster;
   private final AnsweringMember own;
   private final List<String> findings = new ArrayList<>();
-  private final List<AnsweringMember> involved = new ArrayList<>();
+  private final Set<Endpoint> involved = new LinkedHashSet<>();
+  private final Set<Endpoint> denying = new HashSet<>();
   private final Set<Long> agreeing = new HashSet<>();
   private final Set<Long> apart = new TreeSet<>();
 
@@ -54,13 +58,14 @@ final class Split {
     this.cluster = cluster;
     this.own = own;
     agreeing.add(own.id());
-    involved.add(own);
+    involved.add(own.endpoint());
   }
 
   /// {@return the disagreements among those that answer}
   static List<Problem> find(LiveCluster cluster, AnsweringMember own) {
     Split split = new Split(cluster, own);
     split.hear(cluster.answering());
+    split.hearRefusals(new SeenMembers(Map.of(), List.of()), Set.of());
     return split.problems();
   }
 
@@ -99,6 +104,7 @@ final class Split {
     cluster.greetFormer(addresses.keySet());
     split.hear(cluster.answering());
     Membership members = Membership.of(run, present, split.agreeing);
+    split.hearRefusals(members.seen(), addresses.keySet());
     members.forced().forEach(split::missForced);
     if (same.isPresent()) {
       split.recall(same.get(), run.writer().head());
@@ -129,7 +135,7 @@ final class Split {
 
   private void hear(List<AnsweringMember> answering) {
     for (AnsweringMember stranger : cluster.strangers()) {
-      involved.add(stranger);
+      involved.add(stranger.endpoint());
       findings.add(
           "%s: expected cluster %s as at %s, found %s"
               .formatted(
@@ -141,7 +147,36 @@ final class Split {
     for (AnsweringMember other : answering) {
       if (!other.endpoint().equals(own.endpoint()) && other.follows()) {
         compare(other);
+      } else if (other.id() != own.id() && other.first().getLeader() == 0) {
+        hearLeaderless(other);
       }
+    }
+  }
+
+  private void hearLeaderless(AnsweringMember other) {
+    Optional<String> lack =
+        new LeaderlessMember(other.endpoint(), other.first(), other::call)
+            .findLackOf(own::call, cluster.listOf(own));
+    if (lack.isPresent()) {
+      apart.add(other.id());
+      involved.add(other.endpoint());
+      findings.add("expected one cluster, found " + lack.get());
+    }
+  }
+
+  private void hearRefusals(SeenMembers seen, Set<String> addresses) {
+    for (Refusals.Refusal refusal : new Refusals(cluster, own, seen, addresses).all(denying)) {
+      refusal.member().ifPresent(apart::add);
+      involved.add(refusal.endpoint());
+      findings.add(
+          "expected one cluster, found that %s refuses the %s that %s accepts%s"
+              .formatted(
+                  refusal.endpoint(),
+                  refusal.words(),
+                  own,
+                  refusal.member().isPresent()
+                      ? ""
+                      : "; if it is no member, take it out of cluster.endpoints"));
     }
   }
 
@@ -166,7 +201,7 @@ final class Split {
       }
       if (round == ROUNDS) {
         apart.add(other.id());
-        involved.add(other);
+        involved.add(other.endpoint());
         findings.add(
             "expected one cluster, found that %s and %s disagree about %s"
                 .formatted(own, other, String.join(", ", differences)));
@@ -187,7 +222,7 @@ final class Split {
         && here.equals(Hearing.ask(own, view.revision()));
   }
 
-  private static Optional<View> findView(AnsweringMember member) {
+  private Optional<View> findView(AnsweringMember member) {
     try {
       long revision = member.revision(READ_LIMIT);
       StatusResponse status = member.status();
@@ -199,7 +234,10 @@ final class Split {
               LiveCluster.listedBy(member).stream()
                   .map(Member::getID)
                   .collect(Collectors.toSet())));
-    } catch (MemberFailure | RefusedException silent) {
+    } catch (RefusedException denied) {
+      denying.add(member.endpoint());
+      return Optional.empty();
+    } catch (MemberFailure silent) {
       return Optional.empty();
     }
   }
@@ -279,7 +317,7 @@ final class Split {
             : "only the side of "
                 + own.endpoint()
                 + " was saved. Stop the side that you do not want, and keep its data directories; compare them with: etcdctl endpoint status -w table --endpoints "
-                + AnsweringMember.endpoints(involved);
+                + involved.stream().map(Endpoint::toString).collect(Collectors.joining(","));
     return findings.stream().map(text -> new Problem(text, hint)).toList();
   }
 }

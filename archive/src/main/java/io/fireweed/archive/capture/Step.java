@@ -347,7 +347,7 @@ final class Step implements SlowWork {
             ? "something was damaged; see that machine's log"
             : message;
     if (message.contains(AnsweringMember.NO_LOGIN)) {
-      run.writer().change(Head::lockedOut);
+      run.writer().change(this::lockedOut);
     }
     try {
       run.job().requireMounted();
@@ -369,6 +369,20 @@ final class Step implements SlowWork {
                             ? " of " + head.seenRevision()
                             : ""))
             .orElse("nothing is saved yet");
+  }
+
+  /// With etcd 3.4, only the work directory tells whether authentication was on in the base.
+  private Head lockedOut(Head head) {
+    try {
+      boolean wasOpen =
+          new KeptUsers(run.workspace())
+              .find(head.base())
+              .filter(users -> !users.isEnabled())
+              .isPresent();
+      return (wasOpen ? head.withOpenBase() : head).lockedOut();
+    } catch (Fault | IOException unread) {
+      return head.lockedOut();
+    }
   }
 
   private static Fault reworded(Fault fault, String message) {

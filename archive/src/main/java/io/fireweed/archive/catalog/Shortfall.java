@@ -67,8 +67,8 @@ public final class Shortfall {
     line.folders().stream()
         .flatMap(folder -> folder.head().stream())
         .max(Comparator.comparing(Head::reached))
-        // With users in the base, the login may only have been taken out of the configuration.
-        .filter(head -> head.findBaseUsers().filter(users -> !users.areBeyond(0)).isPresent())
+        // Else the login may only have been taken out of the configuration.
+        .filter(Head::hasOpenBase)
         .filter(head -> head.isLockedOut() && !route.base().time().isAfter(head.written()))
         .ifPresent(_ -> losses.add(LOCKED_OUT));
     return losses;

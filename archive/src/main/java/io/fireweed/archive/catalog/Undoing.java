@@ -23,12 +23,14 @@ public final class Undoing {
     List<RestoreRecord> restores = new ArrayList<>();
     for (Folder folder : line.folders()) {
       for (ObjectName name : folder.all(ObjectKind.RESTORE)) {
-        if (name.from() < revision && revision < name.to()) {
+        if (name.from() < revision && name.from() < name.to()) {
           catalog.findLabel(folder, name).map(RestoreRecord::of).ifPresent(restores::add);
         }
       }
     }
     return restores.stream()
+        // A revision beyond the bump is the new cluster's own, unless the old one had reached that.
+        .filter(restore -> revision < restore.startRevision() || revision <= restore.reached())
         .filter(restore -> hasGoneBack(restore) && !hasGoneOn(line, restore))
         .max(Comparator.comparing(RestoreRecord::time))
         .map(

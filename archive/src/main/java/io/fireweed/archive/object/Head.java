@@ -534,6 +534,17 @@ public final class Head {
     return new Head(label.with("locked-out", label.text("reached")));
   }
 
+  /// {@return whether authentication is known to be off in its base}
+  public boolean hasOpenBase() {
+    return label.find("open-base").equals(label.find("base"))
+        || accounts().endsWith(":off")
+        || findBaseUsers().filter(users -> !users.areBeyond(0)).isPresent();
+  }
+
+  public Head withOpenBase() {
+    return new Head(label.with("open-base", label.text("base")));
+  }
+
   public Optional<String> findFailure() {
     return label.find("failure");
   }

@@ -68,6 +68,11 @@ public record SeenMembers(Map<Long, Long> listed, List<Long> removed) {
             .toList());
   }
 
+  /// {@return whether some run has seen a member}
+  public boolean knows(long member) {
+    return listed.containsKey(member) || removed.contains(member);
+  }
+
   /// {@return a revision that the directory of a member must have}
   public long revisionOf(long member) {
     return listed.getOrDefault(member, 0L);

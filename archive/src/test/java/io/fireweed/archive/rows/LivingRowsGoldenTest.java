@@ -59,6 +59,13 @@ class LivingRowsGoldenTest {
   }
 
   @Test
+  void aBaseIsOpenOnlyIfItIsTheOneThatWasNoted() {
+    Label lists = HEAD.with("accounts", "lists:00").with("base-users", "7 120");
+    assertThat(Head.of(lists.with("open-base", NAME)).hasOpenBase()).isTrue();
+    assertThat(Head.of(lists.with("open-base", "base-earlier")).hasOpenBase()).isFalse();
+  }
+
+  @Test
   void certainRivalsAreRead() {
     assertThat(Head.of(HEAD.with("certain-rival", "00000000000000bb")).hasCertainRivals()).isTrue();
     assertThat(Head.of(HEAD).hasCertainRivals()).isFalse();

@@ -74,12 +74,16 @@ class UnreadUsersIT {
     }
   }
 
-  @Test
-  void aRunThatIsAskedForALoginShowsThatUsersHaveChanged() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRunThatIsAskedForALoginShowsThatUsersHaveChanged(boolean isRootSaved) throws IOException {
     try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
       Saver saver = new Saver(folder, site.urls());
       saver.backup();
       site.etcdctl("user add root:x");
+      if (isRootSaved) {
+        saver.backup();
+      }
       site.etcdctl("auth enable");
       assertThatThrownBy(saver::backup).hasMessageContaining("user name is empty");
 

@@ -291,8 +291,42 @@ class MovedAsideIT extends Scenarios {
   }
 
   @ParameterizedTest
-  @CsvSource({"snap/db, snap/db.bak", "snap, snap.bak", "snap, old/2026/12/snap"})
-  void aDbIsFoundUnderAnyNameInTheDataDirectory(String from, String to) throws IOException {
+  @ValueSource(booleans = {true, false})
+  void theTargetOfALinkIsFoundWhenTheLinkIsGone(boolean isOfTheLog) throws IOException {
+    site.size = 1;
+    if (isOfTheLog) {
+      m1.keepWalApart();
+    }
+    site.begin();
+    m1.kill();
+    Path link = isOfTheLog ? m1.walDir() : m1.data;
+    Path target = Files.createDirectories(site.folder.resolve("far/away")).resolve("target");
+    Files.move(link, target);
+    Files.createSymbolicLink(link, target);
+    m1.start();
+    m1.header();
+    site.backup(m1);
+    site.write("paid");
+    m1.kill();
+    Files.delete(link);
+    Files.createDirectory(link);
+
+    m1.node("recover").ends(4, target.toString());
+
+    Files.delete(link);
+    Files.createSymbolicLink(link, target);
+    m1.node("recover").ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "snap/db, snap/db.bak",
+    "snap, snap.bak",
+    "snap, old/2026/12/snap",
+    "snap/db, ../../db.bak"
+  })
+  void aDbIsFoundUnderAnyNameInOrBesideTheDataDirectory(String from, String to) throws IOException {
     site.size = 1;
     site.begin();
     site.write("paid");
@@ -303,7 +337,7 @@ class MovedAsideIT extends Scenarios {
     Site.run("mv", member.resolve(from), member.resolve(to));
     Site.run("rm", "-r", m1.walDir());
 
-    m1.node("recover").ends(4, member.resolve(to).toString(), "found one at 13");
+    m1.node("recover").ends(4, member.resolve(to).normalize().toString(), "found one at 13");
 
     Site.run("mv", member.resolve(to), member.resolve(from));
     m1.node("recover").exitCode();

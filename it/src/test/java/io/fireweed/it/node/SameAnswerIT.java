@@ -3,6 +3,7 @@ package io.fireweed.it.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -188,5 +189,60 @@ class SameAnswerIT extends Scenarios {
         .isEqualTo(member);
     m2.kill();
     m2.node("start").ends(0);
+  }
+
+  @Test
+  void doctorComparesTheDirectoryOfAStoppedMember() {
+    site.begin();
+    List<Path> images = copiesOfTheOthers();
+    m1.kill();
+    m2.header();
+    assertThat(m1.fireweed("doctor").says("silent").text()).doesNotContain("all writes");
+    m1.start();
+    site.write("paid");
+    m1.noteCommitted();
+    startOldCopies(images);
+
+    m1.node("start").ends(4, "all writes of this directory");
+    m1.fireweed("doctor").ends(3, "all writes of this directory");
+  }
+
+  @Test
+  void aStepBackWithASmallBumpIsToldOf() {
+    site.size = 1;
+    site.begin();
+    m1.fireweed(
+            "restore @rev:5 --bump 2 --members %s --format 3.4 --output-dir %s"
+                .formatted(site.initialCluster(m1), site.folder.resolve("out")))
+        .ends(0);
+
+    m1.fireweed("ls @latest").ends(0, "went back to revision 5");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 20})
+  void aSurvivorWithoutAQuorumShowsWhatAForcedMemberLacks(int missedCount) {
+    forceALaggingMember(
+        box -> IntStream.range(0, missedCount).forEach(i -> box.put("missed-" + i)));
+    m1.kill();
+    m1.peerListen = Optional.of("http://127.0.0.1:" + FreePorts.one());
+    m1.start();
+    List.of(m2, m3).forEach(Box::start);
+    List.of(m1, m2).forEach(Box::header);
+    m3.kill();
+    Eventually.within(
+        Site.PATIENCE,
+        m2::log,
+        () -> m2.askOnce(client -> client.status(m2.endpoint())).getLeader() == 0);
+
+    m1.fireweed("backup").ends(3, m2.clientUrl, "has no quorum, and has writes");
+    m1.fireweed("ls @latest").ends(3);
+    m1.node("wait --timeout 1s").ends(6, m2.clientUrl, "has no quorum, and has writes");
+    m3.wipe();
+    m3.node("join --peer-urls " + m3.peerUrl).ends(4, "has no quorum, and has writes");
+
+    m2.kill();
+    m1.fireweed("backup").ends(0);
+    m1.node("wait").ends(0);
   }
 }

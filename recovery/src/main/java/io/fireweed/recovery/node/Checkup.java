@@ -69,7 +69,7 @@ public final class Checkup implements Inspection {
       flaws.addAll(result.flaws());
       if (result.whereabouts().isPresent()) {
         Whereabouts found = result.whereabouts().get();
-        head = Mounts.into(found.into(head), found.place());
+        head = LinkTargets.into(Mounts.into(found.into(head), found.place()), found.place());
       }
       if (voters(seen).size() > 1 && Sharing.isOnOwnDisk(repository)) {
         unshared.add(Sharing.flaw(repository));

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.Member;
+import io.fireweed.archive.capture.LeaderlessMember;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.client.Endpoint;
@@ -117,6 +118,9 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
     if (other.isEmpty()) {
       other = findBeside(serving.clusterId());
     }
+    if (other.isEmpty()) {
+      other = findLeaderless(call, serving);
+    }
     return other.isPresent() ? other : findForced(call, serving);
   }
 
@@ -157,6 +161,21 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
       }
     }
     return Optional.empty();
+  }
+
+  private static Optional<Objection> findLeaderless(RollCall call, RollCall.Voice serving) {
+    return call.voices().stream()
+        .filter(
+            voice -> voice.clusterId() == serving.clusterId() && voice.status().getLeader() == 0)
+        .map(voice -> new LeaderlessMember(voice.endpoint(), voice.status(), voice::ask))
+        .flatMap(member -> member.findLackOf(serving::ask, serving.members()).stream())
+        .findFirst()
+        .map(
+            found ->
+                new Objection(
+                    Kind.LEFT_BEHIND,
+                    found,
+                    "stop that member, and keep its data directory. On its machine, this then tells how to get those writes: fireweed node join"));
   }
 
   /// Members that a forced one has removed do not know that, and are a quorum among themselves.

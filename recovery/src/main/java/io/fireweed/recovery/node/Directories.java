@@ -86,8 +86,8 @@ interface Directories {
   /// @param former where the member has run, which counts however far away it is
   List<MemberDir> neighbours(List<MemberDir> former) throws IOException;
 
-  /// {@return the furthest db in the data directory that no member would open}
-  default Optional<StrayDb> findStray() throws IOException {
+  /// {@return the furthest db in or beside the data directory that no member would open}
+  default Optional<StrayDb> findStray(List<Peer> voters) throws IOException {
     return Optional.empty();
   }
 

@@ -130,7 +130,7 @@ final class DiskDirectories implements Directories {
     }
   }
 
-  private static List<Peer> votersOf(ReadTx tx) {
+  static List<Peer> votersOf(ReadTx tx) {
     return Surroundings.of(tx).members().stream()
         .filter(row -> row.role() == MemberRow.Role.VOTER && !row.name().isEmpty())
         .map(Peer::of)
@@ -184,8 +184,8 @@ final class DiskDirectories implements Directories {
   }
 
   @Override
-  public Optional<StrayDb> findStray() throws IOException {
-    return StrayDb.findFurthest(disk, place, neighbours(List.of()));
+  public Optional<StrayDb> findStray(List<Peer> voters) throws IOException {
+    return StrayDb.findFurthest(disk, place, neighbours(List.of()), voters);
   }
 
   @Override

@@ -6,8 +6,10 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.MemberId;
 import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,18 +20,24 @@ record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
   static final String STOP_OTHER =
       "if that one counts, stop this one and join that. If not, stop it, and keep its data directories. For a rehearsal beside it, which loses what the other is given, add --accept-other-history";
 
+  /// A question to whoever is at some addresses.
+  interface Question<T> {
+    T to(List<String> urls) throws IOException;
+  }
+
   /// {@return as [RollCall#findSplit], with the addresses that a call has not asked}
   Optional<String> findSplit(RollCall call, long cluster) throws IOException {
-    List<String> urls = urls(heads(catalog), cluster);
-    if (call.hasAsked(urls)) {
+    List<Head> heads = heads(catalog).filter(head -> head.clusterId() == cluster).toList();
+    if (call.hasAsked(urls(heads.stream(), cluster))) {
       return Optional.empty();
     }
-    try (RollCall wider = new RollCall(network, client, urls, RollCall.Haste.QUICK)) {
-      return wider.findSplit(cluster);
-    } catch (RefusedException stranger) {
-      // Another cluster, with other users, has such an address now.
-      return Optional.empty();
-    }
+    return ask(
+        heads,
+        urls -> {
+          try (RollCall wider = call(urls)) {
+            return wider.findSplit(cluster);
+          }
+        });
   }
 
   /// {@return another cluster with a quorum, beside one that was restored by hand and has no
@@ -42,9 +50,12 @@ record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
       return Optional.empty();
     }
     long point = restored.get().record().revision();
-    List<String> urls =
-        heads(catalog).flatMap(head -> head.addresses().keySet().stream()).distinct().toList();
-    try (RollCall call = new RollCall(network, client, urls, RollCall.Haste.QUICK)) {
+    return ask(heads(catalog).toList(), urls -> findServingFrom(point, cluster, urls));
+  }
+
+  private Optional<String> findServingFrom(long point, long cluster, List<String> urls)
+      throws IOException {
+    try (RollCall call = call(urls)) {
       return call.voices().stream()
           .filter(voice -> voice.clusterId() != cluster)
           .filter(voice -> voice.findRevision().filter(found -> found >= point).isPresent())
@@ -53,9 +64,53 @@ record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
               voice ->
                   "cluster %s at %s, where the backups saw a member, and which still takes writes"
                       .formatted(new ClusterId(voice.clusterId()), voice.endpoint()));
-    } catch (RefusedException stranger) {
-      return Optional.empty();
     }
+  }
+
+  /// Asks where some heads saw members, and leaves out strangers that have such an address now.
+  ///
+  /// @throws RefusedException if one of those members refuses the login
+  <T> T ask(List<Head> heads, Question<T> question) throws IOException {
+    List<String> urls =
+        heads.stream().flatMap(head -> head.addresses().keySet().stream()).distinct().toList();
+    try {
+      return question.to(urls);
+    } catch (RefusedException somewhere) {
+      logIn(List.of());
+      List<String> open = new ArrayList<>();
+      for (String url : urls) {
+        try {
+          logIn(List.of(url));
+          open.add(url);
+        } catch (RefusedException refusal) {
+          requireStranger(url, heads);
+        }
+      }
+      return question.to(open);
+    }
+  }
+
+  private void logIn(List<String> urls) throws IOException {
+    try (RollCall call = new RollCall(network, client, urls, RollCall.Haste.THOROUGH)) {
+      call.answers().forEach(RollCall.Voice::findRevision);
+    }
+  }
+
+  private void requireStranger(String url, List<Head> heads) {
+    Optional<Long> known =
+        network
+            .findFollower(url, client)
+            .filter(id -> heads.stream().anyMatch(head -> head.members().knows(id)));
+    if (known.isPresent()) {
+      throw new RefusedException(
+          "expected one cluster, found that member %s of the backups still has a leader at %s, and refuses this login"
+              .formatted(new MemberId(known.get()), url),
+          "if that cluster counts, correct cluster.user and cluster.endpoints. If not, stop it, and keep its data directories");
+    }
+  }
+
+  private RollCall call(List<String> urls) throws IOException {
+    return new RollCall(network, client, urls, RollCall.Haste.QUICK);
   }
 
   static Stream<Head> heads(Catalog catalog) {

@@ -60,7 +60,7 @@ public record MemberSwitch(Machine machine, Patience patience) {
         wait.onRefuted(
             (cluster, flaw) -> {
               if (cluster == own.get().clusterId()) {
-                throw stopAgain(flaw);
+                throw stopAgain(own.get(), flaw);
               }
             });
       }
@@ -71,6 +71,7 @@ public record MemberSwitch(Machine machine, Patience patience) {
           && kin == Orders.Kin.OF_THE_BACKUPS
           && !directories.isInUse()) {
         throw stopAgain(
+            own.get(),
             new Flaw(
                 "member.start expected to start %s on %s, found it running on another directory"
                     .formatted(machine.name(), machine.place().dataDir()),
@@ -99,10 +100,17 @@ public record MemberSwitch(Machine machine, Patience patience) {
   }
 
   /// Clients would write to the wrong cluster for as long as the command waits for the right one.
-  private RefusedException stopAgain(Flaw flaw) throws IOException {
+  private RefusedException stopAgain(WalMetadata own, Flaw flaw) throws IOException {
     process().stop();
+    boolean stillRuns;
+    try (RollCall call = rollCall()) {
+      stillRuns = call.find(own.clusterId(), own.nodeId()).isPresent();
+    }
     return new RefusedException(
-        flaw.message() + "; " + machine.name() + " was stopped again",
+        flaw.message()
+            + "; "
+            + machine.name()
+            + (stillRuns ? " still answers after member.stop: stop it" : " was stopped again"),
         flaw.hint()
             + ". To start it all the same, and give up the writes that it lacks: fireweed node start --accept-other-history");
   }

@@ -19,8 +19,15 @@ record MovedAside(Node node) {
   private static final String JOINED = ".joined";
 
   /// Notes that the directories before a member were compared with the cluster, or given up.
-  void noteJoined(long member) throws IOException {
-    node.files().keep(JOINED, Bytes.ofUtf8(Long.toHexString(member)));
+  void noteJoined(long member) {
+    try {
+      node.files().keep(JOINED, Bytes.ofUtf8(Long.toHexString(member)));
+    } catch (IOException unwritten) {
+      node.patience()
+          .say(
+              "warning: node start will compare this member's earlier directories again: "
+                  + unwritten);
+    }
   }
 
   /// {@return whether it is this member under an earlier id, and no join has made the present one}

@@ -60,27 +60,36 @@ final class Neighbours {
     }
     List<MemberDir> neighbours = new ArrayList<>();
     for (Path one : found.stream().distinct().toList()) {
-      if (Files.isDirectory(MemberDir.of(one).snapDir())
-          && !(Files.exists(data) && Files.isSameFile(one, data))
-          && !isStage(one)) {
+      if (Files.isDirectory(MemberDir.of(one).snapDir()) && !isSame(one, data) && !isStage(one)) {
         neighbours.add(withLog(one, place));
       } else if (Files.isRegularFile(MemberDir.ofRenamed(one).db()) && !one.endsWith("member")) {
         neighbours.add(MemberDir.ofRenamed(one));
       }
     }
+    List<Path> logs = new ArrayList<>(movedLogs(place.walDir()));
     for (MemberDir one : former) {
       if (Files.isDirectory(one.snapDir())
-          && !(Files.exists(data) && Files.isSameFile(one.dataDir(), data))
-          && neighbours.stream().noneMatch(known -> known.dataDir().equals(one.dataDir()))) {
+          && !isSame(one.dataDir(), data)
+          && neighbours.stream().noneMatch(known -> isSame(known.dataDir(), one.dataDir()))) {
         neighbours.add(one);
+      } else if (hasSegment(one.walDir()) && !isSame(one.walDir(), place.walDir())) {
+        logs.add(one.walDir());
       }
     }
-    for (Path log : movedLogs(place.walDir())) {
-      if (neighbours.stream().noneMatch(known -> known.walDir().equals(log))) {
+    for (Path log : logs) {
+      if (neighbours.stream().noneMatch(known -> isSame(known.walDir(), log))) {
         neighbours.add(MemberDir.of(log, log));
       }
     }
     return neighbours;
+  }
+
+  private static boolean isSame(Path one, Path other) {
+    try {
+      return Files.isSameFile(one, other);
+    } catch (IOException missing) {
+      return false;
+    }
   }
 
   /// {@return whether a member is being built in it} A restore adds an ending of its own meanwhile.

@@ -75,6 +75,11 @@ interface Network {
 
   Session connect(ClientOptions options);
 
+  /// {@return the id of the member at a client URL, if it has a leader} This takes no login.
+  default Optional<Long> findFollower(String url, ClientOptions options) {
+    return Optional.empty();
+  }
+
   /// Tries all at once.
   Map<Address, Port> probe(Collection<Address> addresses) throws IOException;
 

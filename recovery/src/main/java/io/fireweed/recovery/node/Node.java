@@ -127,10 +127,18 @@ record Node(
   List<MemberDir> neighbours() throws IOException {
     return directories.neighbours(
         Stream.concat(
-                new Selfcheck(this).findMine().stream(),
-                files.findLastHead().map(KeptHead::head).flatMap(Whereabouts::find).stream())
-            .filter(seen -> seen.name().equals(machine.name()))
-            .map(Whereabouts::place)
+                backups.catalog().folders().stream()
+                    .filter(folder -> folder.machine().equals(machine.id()))
+                    .flatMap(folder -> folder.head().stream()),
+                files.findLastHead().map(KeptHead::head).stream())
+            .flatMap(
+                head ->
+                    Whereabouts.find(head).stream()
+                        .filter(seen -> seen.name().equals(machine.name()))
+                        .flatMap(
+                            seen ->
+                                Stream.concat(
+                                    Stream.of(seen.place()), LinkTargets.find(head).stream())))
             .toList());
   }
 

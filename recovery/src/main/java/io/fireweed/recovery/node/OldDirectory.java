@@ -301,7 +301,9 @@ final class OldDirectory {
   private void requireNoStray(long reached) throws IOException {
     Optional<StrayDb> stray =
         isWanted() && node.orders().directory() == Orders.Directory.ASK
-            ? node.directories().findStray().filter(db -> db.revision() > reached)
+            ? node.directories()
+                .findStray(plan.opening().oldVoters())
+                .filter(db -> db.revision() > reached)
             : Optional.empty();
     if (stray.isPresent()) {
       throw new RefusedException(

@@ -47,6 +47,7 @@ import java.util.stream.Stream;
 /// `fireweed doctor -c FILE`: would a recovery work tonight? Each part of one is tried as far as
 /// that changes nothing.
 public final class Readiness {
+  private static final String WARNING = "warning: ";
 
   private final Machine machine;
   private final Repository repository;
@@ -121,6 +122,16 @@ public final class Readiness {
     List<Peer> voters = new ArrayList<>();
     attempt(Part.CLUSTER, () -> voters.addAll(examineCluster(catalog, history)));
     if (catalog.isPresent()) {
+      if (Peer.names(voters).contains(machine.name())
+          && items.stream()
+              .noneMatch(item -> item.part() == Part.CLUSTER && item.state() == State.FAILED)) {
+        attempt(
+            Part.CLUSTER,
+            () ->
+                examineDirectory(
+                    new Backups(catalog.get(), machine.cluster().name(), scratch, progress),
+                    history));
+      }
       attempt(Part.BACKUPS, () -> examineBackups(catalog.get(), history, scratch, progress));
       attempt(Part.MACHINES, () -> examineMachines(catalog.get(), voters));
       if (!files.isEmpty()) {
@@ -284,6 +295,27 @@ public final class Readiness {
               new Flaw(
                   "the cluster stopped answering before it was compared with the backups",
                   "run the command again"));
+    }
+  }
+
+  /// The directory of a stopped member may have writes that the running cluster lacks.
+  private void examineDirectory(Backups backups, Optional<String> history) throws IOException {
+    if (MemberCheck.isOpen(machine.place().dataDir())) {
+      new StartCheck(
+              machine,
+              history,
+              Orders.Kin.OF_THE_BACKUPS,
+              backups,
+              new Patience(Duration.ZERO, this::passOnWarning))
+          .requireContained();
+    }
+  }
+
+  private void passOnWarning(String line) {
+    if (line.startsWith(WARNING)) {
+      items.add(
+          new Item(
+              Part.CLUSTER, State.WARNING, line.substring(WARNING.length()), Optional.empty()));
     }
   }
 

@@ -161,7 +161,7 @@ final class RollCall implements AutoCloseable {
     }
   }
 
-  private static Stream<Endpoint> endpoints(Stream<String> urls) {
+  static Stream<Endpoint> endpoints(Stream<String> urls) {
     return urls.flatMap(
         url -> {
           try {
@@ -195,15 +195,10 @@ final class RollCall implements AutoCloseable {
   }
 
   static void requireRights(Fault failure) {
-    if (Stream.of(
-            EtcdError.AUTH_FAILED,
-            EtcdError.USER_EMPTY,
-            EtcdError.PERMISSION_DENIED,
-            EtcdError.MAINTENANCE_PERMISSION_DENIED)
-        .anyMatch(error -> CallWords.isAbout(failure, error))) {
+    if (CallWords.isDenied(failure)) {
       throw new RefusedException(
           String.valueOf(failure.getMessage()),
-          "name a user with the role root as cluster.user, and run the command again");
+          "name a user with the role root as cluster.user, and run the command again. If other members take this login, they are another cluster");
     }
   }
 

@@ -13,6 +13,7 @@ import io.fireweed.archive.object.Position;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
+import io.fireweed.client.MemberMetrics;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
@@ -44,6 +45,7 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// The network of this machine.
 final class SocketNetwork implements Network {
@@ -162,6 +164,13 @@ final class SocketNetwork implements Network {
   @Override
   public Session connect(ClientOptions options) {
     return new Clients(options);
+  }
+
+  @Override
+  public Optional<Long> findFollower(String url, ClientOptions options) {
+    return RollCall.endpoints(Stream.of(url))
+        .findFirst()
+        .flatMap(at -> new MemberMetrics(at, options.tls()).findFollower());
   }
 
   @Override

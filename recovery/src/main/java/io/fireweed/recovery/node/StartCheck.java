@@ -8,7 +8,6 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
-import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Peer;
@@ -91,12 +90,11 @@ public final class StartCheck {
         Stream.concat(
             FormerAddresses.heads(node.backups().catalog()),
             node.files().keptHeads().stream().map(KeptHead::head));
-    try {
-      return node.rollCall(FormerAddresses.urls(heads, cluster), RollCall.Haste.QUICK);
-    } catch (RefusedException stranger) {
-      // Another cluster, with other users, has such an address now.
-      return node.rollCall(List.of(), RollCall.Haste.QUICK);
-    }
+    return new FormerAddresses(
+            node.network(), node.machine().cluster().client(), node.backups().catalog())
+        .ask(
+            heads.filter(head -> head.clusterId() == cluster).toList(),
+            urls -> node.rollCall(urls, RollCall.Haste.QUICK));
   }
 
   /// The guard goes by plans, and `fireweed restore` writes none.
@@ -202,14 +200,15 @@ public final class StartCheck {
             .mapToLong(one -> one.revisionOf(member))
             .max()
             .orElse(0);
-    if (node.directories().findRoster().map(Roster::revision).orElse(1L) >= seen) {
+    long inDb = node.directories().findRoster().map(Roster::revision).orElse(1L);
+    if (inDb >= seen) {
       return;
     }
     MemberDir place = node.machine().place();
-    long here = node.workshop().findRevision(place, UncommittedTail.KEEP).orElse(seen);
+    long here = node.workshop().findRevision(place, UncommittedTail.KEEP).orElse(inDb);
     if (here < seen) {
       throw new Flaw(
-              "%s: expected the directory on which a backup saw %s at revision %d, found an old copy at revision %d; it could outvote the members that have the later writes"
+              "%s: expected the directory on which a backup saw %s at revision %d, found an old copy, or a damaged one, at revision %d; it could outvote the members that have the later writes"
                   .formatted(place.dataDir(), node.machine().name(), seen, here),
               "if most members have their own directories, start those first, then here: fireweed node join. If not, on each machine: fireweed node recover. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history")
           .refusal();

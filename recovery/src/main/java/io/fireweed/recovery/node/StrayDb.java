@@ -5,6 +5,7 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,23 +14,44 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// A db that lies in a data directory where etcd does not look for it, such as `snap/db.bak`.
+/// A db that lies in or beside a data directory, where etcd does not look for it, such as
+/// `snap/db.bak`.
 record StrayDb(Path file, long revision) {
   private static final int MAX_DEPTH = 12;
   private static final int MAX_ENTRIES = 5000;
+  private static final int MIN_DB_BYTES = 16 << 10;
 
   /// {@return the one with the highest revision}
   ///
   /// @param known directories that are judged as a whole
-  static Optional<StrayDb> findFurthest(Disk disk, MemberDir place, List<MemberDir> known) {
-    return below(place.dataDir(), MAX_DEPTH)
-        .limit(MAX_ENTRIES)
-        .filter(file -> !file.equals(place.db()) && !file.toString().endsWith(".snap.db"))
-        .filter(file -> known.stream().noneMatch(other -> file.startsWith(other.snapDir())))
-        .flatMap(file -> read(disk, file).stream())
-        .max(Comparator.comparingLong(StrayDb::revision));
+  /// @param voters of which a db beside the data directory must know one: anybody's may lie there
+  static Optional<StrayDb> findFurthest(
+      Disk disk, MemberDir place, List<MemberDir> known, List<Peer> voters) {
+    Stream<StrayDb> inside =
+        below(place.dataDir(), MAX_DEPTH)
+            .limit(MAX_ENTRIES)
+            .filter(file -> !file.equals(place.db()) && !file.toString().endsWith(".snap.db"))
+            .filter(file -> known.stream().noneMatch(other -> file.startsWith(other.snapDir())))
+            .flatMap(file -> read(disk, file, _ -> true).stream());
+    List<Long> ids = voters.stream().map(Peer::id).toList();
+    Stream<StrayDb> beside =
+        below(place.dataDir().resolveSibling(""), 1)
+            // Closing one of this process's lock files would release its lock.
+            .filter(file -> file.toFile().length() >= MIN_DB_BYTES)
+            .flatMap(
+                file ->
+                    read(
+                        disk,
+                        file,
+                        tx ->
+                            DiskDirectories.votersOf(tx).stream()
+                                .map(Peer::id)
+                                .anyMatch(ids::contains))
+                        .stream());
+    return Stream.concat(inside, beside).max(Comparator.comparingLong(StrayDb::revision));
   }
 
   private static Stream<Path> below(Path folder, int depth) {
@@ -51,10 +73,12 @@ record StrayDb(Path file, long revision) {
     return Neighbours.findTag(MemberDir.of(folder)).isPresent() || Neighbours.isStage(folder);
   }
 
-  private static Optional<StrayDb> read(Disk disk, Path file) {
+  private static Optional<StrayDb> read(Disk disk, Path file, Predicate<ReadTx> counts) {
     try (DbFile db = DbFile.open(disk, file);
         ReadTx tx = db.read()) {
-      return Optional.of(new StrayDb(file, Extent.of(tx).revision()));
+      return counts.test(tx)
+          ? Optional.of(new StrayDb(file, Extent.of(tx).revision()))
+          : Optional.empty();
     } catch (Fault | IOException noDb) {
       return Optional.empty();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Stores;
@@ -61,6 +62,16 @@ class AmendedPlanGoldenTest {
                 MemberDir.of(Path.of("/var/lib/etcd/data"))));
     assertThat(KnownEndpoint.all(head))
         .contains(new KnownEndpoint("http://h3:2379", Optional.of("m3")));
+  }
+
+  @Test
+  void theHeadTellsWhereLinksLed() throws Exception {
+    Label head = repository().findLabel("prod/h1/head", Head.NAME).orElseThrow();
+    assertThat(LinkTargets.find(Head.of(head))).isEmpty();
+    assertThat(
+            LinkTargets.find(
+                Head.of(head.withAll("own-real-dir", List.of("/ssd/etcd", "/nvme/wal")))))
+        .contains(MemberDir.of(Path.of("/ssd/etcd"), Path.of("/nvme/wal")));
   }
 
   @Test

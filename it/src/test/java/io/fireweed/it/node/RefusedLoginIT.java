@@ -1,0 +1,126 @@
+package io.fireweed.it.node;
+
+import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.it.cluster.Kind;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A member that refuses the login is not down: it has other users, so it is of another cluster.
+@Slow
+class RefusedLoginIT extends Scenarios {
+  private static final String LOGIN = ", user: saver, password: x";
+
+  private void beginWithUsers() {
+    site.etcdFlags = "--bcrypt-cost 4";
+    site.begin();
+    addRoots(m1, "root", "saver");
+  }
+
+  private static void addRoots(Box box, String... users) {
+    for (String user : users) {
+      box.addUser(user);
+      box.etcdctl("user grant-role " + user + " root").requireSuccess();
+    }
+  }
+
+  private static void asRoot(Box box, String words) {
+    box.etcdctl(words + " --user root:x --command-timeout 60s --dial-timeout 60s").requireSuccess();
+  }
+
+  private void enableAuth() {
+    m1.etcdctl("auth enable").requireSuccess();
+    site.clusterSettings = LOGIN;
+  }
+
+  private void split() {
+    site.backup(m1);
+    m1.noteCommitted();
+    site.all().forEach(Box::header);
+    site.all().forEach(Box::kill);
+    m1.peerListen = Optional.of("http://127.0.0.1:" + FreePorts.one());
+    m1.force();
+    List.of(m2, m3).forEach(Box::start);
+    m2.put("paid");
+    m3.header();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GO_3_4, user delete saver, true",
+    "GO_3_5, user delete saver, false",
+    "GO_3_4, auth enable, false",
+    "GO_3_5, auth enable, true",
+    "GO_3_4, user revoke-role saver root, false",
+    "GO_3_5, user revoke-role saver root, true"
+  })
+  void theOtherSideOfASplitIsNoticed(Kind kind, String change, boolean isConfigured) {
+    site.all().forEach(box -> box.kind = kind);
+    beginWithUsers();
+    if (!change.equals("auth enable")) {
+      enableAuth();
+    }
+    split();
+    asRoot(m2, change);
+    m1.listed = Optional.of(isConfigured ? site.all() : List.of(m1));
+
+    m1.node("wait --timeout 5s").ends(4);
+    m1.fireweed("backup").ends(3, "expected one cluster", "refuses", m2.clientUrl);
+    m1.fireweed("ls @latest").ends(3);
+
+    List.of(m2, m3).forEach(Box::kill);
+    m1.fireweed("backup").ends(0);
+    m1.node("wait").ends(0);
+  }
+
+  @Test
+  void aForcedMemberThatRefusedIsMissedWhenItFallsSilent() {
+    beginWithUsers();
+    enableAuth();
+    split();
+    asRoot(m1, "user delete saver");
+
+    m2.fireweed("backup").ends(3, "refuses", m1.clientUrl);
+    m1.kill();
+    m2.fireweed("backup").ends(3, "has not answered since");
+  }
+
+  @Test
+  void aStrangerAtTheAddressOfARemovedMemberIsNoAlarm() {
+    beginWithUsers();
+    enableAuth();
+    site.backup(m1);
+    long third = m3.header().getMemberId();
+    site.lose(m3);
+    m1.removeMember(third);
+    m3.founding = Optional.of(List.of(m3));
+    site.etcdFlags += " --initial-cluster-token other";
+    m3.start();
+    addRoots(m3, "root");
+    m3.etcdctl("auth enable").requireSuccess();
+
+    m1.fireweed("backup").ends(3, "refuses", "cluster.endpoints");
+    m1.listed = Optional.of(List.of(m1, m2));
+    m1.fireweed("backup").ends(0);
+    m1.node("wait --all").ends(0);
+  }
+
+  @Test
+  void aRestoredClusterIsNotTakenBesideAnOriginWithOtherUsers() {
+    site.size = 1;
+    beginWithUsers();
+    site.backup(m1);
+    restore(site.repository, List.of(m2));
+    m2.header();
+    m1.etcdctl("auth enable").requireSuccess();
+
+    m2.node("wait --all --timeout 2s").ends(4, m1.clientUrl);
+    m2.kill();
+    m2.node("start").ends(4, m1.clientUrl);
+    m1.kill();
+    m2.node("start").ends(0);
+  }
+}
