@@ -66,7 +66,8 @@ final class OtherRestore {
             restore.reached(),
             restore.revision() < restore.reached() ? Long.MAX_VALUE : restore.reachedAuth(),
             restore.sawAccounts(),
-            restore.last());
+            restore.last(),
+            restore.peerUrls());
     ObjectName _ = own.repository().put(origin.get().path(), copy.label(own.nextRestoreSerial()));
     run.note("the restore that made this cluster is known from the other repository");
     return run.readCatalog();

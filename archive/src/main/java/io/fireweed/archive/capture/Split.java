@@ -7,6 +7,7 @@ import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
@@ -102,6 +103,11 @@ final class Split {
     Map<String, Instant> addresses =
         split.addresses(same.map(Head::addresses).orElse(Map.of()), run.clock().instant());
     cluster.greetFormer(addresses.keySet());
+    if (same.isPresent()
+        && cluster.listOf(own).size() == 1
+        && (present.isNewTerm() || same.get().isSplit())) {
+      cluster.greetFormer(seenByOthers(run, same.get()));
+    }
     split.hear(cluster.answering());
     Membership members = Membership.of(run, present, split.agreeing);
     split.hearRefusals(members.seen(), addresses.keySet());
@@ -119,6 +125,23 @@ final class Split {
                     .withMembers(members.seen())
                     .withAddresses(addresses));
     run.writer().flagSplit(earlier);
+  }
+
+  /// {@return where other machines have saved a cluster of one since this one did} It may have
+  /// moved there, and its old directory may have been started again.
+  private static List<String> seenByOthers(Run run, Head own) {
+    try {
+      return run.readCatalog().folders().stream()
+          .flatMap(folder -> folder.head().stream())
+          .filter(
+              head -> head.clusterId() == own.clusterId() && !own.rivals().contains(head.history()))
+          .filter(head -> own.isSplit() || head.reached().isAfter(own.reached()))
+          .flatMap(head -> head.addresses().keySet().stream())
+          .toList();
+    } catch (Fault | IOException unread) {
+      run.note("the addresses that other machines know were not asked: " + unread.getMessage());
+      return List.of();
+    }
   }
 
   private Map<String, Instant> addresses(Map<String, Instant> remembered, Instant now) {

@@ -160,12 +160,38 @@ public final class Spool {
         ofOtherAddresses(job.workDir(), job.cluster().name(), job.machine(), job.repository())) {
       Set<String> paths = other.objects().keySet();
       if (!other.hasEnded(run, paths)) {
-        count += other.copy();
+        int copied = other.copy();
+        count += copied;
+        if (copied == paths.size()) {
+          other.handOverHead(run);
+        }
       } else if (!other.isStored(paths)) {
         run.problem(toldAside(other.root));
       }
     }
     return count;
+  }
+
+  /// The run goes on from the end of the spool, and so holds the cluster against that.
+  private void handOverHead(Run run) throws IOException {
+    Optional<Head> stored = target.findLabel(machinePath + Head.NAME, Head.NAME).map(Head::of);
+    Optional<Head> later =
+        findHead()
+            .filter(
+                head ->
+                    stored
+                        .filter(
+                            one ->
+                                one.history().equals(head.history())
+                                    && one.newest().serial() < head.newest().serial())
+                        .isPresent());
+    if (later.isPresent()) {
+      keep(run, later.get());
+    }
+  }
+
+  private void keep(Run run, Head head) throws IOException {
+    run.workspace().keep(Head.NAME, head.label(head.written(), "").encode(target.keys()));
   }
 
   /// {@return those that were written for a repository when that had another address}
@@ -298,8 +324,7 @@ public final class Spool {
       local.store().delete(object.getKey());
     }
     if (head.isPresent()) {
-      run.workspace()
-          .keep(Head.NAME, head.get().label(head.get().written(), "").encode(target.keys()));
+      keep(run, head.get());
     }
     local.store().delete(machinePath + Head.NAME);
     if (!objects.isEmpty()) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 /// @param reachedAuth the same for its auth revision
 /// @param sawAccounts what stood for its users and roles in the heads then; empty if not told
 /// @param last the restored revision, by which the cluster is known again; it has no link
+/// @param peerUrls the first of each new member; empty if not told
 public record RestoreRecord(
     String history,
     long revision,
@@ -26,8 +27,10 @@ public record RestoreRecord(
     long reached,
     long reachedAuth,
     List<String> sawAccounts,
-    Position last) {
+    Position last,
+    List<String> peerUrls) {
   public RestoreRecord {
+    peerUrls = List.copyOf(peerUrls);
     saw = List.copyOf(saw);
     sawAccounts = List.copyOf(sawAccounts);
     ends = Map.copyOf(ends);
@@ -49,7 +52,8 @@ public record RestoreRecord(
             label.number("from"),
             Bytes.EMPTY,
             findBytes(label, "tip"),
-            findBytes(label, "tip-puts")));
+            findBytes(label, "tip-puts")),
+        label.all("peer-url"));
   }
 
   /// @param serial how many restores were recorded before
@@ -63,7 +67,8 @@ public record RestoreRecord(
         .with("reached-auth", reachedAuth)
         .withAll("saw-accounts", sawAccounts)
         .with("tip", last.tip())
-        .with("tip-puts", last.tipPuts());
+        .with("tip-puts", last.tipPuts())
+        .withAll("peer-url", peerUrls);
   }
 
   /// {@return whether the newest point was restored, and its cluster has gone on to that revision

@@ -38,4 +38,11 @@ class RestoreRecordGoldenTest {
     assertThat(RestoreRecord.of(OLDEST).lacks(1000)).isFalse();
     assertThat(RestoreRecord.of(OLDEST).reachedAuth()).isEqualTo(Long.MAX_VALUE);
   }
+
+  @Test
+  void theAddressesOfTheNewMembersAreRead() {
+    assertThat(RestoreRecord.of(OLDEST).peerUrls()).isEmpty();
+    assertThat(RestoreRecord.of(OLDEST.with("peer-url", "http://h4:2380")).peerUrls())
+        .containsExactly("http://h4:2380");
+  }
 }

@@ -296,7 +296,8 @@ final class ModelSite implements AutoCloseable {
                     point.line().lastRevision(),
                     Long.MAX_VALUE,
                     List.of(),
-                    made.tip(writing.keys(), revision))
+                    made.tip(writing.keys(), revision),
+                    List.of())
                 .label(fresh()));
     return made;
   }

@@ -183,6 +183,8 @@ final class RecoverVerb {
               .carryOut(call.list("lost"), Instant.now());
         } else if (call.isGiven(ID) || plan.state(Instant.now()) == Plan.State.OPEN) {
           plan.note(Step.CANCELLED, "");
+        } else {
+          call.terminal().err().println("note: no plan is open, so nothing was cancelled");
         }
         printer.print(plan);
       }

@@ -425,6 +425,20 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  void copiesThatHavePassedTheSpoolOfAnEarlierAddressAreAnAlarm() throws IOException {
+    Files.createSymbolicLink(site.store(), Files.createDirectory(site.folder.resolve("disk")));
+    site.begin();
+List<Path> images = copiesOfTheOthers();
+start(m1).awaitWatching(m1.header().getRevision());
+spool(m1, () -> Eventually.within(Site.PATIENCE, agents.getFirst()::log, () -> hasSpooledSegmentsOnly(m1)));
+startOldCopies(images);
+IntStream.range(0, 20).forEach(i -> m2.put("other-" + i));
+site.repository = "file:" + site.folder.resolve("disk");
+
+    m1.fireweed("backup").ends(3, "earlier address");
+  }
+
+  @Test
   void theSpoolOfAnEarlierAddressThatCannotBeReadIsAnAlarm() throws IOException {
     spoolWhileAway(m2);
     restore(site.repository, List.of(m1));
@@ -451,6 +465,12 @@ class AgentsIT extends Scenarios {
   }
 
   /// Only `m1` has a spool. The others start on directories from before its writes, or after.
+  private static boolean hasSpooledSegmentsOnly(Box box) throws IOException {
+    try (Stream<Path> all = Files.walk(box.home.resolve("work"))) {
+      return all.noneMatch(file -> file.toString().matches(".*/spool/.*/tick-.*"));
+    }
+  }
+
   private void spoolAndStartTheOthers(boolean areOldCopies) throws IOException {
     List<Path> images = copiesOfTheOthers();
     List<Path> later = new ArrayList<>();

@@ -1,8 +1,12 @@
 package io.fireweed.it.node;
 
+import io.fireweed.fixtures.Authority;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -122,5 +126,40 @@ class RefusedLoginIT extends Scenarios {
     m2.node("start").ends(4, m1.clientUrl);
     m1.kill();
     m2.node("start").ends(0);
+  }
+
+  /// {@return etcd's flags for a certificate from a new authority, which the machines now trust}
+  private String newCertificates(String name) throws IOException {
+    Authority authority = Authority.create(Files.createDirectory(site.folder.resolve(name)), name);
+    Authority.Identity identity = authority.issueOnlyFor(List.of(m1.endpoint().host()));
+    site.clusterSettings = ", tls: {cacert: '" + authority.certificateFile() + "'}";
+    return "--peer-auto-tls --cert-file '%s' --key-file '%s'"
+        .formatted(identity.certificateFile(), identity.keyFile());
+  }
+
+  @Test
+  void otherCertificatesAreAnAlarmOnlyAtAMemberThatWasForcedOut() throws IOException {
+    site.scheme = "https";
+    String distrusted = newCertificates("other");
+    String trusted = newCertificates("own");
+    site.etcdFlags = trusted;
+    site.begin();
+    m3.kill();
+    site.etcdFlags = distrusted;
+    m3.start();
+    Eventually.within(
+        Site.PATIENCE, m3::log, () -> m3.log().split("serving client traffic", -1).length > 2);
+    m1.noteCommitted();
+    m1.fireweed("backup").ends(0);
+
+    List.of(m1, m2).forEach(Box::kill);
+    m1.peerListen = Optional.of("http://127.0.0.1:" + FreePorts.one());
+    site.etcdFlags = trusted + " --force-new-cluster";
+    m1.start();
+    m1.header();
+
+    m1.fireweed("backup").ends(3, m3.endpoint() + " refuses the TLS");
+    m3.kill();
+    m1.fireweed("backup").ends(0);
   }
 }

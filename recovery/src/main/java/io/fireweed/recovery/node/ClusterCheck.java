@@ -6,6 +6,7 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.RenamedPlan;
@@ -85,11 +86,55 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
                     renamed.advice() + ". If that was for a clone, first: fireweed backup"));
   }
 
-  /// {@return the part that holds before a restored cluster has started}
-  Optional<Objection> findBeside(long cluster) throws IOException {
-    return former()
-        .findBeside(cluster, plans)
-        .map(other -> new Objection(Kind.LEFT_BEHIND, "also " + other, FormerAddresses.STOP_OTHER));
+  /// {@return the part that holds before a cluster that is down has started}
+  ///
+  /// Beside a cluster that has backups, a restore that is silent is taken for a trial.
+  Optional<Objection> findBeforeStart(long cluster, List<Peer> voters) throws IOException {
+    Optional<Objection> old = findBeside(cluster);
+    return old.isPresent()
+        ? old
+        : findUnsaved(
+            cluster,
+            voters,
+            findNewRestore(cluster).isPresent()
+                ? Set.of(Network.Port.OPEN, Network.Port.SILENT)
+                : Set.of(Network.Port.OPEN));
+  }
+
+  /// {@return the call of `fireweed restore` that has made a cluster without backups}
+  private Optional<RestoreRecord> findNewRestore(long cluster) throws IOException {
+    return descent.catalog().hasBackupsOf(cluster)
+        ? Optional.empty()
+        : descent.restoresByHand(cluster).reversed().stream().findFirst();
+  }
+
+  /// {@return what is left of earlier clusters, beside one that was just restored}
+  private Optional<Objection> findBeside(long cluster) throws IOException {
+    Optional<RestoreRecord> restore = findNewRestore(cluster);
+    if (restore.isEmpty()) {
+      return Optional.empty();
+    }
+    FormerAddresses former = former();
+    return former.askAll(
+        urls -> {
+          try (RollCall call = former.call(urls)) {
+            Optional<String> running = former.findRunning(call, restore.get(), now);
+            return running.isPresent()
+                ? running.map(ClusterCheck::beside)
+                : findAhead(call, cluster);
+          }
+        });
+  }
+
+  private Optional<Objection> findUnsaved(long cluster, List<Peer> voters, Set<Network.Port> alive)
+      throws IOException {
+    return new UnsavedClusters(network, descent.catalog(), plans, descent.other())
+        .findBeside(cluster, voters, alive)
+        .map(ClusterCheck::beside);
+  }
+
+  private static Objection beside(String other) {
+    return new Objection(Kind.LEFT_BEHIND, "also " + other, FormerAddresses.STOP_OTHER);
   }
 
   private Optional<Objection> findPlanned(RollCall.Voice serving) throws IOException {
@@ -117,6 +162,9 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
     }
     if (other.isEmpty()) {
       other = findBeside(serving.clusterId());
+    }
+    if (other.isEmpty() && findNewRestore(serving.clusterId()).isPresent()) {
+      other = findUnsaved(serving.clusterId(), serving.voters(), Set.of(Network.Port.OPEN));
     }
     if (other.isEmpty()) {
       other = findLeaderless(call, serving);
@@ -147,15 +195,18 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
       for (RollCall.Voice voice : call.voices()) {
         long revision = voice.status().getHeader().getRevision();
         if (voice.clusterId() != cluster
-            && endpoints().contains(voice.endpoint())
             && restore.lacks(revision)
             && descent.catalog().origins(restore).stream()
                 .anyMatch(old -> Descent.isOf(old, voice.clusterId()))) {
           return Optional.of(
               new Objection(
                   Kind.LEFT_BEHIND,
-                  "also %s, at revision %d, although the restore has its writes only up to %d"
-                      .formatted(RollCall.toldOther(voice), revision, restore.revision()),
+                  "also cluster %s at %s, at revision %d, although the restore has its writes only up to %d"
+                      .formatted(
+                          new ClusterId(voice.clusterId()),
+                          voice.endpoint(),
+                          revision,
+                          restore.revision()),
                   "for those writes, stop etcd on every machine, then on each: fireweed node recover. To go on without them, stop that member, and keep its data directory"));
         }
       }

@@ -1,14 +1,15 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
-import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Address;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 /// when no member and no configuration lists it any more.
 record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
   static final String STOP_OTHER =
-      "if that one counts, stop this one and join that. If not, stop it, and keep its data directories. For a rehearsal beside it, which loses what the other is given, add --accept-other-history";
+      "if that one counts, stop this one and join that. If not, stop it, and keep its data directories. If it is gone, or for a rehearsal beside it, which loses what the other is given, add --accept-other-history";
 
   /// A question to whoever is at some addresses.
   interface Question<T> {
@@ -40,31 +41,46 @@ record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
         });
   }
 
-  /// {@return another cluster with a quorum, beside one that was restored by hand and has no
-  /// backups} One that has started empty is behind the restored point, and does not count.
-  Optional<String> findBeside(long cluster, Plans plans) throws IOException {
-    Optional<Elsewhere.Restored> restored = Elsewhere.Restored.find(catalog, cluster);
-    if (restored.isEmpty()
-        || catalog.hasBackupsOf(cluster)
-        || plans.findMaker(cluster).isPresent()) {
-      return Optional.empty();
+  /// {@return an earlier cluster with a quorum, beside that of a restore}
+  ///
+  /// One that has started empty is behind the restored point, and does not count.
+  Optional<String> findRunning(RollCall call, RestoreRecord restore, Instant now)
+      throws IOException {
+    Optional<String> serving =
+        call.voices().stream()
+            .filter(voice -> voice.clusterId() != restore.clusterId())
+            .filter(
+                voice ->
+                    voice.findRevision().filter(found -> found >= restore.revision()).isPresent())
+            .findFirst()
+            .map(
+                voice ->
+                    "cluster %s at %s, where the backups saw a member, and which still takes writes"
+                        .formatted(new ClusterId(voice.clusterId()), voice.endpoint()));
+    for (Head head : serving.isPresent() ? List.<Head>of() : heads(catalog).toList()) {
+      if (head.reached().isAfter(restore.time())
+          && BackupReads.isFresh(head, now)
+          && isOutOfReach(head, call)) {
+        return Optional.of(
+            "cluster %s, which is out of reach here; a backup has read from its quorum after the restore, and less than two runs ago"
+                .formatted(new ClusterId(head.clusterId())));
+      }
     }
-    long point = restored.get().record().revision();
-    return ask(heads(catalog).toList(), urls -> findServingFrom(point, cluster, urls));
+    return serving;
   }
 
-  private Optional<String> findServingFrom(long point, long cluster, List<String> urls)
-      throws IOException {
-    try (RollCall call = call(urls)) {
-      return call.voices().stream()
-          .filter(voice -> voice.clusterId() != cluster)
-          .filter(voice -> voice.findRevision().filter(found -> found >= point).isPresent())
-          .findFirst()
-          .map(
-              voice ->
-                  "cluster %s at %s, where the backups saw a member, and which still takes writes"
-                      .formatted(new ClusterId(voice.clusterId()), voice.endpoint()));
-    }
+  /// {@return whether a quorum of its members may run, although they have not answered}
+  private boolean isOutOfReach(Head head, RollCall call) throws IOException {
+    List<Address> unheard = new ArrayList<>(Address.all(head.addresses().keySet()));
+    call.answers().forEach(voice -> Address.find(voice.endpoint()).ifPresent(unheard::remove));
+    return network.probe(unheard).values().stream()
+            .filter(port -> port != Network.Port.CLOSED)
+            .count()
+        > head.notes(Checkup.VOTERS).size() / 2;
+  }
+
+  <T> T askAll(Question<T> question) throws IOException {
+    return ask(heads(catalog).toList(), question);
   }
 
   /// Asks where some heads saw members, and leaves out strangers that have such an address now.
@@ -109,7 +125,7 @@ record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
     }
   }
 
-  private RollCall call(List<String> urls) throws IOException {
+  RollCall call(List<String> urls) throws IOException {
     return new RollCall(network, client, urls, RollCall.Haste.QUICK);
   }
 

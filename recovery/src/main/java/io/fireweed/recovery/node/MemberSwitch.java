@@ -141,14 +141,8 @@ public record MemberSwitch(Machine machine, Patience patience) {
                 "if that one counts: fireweed node join. If not, stop it and keep its data directories, or correct the endpoints; then run the command again")
             .refusal();
       }
-      Optional<RollCall.Voice> running = call.find(own.get().clusterId(), own.get().nodeId());
-      if (running.isPresent() && kin == Orders.Kin.OF_THE_BACKUPS && !directories.isInUse()) {
-        throw new Flaw(
-                "%s: expected its member to be stopped, found it running at %s on another directory"
-                    .formatted(machine.place().dataDir(), running.get().endpoint()),
-                "if this machine is a clone, correct cluster.endpoints. Else "
-                    + DirectoryCheck.NAME_THE_NEWER)
-            .refusal();
+      if (kin == Orders.Kin.OF_THE_BACKUPS) {
+        requireStopped(own.get(), call, directories);
       }
       boolean hasQuorum = serving.filter(voice -> voice.id() != own.get().nodeId()).isPresent();
       if (hasQuorum || voters.size() > 1) {
@@ -158,6 +152,19 @@ public record MemberSwitch(Machine machine, Patience patience) {
         requireListed(own.get(), serving.orElseThrow());
       }
       return hasQuorum;
+    }
+  }
+
+  static void requireStopped(WalMetadata own, RollCall call, Directories directories)
+      throws IOException {
+    Optional<RollCall.Voice> running = call.find(own.clusterId(), own.nodeId());
+    if (running.isPresent() && !directories.isInUse()) {
+      throw new Flaw(
+              "%s: expected its member to be stopped, found it running at %s on another directory"
+                  .formatted(directories.place().dataDir(), running.get().endpoint()),
+              "if this machine is a clone, correct cluster.endpoints and cluster.name. Else "
+                  + DirectoryCheck.NAME_THE_NEWER)
+          .refusal();
     }
   }
 

@@ -167,7 +167,47 @@ final class MissingWrites {
     for (MemberDir other : others) {
       find(other, node.isRecent(other)).ifPresent(missing::add);
     }
+    for (MemberDir other : old.isWanted() ? node.neighbours() : List.<MemberDir>of()) {
+      findOfOtherMember(other).ifPresent(missing::add);
+    }
     return missing;
+  }
+
+  /// A disk that was rescued from another machine may have been put here. Only the point tells
+  /// whether that matters: its own machine may have reported as much.
+  private Optional<String> findOfOtherMember(MemberDir other) throws IOException {
+    if (Neighbours.findTag(other).isPresent()
+        || Verdict.hasQuorumOfLogs(plan.reports().values(), plan.opening().oldVoters().size())) {
+      return Optional.empty();
+    }
+    Optional<Peer> member =
+        node.directories()
+            .findIdentity(other)
+            .filter(identity -> plan.opening().oldClusters().contains(identity.clusterId()))
+            .flatMap(
+                identity ->
+                    plan.opening().oldVoters().stream()
+                        .filter(voter -> voter.id() == identity.nodeId())
+                        .findFirst())
+            .filter(voter -> !voter.name().equals(node.machine().name()));
+    if (member.isEmpty()
+        || node.directories().isInUse(other)
+        || Optional.ofNullable(plan.reports().get(member.get().name()))
+            .flatMap(Report::witness)
+            .isPresent()) {
+      return Optional.empty();
+    }
+    long reached = Math.max(verdict.offer().revision(), verdict.droppedRevision());
+    return old.findRevision(other)
+        .filter(revision -> revision > reached && revision < verdict.startRevision())
+        .map(
+            revision ->
+                "a directory of %s lies here at revision %d, beyond the point %d; %s"
+                    .formatted(
+                        member.get().name(),
+                        revision,
+                        reached,
+                        new Leftover(node, other).howToSalvage()));
   }
 
   private static boolean isSame(MemberDir one, MemberDir other) throws IOException {

@@ -135,7 +135,8 @@ record MovedAside(Node node) {
         || (!identity.get().equals(own)
             && (identity.get().clusterId() == own.clusterId()
                 ? !isReplacedByHand(other)
-                : findOwnVoter(other, identity.get()).isEmpty()))) {
+                : findOwnVoter(other, identity.get()).isEmpty()
+                    && restores(identity.get().clusterId(), own.clusterId()).isEmpty()))) {
       return Optional.empty();
     }
     long cluster = identity.get().clusterId();

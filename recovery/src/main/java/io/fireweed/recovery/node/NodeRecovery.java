@@ -223,6 +223,7 @@ public final class NodeRecovery {
       orders.decisions().requireFit(opening, first.names());
       requireNotForced(opening);
       new OldQuorum(node, call).requireNotAlive(opening.oldVoters());
+      new MovedMember(node).requireHere(opening);
     }
   }
 

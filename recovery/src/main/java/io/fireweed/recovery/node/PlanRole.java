@@ -41,6 +41,9 @@ record PlanRole(String name, Optional<Peer> voter) {
         opening.moved().contains(name)
             ? ofMoved(node, named.orElseThrow(), opening.findMember(name).orElseThrow(), held)
             : new PlanRole(name, named);
+    if (!plan.has(Step.POINT, "") && !plan.isLost(name)) {
+      new MovedMember(node).requireHere(opening);
+    }
     seat.requireOwn(new Selfcheck(node), plan, held);
     seat.requireOnlyOne(node, plan);
     return seat;

@@ -292,6 +292,7 @@ final class RollCall implements AutoCloseable {
             "two clusters with one id: "
                 + sides.entrySet().stream()
                     .map(side -> side.getKey() + " at " + side.getValue())
+                    .sorted()
                     .collect(Collectors.joining(", and ")))
         .filter(_ -> sides.size() > 1)
         .or(() -> findTwins(cluster));
@@ -306,8 +307,11 @@ final class RollCall implements AutoCloseable {
                   one -> voice.clusterId() == cluster && !one.endpoint().equals(voice.endpoint()));
       if (first.isPresent() && areApart(first.get(), voice)) {
         return Optional.of(
-            "two clusters with one id: one member serves at %s, and a copy of it at %s"
-                .formatted(first.get().endpoint(), voice.endpoint()));
+            "two clusters with one id: one member and a copy of it serve at "
+                + Stream.of(first.get(), voice)
+                    .map(one -> one.endpoint().toString())
+                    .sorted()
+                    .collect(Collectors.joining(" and ")));
       }
     }
     return Optional.empty();

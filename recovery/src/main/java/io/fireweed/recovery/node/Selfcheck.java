@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Holds this machine's settings against what can be found out, before a command
 /// speaks for a member, stops it or removes it.
@@ -77,10 +78,16 @@ record Selfcheck(Node node) {
     }
     Optional<Whereabouts> mine = findMine();
     if (!isHere(own)) {
-      boolean hadAddress =
-          mine.filter(found -> found.isOf(own) && found.reach() == Whereabouts.Reach.DIRECT)
+      // A directory stands in for the address behind NAT only. Else the member has moved.
+      boolean isDirect =
+          Stream.concat(
+                  mine.filter(found -> found.name().equals(own.name())).stream(),
+                  Whereabouts.all(node.backups().catalog()).values().stream()
+                      .filter(found -> found.isOf(own)))
+              .findFirst()
+              .filter(found -> found.reach() == Whereabouts.Reach.DIRECT)
               .isPresent();
-      if (hadAddress || !isKnownAs(own)) {
+      if (isDirect || !isKnownAs(own)) {
         throw elsewhere(own, "none of " + own.peerUrls() + " here");
       }
     } else if (!isKnownAs(own) && members.stream().filter(this::isHere).count() > 1) {
@@ -132,7 +139,7 @@ record Selfcheck(Node node) {
   private static RefusedException elsewhere(Peer own, String found) {
     return new Flaw(
             "expected the address of " + own.name() + " on this machine, found " + found,
-            "correct member.name; if that is right, run the command again with --peer-urls "
+            "correct member.name, or run the command on that member's machine; if this is that one, run the command again with --peer-urls "
                 + String.join(",", own.peerUrls()))
         .refusal();
   }

@@ -64,6 +64,7 @@ public final class StartCheck {
     try (RollCall call = callAllKnown(own.get())) {
       Optional<RollCall.Voice> serving = call.findServing(id -> id == own.get());
       if (serving.isPresent()) {
+        requireNoTwin(call);
         JoinCheck check = new JoinCheck(node, serving.get());
         check.requireOfDataDirectory();
         requireSameLog(serving.get());
@@ -71,6 +72,14 @@ public final class StartCheck {
       } else if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
         requireFitToFound(own.get(), voters);
       }
+    }
+  }
+
+  /// [MemberSwitch] asks at the configured endpoints alone.
+  private void requireNoTwin(RollCall call) throws IOException {
+    WalMetadata own = node.directories().findWholeIdentity().orElseThrow();
+    if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
+      MemberSwitch.requireStopped(own, call, node.directories());
     }
   }
 
@@ -180,8 +189,9 @@ public final class StartCheck {
         .requireNoneNewer(
             "To start this one all the same, and give up what only that has: fireweed node start --accept-other-history");
     requireNotRemoved(cluster, voters);
+    new MovedMember(node).requireStartable(cluster, voters);
     requireNoOldCopy(cluster);
-    Optional<ClusterCheck.Objection> beside = node.clusterCheck().findBeside(cluster);
+    Optional<ClusterCheck.Objection> beside = node.clusterCheck().findBeforeStart(cluster, voters);
     if (beside.isPresent()) {
       throw beside.get().flaw().refusal();
     }

@@ -146,7 +146,7 @@ public final class PointFile implements AutoCloseable {
     }
     try {
       new RepositoryRestore(point.catalog(), point.built())
-          .record(UNKNOWN_CLUSTER, startRevision, 0, Instant.now());
+          .record(UNKNOWN_CLUSTER, List.of(), startRevision, 0, Instant.now());
       return true;
     } catch (Fault | IOException failure) {
       opener.listener().hear(new PointRemark.NotRecorded(failure));

@@ -8,6 +8,7 @@ import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.peers.NewCluster;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.directory.RevisionCeiling;
 import io.fireweed.recovery.restore.Bump;
@@ -175,7 +176,8 @@ public final class PointRestore implements AutoCloseable {
   /// The members stand, so a store that can only be read fails nothing.
   private void record(RepositoryPoint point, RestoreReport report) {
     try {
-      restoreOf(point).record(report.plan().cluster().id(), report.revision(), 0, Instant.now());
+      NewCluster made = report.plan().cluster();
+      restoreOf(point).record(made.id(), made.members(), report.revision(), 0, Instant.now());
     } catch (Fault | IOException failure) {
       opener.listener().hear(new PointRemark.NotRecorded(failure));
     }

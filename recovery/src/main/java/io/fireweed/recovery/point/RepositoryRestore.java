@@ -16,6 +16,7 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.peers.NewMember;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -129,12 +131,13 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
       throws IOException {
     if (catalog.restores().values().stream()
         .noneMatch(record -> record.clusterId() == cluster.value())) {
-      record(cluster, startRevision, undoneUpTo, now);
+      record(cluster, List.of(), startRevision, undoneUpTo, now);
     }
   }
 
   /// Writes down which cluster was made from the point, so that its backups continue this history.
-  void record(ClusterId cluster, long startRevision, long undoneUpTo, Instant now)
+  void record(
+      ClusterId cluster, List<NewMember> members, long startRevision, long undoneUpTo, Instant now)
       throws IOException {
     Folder folder = point.route().folder();
     RestoreRecord record =
@@ -154,7 +157,8 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
                 .map(Head::accountsSeen)
                 .distinct()
                 .toList(),
-            last());
+            last(),
+            members.stream().map(member -> member.peerUrls().getFirst().text()).toList());
     ObjectName _ =
         catalog.repository().put(folder.path(), record.label(catalog.nextRestoreSerial()));
   }

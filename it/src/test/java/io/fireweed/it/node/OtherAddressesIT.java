@@ -1,0 +1,168 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.Slow;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The cluster has gone on at addresses that this machine's configuration does not list.
+@Slow
+class OtherAddressesIT extends Scenarios {
+  private void beginAlone() {
+    site.size = 1;
+    site.begin();
+  }
+
+  private void restoreStopped(String point, Box box) {
+    box.listed = Optional.of(List.of(box));
+    Path out = site.folder.resolve("out-" + box.name);
+    box.fireweed(
+            "restore %s --members %s=%s --format 3.4 --output-dir %s"
+                .formatted(point, box.name, box.peerUrl, out))
+        .ends(0);
+    box.putBack(out.resolve(box.name));
+  }
+
+  @Test
+  void noClusterIsFoundedBesideARestoredOneThatHasNoBackups() {
+    beginAlone();
+    m1.kill();
+    restoreStopped("@latest", m2);
+    m2.node("start").ends(0);
+    m2.put("paid");
+    restoreStopped("@latest", m3);
+
+    m1.node("start").ends(4, m2.peerUrl);
+    m3.node("start").ends(4, m2.peerUrl);
+    m3.start();
+    m3.header();
+    m3.node("wait --timeout 1s").ends(6, m2.peerUrl);
+
+    m2.kill();
+    m3.node("wait").ends(0);
+  }
+
+  @Test
+  void noClusterIsFoundedBesideThatOfAPlan() throws IOException {
+    beginAlone();
+    site.lose(m1);
+    site.awaitStaleBackup();
+    m2.fireweed("recover --lost m1 --without m1 --members m2=" + m2.peerUrl).ends(0);
+    m2.node("recover").ends(0);
+    restoreStopped("@rev:5", m1);
+
+    m1.node("start").ends(4, m2.peerUrl, "add --accept-other-history");
+    m1.node("start --accept-other-history").ends(0);
+  }
+
+  @Test
+  void aRestoredClusterIsNotStartedWhileAnOldMemberShowsLaterWrites() throws IOException {
+    loseAllButTheFirst();
+    restoreStopped("@latest", m2);
+
+    m2.node("start").ends(4, m1.clientUrl, "the restore has its writes only up to");
+
+    m1.kill();
+    Site.run("mv", m1.data, m2.data + ".m1");
+    m2.node("start").ends(4, m2.data + ".m1");
+  }
+
+  @Test
+  void aRestoredClusterIsNotStartedWhileItsOriginIsBackedUpOutOfReach() {
+    site.every = "10m";
+    beginAlone();
+    restoreStopped("@latest", m2);
+    site.backup(m1);
+    cutOff(m1);
+
+    m2.node("start").ends(4, "a backup has read from");
+
+    m1.kill();
+    m2.node("start").ends(0);
+  }
+
+  @Test
+  void theDirectoryOfAnotherMemberIsNotPassedOver() {
+    site.begin();
+    site.write("paid");
+    m3.noteCommitted();
+    site.all().forEach(Box::kill);
+    site.lose(m1, m2);
+    Site.run("mv", m3.data, m1.data + ".m3");
+
+    List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
+
+    calls.getFirst().ends(3, m1.data + ".m3", "fireweed salvage");
+  }
+
+  /// Moves the only member to the machine `m2`, and leaves its old directory behind.
+  private void move(boolean updatesPeerUrl) {
+    beginAlone();
+    m1.kill();
+    m2.putBack(m1.image("copy"));
+    m2.configuredName = "m1";
+    site.etcdFlags = "--name m1";
+    m2.start();
+    String id = Long.toHexString(m2.header().getMemberId());
+    if (updatesPeerUrl) {
+      m2.etcdctl("member update " + id + " --peer-urls " + m2.peerUrl).requireSuccess();
+    }
+    site.backup(m2);
+    m2.put("paid");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aMachineDoesNotSpeakForAMemberThatHasMovedAway(boolean updatesPeerUrl) {
+    move(updatesPeerUrl);
+    m2.kill();
+
+    m1.node("start").ends(4, "on the machine " + m2.id);
+    Call refused = m1.node("recover").ends(4, "on the machine " + m2.id);
+
+    if (updatesPeerUrl) {
+      m2.node("start").ends(0);
+    } else {
+      m1.follow(refused, "node recover --lost m1").ends(0);
+    }
+  }
+
+  @Test
+  void aMemberMayMoveBackWithItsDirectory() {
+    move(false);
+    m2.kill();
+    m1.putBack(m2.image("copy"));
+
+    m1.node("start").ends(0);
+    m1.fireweed("backup").ends(0);
+  }
+
+  @Test
+  void theCopyThatAMoveHasLeftBehindIsNotBackedUpInSilence() {
+    move(false);
+    m1.start();
+    m1.header();
+
+    m1.fireweed("backup").ends(3, "expected one cluster", m2.clientUrl);
+    m1.fireweed("backup").ends(3, "expected one cluster", m2.clientUrl);
+  }
+
+  @Test
+  void aCopyIsNotStartedWhileItsMemberRunsWhereTheBackupsSawIt() {
+    beginAlone();
+    m1.kill();
+    m2.putBack(m1.image("copy"));
+    m2.configuredName = "m1";
+    m1.start();
+    m1.header();
+
+    m2.node("start --timeout 5s").ends(4, m1.clientUrl);
+    assertThat(m2.findPid()).isEmpty();
+  }
+}

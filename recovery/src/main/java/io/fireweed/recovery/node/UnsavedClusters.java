@@ -1,0 +1,93 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.plan.Address;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Clusters that a plan or `fireweed restore` has made, and that have no backups yet. No head and
+/// no configuration need list them, so they are looked for at their peer URLs.
+record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepository other) {
+  /// @param maker in words
+  /// @param peerUrls one for each member
+  private record Made(long cluster, String maker, List<String> peerUrls) {}
+
+  /// {@return one that may have a quorum beside a cluster with these voters}
+  ///
+  /// @param alive the ports that count
+  Optional<String> findBeside(long cluster, List<Peer> voters, Set<Network.Port> alive)
+      throws IOException {
+    List<Address> own =
+        Address.all(voters.stream().flatMap(voter -> voter.peerUrls().stream()).toList());
+    for (Made made : own.isEmpty() ? List.<Made>of() : all()) {
+      if (made.cluster() == cluster || catalog.hasBackupsOf(made.cluster())) {
+        continue;
+      }
+      List<Address> apart =
+          Address.all(made.peerUrls()).stream()
+              .filter(address -> own.stream().noneMatch(one -> isSame(one, address)))
+              .toList();
+      int quorum = made.peerUrls().size() / 2 + 1;
+      Collection<Network.Port> ports =
+          apart.size() < quorum ? List.of() : network.probe(apart).values();
+      if (ports.stream().filter(alive::contains).count() >= quorum) {
+        return Optional.of(
+            "cluster %s, which %s has made at %s; it has no backups, and %s"
+                .formatted(
+                    new ClusterId(made.cluster()),
+                    made.maker(),
+                    made.peerUrls(),
+                    ports.contains(Network.Port.OPEN)
+                        ? "takes connections"
+                        : "may run out of reach"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// A member may listen on all addresses of its machine.
+  private boolean isSame(Address one, Address another) {
+    return one.port() == another.port()
+        && (network.isSameHost(one.host(), another.host())
+            || (network.isLocal(one) && network.isLocal(another)));
+  }
+
+  private List<Made> all() throws IOException {
+    List<Made> all = new ArrayList<>();
+    List<Plan> standing = new ArrayList<>();
+    for (Plan plan : Guard.inOrder(List.of(plans.all(), other.plans()))) {
+      if (plan.hasReplaced()) {
+        standing.add(plan);
+      }
+    }
+    // Each plan has dealt with those before it.
+    for (Plan last : standing.reversed().stream().limit(1).toList()) {
+      List<String> urls =
+          last.opening().members().stream()
+              .filter(
+                  member -> last.has(Step.BUILT, member.name()) || last.has(Step.IN, member.name()))
+              .flatMap(member -> member.peerUrls().stream().limit(1))
+              .toList();
+      last.findClusterId().ifPresent(id -> all.add(new Made(id, "plan " + last.id(), urls)));
+    }
+    for (RestoreRecord restore : Successors.restoredLast(catalog)) {
+      all.add(
+          new Made(
+              restore.clusterId(),
+              "the restore of " + restore.time().truncatedTo(ChronoUnit.SECONDS),
+              restore.peerUrls()));
+    }
+    return all;
+  }
+}
