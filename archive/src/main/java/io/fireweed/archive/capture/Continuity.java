@@ -38,6 +38,11 @@ record Continuity(Keys keys, Reading now) {
     if (index < head.appliedIndex()) {
       return Optional.of("the raft index went back from " + head.appliedIndex() + " to " + index);
     }
+    // A forced member may have missed elections and no write, so rows decide while there are some.
+    if (now.compactRevision() > head.revision() && now.status().getRaftTerm() < head.term()) {
+      return Optional.of(
+          "the raft term went back from " + head.term() + " to " + now.status().getRaftTerm());
+    }
     // No entry makes more than one revision.
     if (head.appliedIndex() > 0 && now.revision() - head.seenRevision() > index) {
       return Optional.of(

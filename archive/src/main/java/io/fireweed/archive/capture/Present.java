@@ -347,7 +347,7 @@ final class Present {
 
   Head seeing(Head head) {
     return staleness
-        .noted(head)
+        .noted(now.status().getLeader() == 0 ? head : head.withTerm(now.status().getRaftTerm()))
         .seeing(now.revision(), now.status().getRaftAppliedIndex(), staleness.accountsSeen(head));
   }
 

@@ -111,10 +111,11 @@ final class Split {
     split.hear(cluster.answering());
     Membership members = Membership.of(run, present, split.agreeing);
     split.hearRefusals(members.seen(), addresses.keySet());
-    members.forced().forEach(split::missForced);
+
     if (same.isPresent()) {
       split.recall(same.get(), run.writer().head());
     }
+    members.forced().forEach(split::missForced);
     split.problems().forEach(run::problem);
     run.writer()
         .change(

@@ -545,6 +545,15 @@ public final class Head {
     return new Head(label.with("open-base", label.text("base")));
   }
 
+  /// {@return the last raft term in which a run saw a leader; 0 if not told}
+  public long term() {
+    return label.find("term").isPresent() ? label.number("term") : 0;
+  }
+
+  public Head withTerm(long term) {
+    return new Head(label.with("term", term));
+  }
+
   public Optional<String> findFailure() {
     return label.find("failure");
   }

@@ -66,6 +66,12 @@ class LivingRowsGoldenTest {
   }
 
   @Test
+  void theTermIsRead() {
+    assertThat(Head.of(HEAD).term()).isZero();
+    assertThat(Head.of(HEAD.with("term", "6")).term()).isEqualTo(6);
+  }
+
+  @Test
   void certainRivalsAreRead() {
     assertThat(Head.of(HEAD.with("certain-rival", "00000000000000bb")).hasCertainRivals()).isTrue();
     assertThat(Head.of(HEAD).hasCertainRivals()).isFalse();

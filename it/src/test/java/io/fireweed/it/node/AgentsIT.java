@@ -427,15 +427,22 @@ class AgentsIT extends Scenarios {
   @Test
   void copiesThatHavePassedTheSpoolOfAnEarlierAddressAreAnAlarm() throws IOException {
     Files.createSymbolicLink(site.store(), Files.createDirectory(site.folder.resolve("disk")));
+    Path kit = site.folder.resolve("kit.txt");
+    m1.fireweed("init --encrypt --output " + kit).ends(0);
+    site.settings = Site.run("sed", "-n", "s/^#> //p", kit);
     site.begin();
-List<Path> images = copiesOfTheOthers();
-start(m1).awaitWatching(m1.header().getRevision());
-spool(m1, () -> Eventually.within(Site.PATIENCE, agents.getFirst()::log, () -> hasSpooledSegmentsOnly(m1)));
-startOldCopies(images);
-IntStream.range(0, 20).forEach(i -> m2.put("other-" + i));
-site.repository = "file:" + site.folder.resolve("disk");
+    List<Path> images = copiesOfTheOthers();
+    start(m1).awaitWatching(m1.header().getRevision());
+    spool(
+        m1,
+        () ->
+            Eventually.within(
+                Site.PATIENCE, agents.getFirst()::log, () -> hasSpooledSegmentsOnly(m1)));
+    startOldCopies(images);
+    IntStream.range(0, 20).forEach(i -> m2.put("other-" + i));
+    site.repository = "file:" + site.folder.resolve("disk");
 
-    m1.fireweed("backup").ends(3, "earlier address");
+    m1.fireweed("backup").ends(3, "earlier address", "expected the cluster of history");
   }
 
   @Test

@@ -384,4 +384,41 @@ class MovedAsideIT extends Scenarios {
 
     m1.node("recover").ends(0);
   }
+
+  @ParameterizedTest
+  @CsvSource({"., ../old/etcd-1229", "member, ../old/member.bak", "member, lost+found/#1234"})
+  void aDirectoryIsFoundWhenItWasBothMovedAndRenamed(String from, String to) throws IOException {
+    site.size = 1;
+    site.etcdFlags = "--backend-batch-interval 1h";
+    site.begin();
+    site.write("paid");
+    m1.kill();
+    Path place = m1.data.resolve(from).normalize();
+    Path moved = m1.data.resolve(to).normalize();
+    Files.createDirectories(moved.getParent());
+    Files.move(place, moved);
+
+    m1.node("recover").ends(4, moved.toString());
+
+    Files.move(moved, place);
+    m1.node("recover").ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
+  void anOldCopyIsNotStartedBesideALaterDb() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    Path copy = m1.image("copy");
+    m1.start();
+    site.write("paid");
+    m1.etcdctl("defrag").requireSuccess();
+    m1.kill();
+    Path later = Files.move(m1.db(), m1.home.resolve("db"));
+    m1.putBack(copy);
+    Files.move(later, m1.data.resolveSibling("db.bak"));
+
+    m1.node("start").ends(4, "db.bak");
+  }
 }

@@ -245,4 +245,57 @@ class SameAnswerIT extends Scenarios {
     m1.fireweed("backup").ends(0);
     m1.node("wait").ends(0);
   }
+
+  @Test
+  void aRefusalOfAnOldCopyDoesNotEndWhenTheCommandIsRepeated() {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    Path copy = m1.image("copy");
+    m1.start();
+    IntStream.range(0, 3).forEach(_ -> m1.noteCommitted());
+    site.backup(m1);
+    m1.kill();
+    m1.putBack(copy);
+
+    IntStream.range(0, 4).forEach(_ -> m1.node("start").ends(4, "raft index"));
+  }
+
+  @Test
+  void copiesFromBeforeTheClusterGrewAreNotStarted() throws IOException {
+    site.begin();
+    List<Path> images = copiesOfTheOthers();
+    List<Box> later = List.of(site.add("m4"), site.add("m5"));
+    for (Box box : later) {
+      box.listed = Optional.of(site.all());
+      box.node("join --peer-urls " + box.peerUrl).ends(0);
+    }
+    site.backup(m1);
+    later.forEach(Box::kill);
+    site.all().forEach(Box::kill);
+    m2.putBack(images.getFirst());
+
+    m2.node("start --timeout 5s").ends(4, "raft index", "nothing was touched");
+  }
+
+  @Test
+  void aTermThatWentBackShowsAnOldCopyAfterACompaction() {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    Path copy = m1.image("copy");
+    for (int election = 0; election < 4; election++) {
+      m1.start();
+      m1.put("paid-" + election);
+      site.backup(m1);
+      m1.kill();
+    }
+    m1.putBack(copy);
+    m1.start();
+    IntStream.range(0, 60).forEach(_ -> m1.put("beat"));
+    m1.compact();
+
+    m1.node("wait --timeout 1s").ends(6, "raft term went back");
+    m1.fireweed("backup").ends(3, "raft term went back");
+  }
 }

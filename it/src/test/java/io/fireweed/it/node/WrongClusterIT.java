@@ -438,7 +438,7 @@ class WrongClusterIT extends Scenarios {
     m3.kill();
     m1.peerListen = Optional.of(m1.peerUrl.replaceFirst(":\\d+$", ":" + FreePorts.one()));
     m1.force();
-    m1.node("wait --all --timeout 2s").ends(6, "does not list", m2.clientUrl);
+    m1.node("wait --all --timeout 2s").ends(6, "as after --force-new-cluster", m2.clientUrl);
     m2.kill();
     m1.node("wait --all").ends(0);
   }

@@ -109,6 +109,11 @@ record Descent(
 
   /// {@return what the backups of a cluster have seen of its members}
   List<SeenMembers> seenMembers(long cluster) throws IOException {
+    return heads(cluster).stream().map(Head::members).toList();
+  }
+
+  /// {@return those of a cluster, unless it is open which of its histories counts}
+  List<Head> heads(long cluster) throws IOException {
     if (awaitsBackup(cluster)) {
       return List.of();
     }
@@ -124,7 +129,6 @@ record Descent(
                     .flatMap(folder -> folder.head().stream()),
                 findRemembered(cluster, Long.MAX_VALUE).map(KeptHead::head).stream())
             .filter(head -> head.clusterId() == cluster)
-            .map(Head::members)
             .toList();
   }
 

@@ -68,6 +68,21 @@ record MovedAside(Node node) {
             .refusal();
       }
     }
+    requireNoLaterDb(overruling);
+  }
+
+  private void requireNoLaterDb(String overruling) throws IOException {
+    MemberDir place = node.directories().place();
+    Optional<StrayDb> stray = node.directories().findStray(node.directories().findVoters(place));
+    if (stray.isPresent()
+        && findRevision(place).filter(here -> here < stray.get().revision()).isPresent()) {
+      throw new Flaw(
+              "%s: expected the newest db of this member, found that %s is further, at revision %d"
+                  .formatted(place.dataDir(), stray.get().file(), stray.get().revision()),
+              "if other members have that revision, start them first. If not, on each machine: fireweed node recover. "
+                  + overruling)
+          .refusal();
+    }
   }
 
   /// {@return what a directory of this member has from a cluster that nothing has gone on from}

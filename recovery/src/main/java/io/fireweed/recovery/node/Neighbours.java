@@ -52,6 +52,8 @@ final class Neighbours {
     found.add(top);
     found.addAll(belowMovedParents(data));
     found.addAll(inOtherFolders(data));
+    found.addAll(below(data, MAX_DEPTH).toList());
+    found.addAll(below(top, 2).toList());
     if (Files.isSymbolicLink(data)) {
       Path around = data.resolveSibling(Files.readSymbolicLink(data)).resolveSibling("");
       if (Files.isDirectory(around) && !Files.isSameFile(around, top)) {
@@ -60,9 +62,12 @@ final class Neighbours {
     }
     List<MemberDir> neighbours = new ArrayList<>();
     for (Path one : found.stream().distinct().toList()) {
+
       if (Files.isDirectory(MemberDir.of(one).snapDir()) && !isSame(one, data) && !isStage(one)) {
         neighbours.add(withLog(one, place));
-      } else if (Files.isRegularFile(MemberDir.ofRenamed(one).db()) && !one.endsWith("member")) {
+      } else if (Files.isRegularFile(MemberDir.ofRenamed(one).db())
+          && !one.endsWith("member")
+          && !isSame(one, place.memberDir())) {
         neighbours.add(MemberDir.ofRenamed(one));
       }
     }
@@ -134,6 +139,20 @@ final class Neighbours {
                     .matches(Pattern.quote(String.valueOf(parent.getFileName())) + "[-._~].*"))
         .map(one -> one.resolve(parent.relativize(data)))
         .toList();
+  }
+
+  /// {@return folders of any name, but none of those that our commands have made or moved}
+  private static Stream<Path> below(Path folder, int depth) {
+    return children(folder).stream()
+        .filter(one -> !isOurs(one) && !Files.isSymbolicLink(one))
+        .flatMap(
+            one ->
+                Stream.concat(Stream.of(one), depth > 1 ? below(one, depth - 1) : Stream.empty()))
+        .limit((long) depth * MAX_ENTRIES);
+  }
+
+  static boolean isOurs(Path folder) {
+    return findTag(MemberDir.of(folder)).isPresent() || isStage(folder);
   }
 
   /// {@return those like `old/default` for `default`, and `old/etcd/default` for `etcd/default`}

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 /// How `fireweed node start` holds a directory against its cluster. The guard has no time for that.
 public final class StartCheck {
   private static final Disk DISK = new LocalDisk();
+  private static final String INSTEAD_OF_OLD_COPY =
+      "if most members have their own directories, start those first, then here: fireweed node join. If not, on each machine: fireweed node recover. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history";
 
   private final Node node;
 
@@ -191,6 +193,7 @@ public final class StartCheck {
     requireNotRemoved(cluster, voters);
     new MovedMember(node).requireStartable(cluster, voters);
     requireNoOldCopy(cluster);
+    requireNoQuorumOfItsOwn(cluster, voters);
     Optional<ClusterCheck.Objection> beside = node.clusterCheck().findBeforeStart(cluster, voters);
     if (beside.isPresent()) {
       throw beside.get().flaw().refusal();
@@ -220,7 +223,35 @@ public final class StartCheck {
       throw new Flaw(
               "%s: expected the directory on which a backup saw %s at revision %d, found an old copy, or a damaged one, at revision %d; it could outvote the members that have the later writes"
                   .formatted(place.dataDir(), node.machine().name(), seen, here),
-              "if most members have their own directories, start those first, then here: fireweed node join. If not, on each machine: fireweed node recover. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history")
+              INSTEAD_OF_OLD_COPY)
+          .refusal();
+    }
+  }
+
+  /// A log that is behind the backups is harmless if each quorum of its voters meets each later
+  /// one. Else it must not run at all: every start adds entries, until its index tells nothing.
+  private void requireNoQuorumOfItsOwn(long cluster, List<Peer> voters) throws IOException {
+    Optional<Head> last =
+        node.descent().heads(cluster).stream()
+            .max(Comparator.comparingLong(Head::revision).thenComparingLong(Head::appliedIndex));
+    if (last.isEmpty() || voters.isEmpty()) {
+      return;
+    }
+    List<String> later = last.get().notes(Checkup.VOTERS);
+    long all = Stream.concat(later.stream(), Peer.names(voters).stream()).distinct().count();
+    boolean canPart =
+        voters.size() == 1
+            || (!later.isEmpty() && (voters.size() / 2 + 1) + (later.size() / 2 + 1) <= all);
+    long end = canPart ? node.directories().logEnd() : Long.MAX_VALUE;
+    if (end < last.get().appliedIndex()) {
+      throw new Flaw(
+              "%s: expected a log up to raft index %d, which a backup saw, found one up to %d, as in an old copy; its voters %s could serve without the later entries"
+                  .formatted(
+                      node.machine().place().dataDir(),
+                      last.get().appliedIndex(),
+                      end,
+                      Peer.names(voters)),
+              INSTEAD_OF_OLD_COPY)
           .refusal();
     }
   }

@@ -64,13 +64,11 @@ record StrayDb(Path file, long revision) {
     return entries.stream()
         .flatMap(
             one ->
-                Files.isDirectory(one, LinkOption.NOFOLLOW_LINKS) && depth > 1 && !isOurs(one)
+                Files.isDirectory(one, LinkOption.NOFOLLOW_LINKS)
+                        && depth > 1
+                        && !Neighbours.isOurs(one)
                     ? below(one, depth - 1)
                     : Stream.of(one).filter(Files::isRegularFile));
-  }
-
-  private static boolean isOurs(Path folder) {
-    return Neighbours.findTag(MemberDir.of(folder)).isPresent() || Neighbours.isStage(folder);
   }
 
   private static Optional<StrayDb> read(Disk disk, Path file, Predicate<ReadTx> counts) {
