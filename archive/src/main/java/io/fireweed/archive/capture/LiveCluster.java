@@ -203,7 +203,7 @@ final class LiveCluster {
       all.addAll(greet(dialer.to(given, guarded)));
     }
     for (AnsweringMember answered : all) {
-      if (answered.clusterId() == clusterId && answered.follows()) {
+      if (answered.clusterId() == clusterId && !answered.first().getIsLearner()) {
         AnsweringMember member = answered.through(dialer.to(given, List.of(answered.endpoint())));
         if (isMember(member)) {
           greeted.add(member);

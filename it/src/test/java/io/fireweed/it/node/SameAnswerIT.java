@@ -240,6 +240,8 @@ class SameAnswerIT extends Scenarios {
     m1.node("wait --timeout 1s").ends(6, m2.clientUrl, "has no quorum, and has writes");
     m3.wipe();
     m3.node("join --peer-urls " + m3.peerUrl).ends(4, "has no quorum, and has writes");
+    m1.listed = Optional.of(List.of(m1));
+    m1.fireweed("backup").ends(3, m2.clientUrl, "has no quorum, and has writes");
 
     m2.kill();
     m1.fireweed("backup").ends(0);
@@ -293,6 +295,8 @@ class SameAnswerIT extends Scenarios {
     m1.putBack(copy);
     m1.start();
     IntStream.range(0, 60).forEach(_ -> m1.put("beat"));
+    m1.etcdctl("del beat").requireSuccess();
+    m1.put("last");
     m1.compact();
 
     m1.node("wait --timeout 1s").ends(6, "raft term went back");
