@@ -174,20 +174,16 @@ public final class Spool {
 
   /// The run goes on from the end of the spool, and so holds the cluster against that.
   private void handOverHead(Run run) throws IOException {
-    Optional<Head> stored = target.findLabel(machinePath + Head.NAME, Head.NAME).map(Head::of);
-    Optional<Head> later =
-        findHead()
-            .filter(
-                head ->
-                    stored
-                        .filter(
-                            one ->
-                                one.history().equals(head.history())
-                                    && one.newest().serial() < head.newest().serial())
-                        .isPresent());
-    if (later.isPresent()) {
-      keep(run, later.get());
+    Optional<Head> spooled = findHead();
+    if (spooled.isPresent()
+        && findHead(target).stream().allMatch(stored -> isBeyond(spooled.get(), stored))) {
+      keep(run, spooled.get());
     }
+  }
+
+  private static boolean isBeyond(Head head, Head other) {
+    return head.history().equals(other.history())
+        && ObjectName.ORDER.compare(head.newest(), other.newest()) > 0;
   }
 
   private void keep(Run run, Head head) throws IOException {
@@ -261,8 +257,12 @@ public final class Spool {
 
   /// {@return the head that goes with its objects}
   Optional<Head> findHead() throws IOException {
+    return findHead(local);
+  }
+
+  private Optional<Head> findHead(Repository in) throws IOException {
     try {
-      return local.findLabel(machinePath + Head.NAME, Head.NAME).map(Head::of);
+      return in.findLabel(machinePath + Head.NAME, Head.NAME).map(Head::of);
     } catch (CorruptException | RefusedException unread) {
       return Optional.empty();
     }

@@ -424,8 +424,10 @@ class AgentsIT extends Scenarios {
     m1.fireweed("ls @latest").ends(areOldCopies ? 4 : 0);
   }
 
-  @Test
-  void copiesThatHavePassedTheSpoolOfAnEarlierAddressAreAnAlarm() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void copiesThatHavePassedTheSpoolOfAnEarlierAddressAreAnAlarm(boolean isHeadDamaged)
+      throws IOException {
     Files.createSymbolicLink(site.store(), Files.createDirectory(site.folder.resolve("disk")));
     Path kit = site.folder.resolve("kit.txt");
     m1.fireweed("init --encrypt --output " + kit).ends(0);
@@ -442,7 +444,11 @@ class AgentsIT extends Scenarios {
     IntStream.range(0, 20).forEach(i -> m2.put("other-" + i));
     site.repository = "file:" + site.folder.resolve("disk");
 
-    m1.fireweed("backup").ends(3, "earlier address", "expected the cluster of history");
+    if (isHeadDamaged) {
+      Files.writeString(site.folder.resolve("disk/prod/" + m1.id + "/head"), "cut");
+    }
+
+    m1.fireweed("backup").ends(3, "that waited in the spool", "expected the cluster of history");
   }
 
   @Test
@@ -471,13 +477,13 @@ class AgentsIT extends Scenarios {
     m1.fireweed("ls @latest").ends(0);
   }
 
-  /// Only `m1` has a spool. The others start on directories from before its writes, or after.
   private static boolean hasSpooledSegmentsOnly(Box box) throws IOException {
     try (Stream<Path> all = Files.walk(box.home.resolve("work"))) {
       return all.noneMatch(file -> file.toString().matches(".*/spool/.*/tick-.*"));
     }
   }
 
+  /// Only `m1` has a spool. The others start on directories from before its writes, or after.
   private void spoolAndStartTheOthers(boolean areOldCopies) throws IOException {
     List<Path> images = copiesOfTheOthers();
     List<Path> later = new ArrayList<>();
