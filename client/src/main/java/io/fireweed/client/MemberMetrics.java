@@ -12,7 +12,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.ExecutionException;
@@ -32,7 +31,8 @@ public record MemberMetrics(Endpoint endpoint, TlsFiles tls) {
   /// {@return a metric without labels; nothing if the member does not serve the page, or lacks it}
   public OptionalDouble find(String name) {
     try {
-      return lines().stream()
+      return page()
+          .lines()
           .filter(line -> line.startsWith(name + " "))
           .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
           .findFirst();
@@ -43,28 +43,28 @@ public record MemberMetrics(Endpoint endpoint, TlsFiles tls) {
 
   /// {@return the member's id, if it has a leader} Unlike a call, this takes no login.
   public Optional<Long> findFollower() {
-    List<String> lines = lines();
-    return lines.stream()
+    String page = page();
+    return page.lines()
         .map(SERVER_ID::matcher)
         .filter(Matcher::matches)
         .map(line -> HexFormat.fromHexDigitsToLong(line.group(1)))
         .findFirst()
-        .filter(_ -> lines.stream().anyMatch(HAS_LEADER.asMatchPredicate()));
+        .filter(_ -> page.lines().anyMatch(HAS_LEADER.asMatchPredicate()));
   }
 
-  private List<String> lines() {
+  private String page() {
     try {
-      return read().lines().toList();
+      return read();
     } catch (IOException
         | URISyntaxException
         | GeneralSecurityException
         | ExecutionException
         | TimeoutException
         | IllegalArgumentException unserved) {
-      return List.of();
+      return "";
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return List.of();
+      return "";
     }
   }
 

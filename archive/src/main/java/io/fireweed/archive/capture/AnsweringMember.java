@@ -131,7 +131,6 @@ record AnsweringMember(EtcdClient client, Endpoint endpoint, StatusResponse firs
   }
 
   long revision(Duration limit) {
-
     try {
       ResponseHeader header =
           guarded(() -> client.askOnce(endpoint, Rpc.RANGE, SMALLEST_READ, limit)).getHeader();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Slow;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,12 +20,7 @@ class OtherAddressesIT extends Scenarios {
 
   private void restoreStopped(String point, Box box) {
     box.listed = Optional.of(List.of(box));
-    Path out = site.folder.resolve("out-" + box.name);
-    box.fireweed(
-            "restore %s --members %s=%s --format 3.4 --output-dir %s"
-                .formatted(point, box.name, box.peerUrl, out))
-        .ends(0);
-    box.putBack(out.resolve(box.name));
+    restoreDirectories(point, List.of(box));
   }
 
   @Test

@@ -116,6 +116,11 @@ abstract class Scenarios {
   }
 
   void restorePoint(String point, List<Box> boxes) {
+    restoreDirectories(point, boxes);
+    boxes.forEach(Box::start);
+  }
+
+  void restoreDirectories(String point, List<Box> boxes) {
     Path out = site.folder.resolve("out-" + boxes.getFirst().name);
     String members =
         boxes.stream().map(box -> box.name + "=" + box.peerUrl).collect(Collectors.joining(","));
@@ -126,7 +131,6 @@ abstract class Scenarios {
         .ends(0);
     for (Box box : boxes) {
       box.putBack(out.resolve(box.name));
-      box.start();
     }
   }
 

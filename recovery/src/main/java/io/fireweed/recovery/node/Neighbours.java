@@ -62,7 +62,6 @@ final class Neighbours {
     }
     List<MemberDir> neighbours = new ArrayList<>();
     for (Path one : found.stream().distinct().toList()) {
-
       if (Files.isDirectory(MemberDir.of(one).snapDir()) && !isSame(one, data) && !isStage(one)) {
         neighbours.add(withLog(one, place));
       } else if (Files.isRegularFile(MemberDir.ofRenamed(one).db())

@@ -65,22 +65,7 @@ record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepos
 
   private List<Made> all() throws IOException {
     List<Made> all = new ArrayList<>();
-    List<Plan> standing = new ArrayList<>();
-    for (Plan plan : Guard.inOrder(List.of(plans.all(), other.plans()))) {
-      if (plan.hasReplaced()) {
-        standing.add(plan);
-      }
-    }
-    // Each plan has dealt with those before it.
-    for (Plan last : standing.reversed().stream().limit(1).toList()) {
-      List<String> urls =
-          last.opening().members().stream()
-              .filter(
-                  member -> last.has(Step.BUILT, member.name()) || last.has(Step.IN, member.name()))
-              .flatMap(member -> member.peerUrls().stream().limit(1))
-              .toList();
-      last.findClusterId().ifPresent(id -> all.add(new Made(id, "plan " + last.id(), urls)));
-    }
+    findOfLastPlan().ifPresent(all::add);
     for (RestoreRecord restore : Successors.restoredLast(catalog)) {
       all.add(
           new Made(
@@ -89,5 +74,20 @@ record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepos
               restore.peerUrls()));
     }
     return all;
+  }
+
+  /// Each plan has dealt with those before it.
+  private Optional<Made> findOfLastPlan() throws IOException {
+    for (Plan plan : Guard.inOrder(List.of(plans.all(), other.plans())).reversed()) {
+      if (plan.hasReplaced()) {
+        List<String> urls =
+            plan.opening().members().stream()
+                .filter(one -> plan.has(Step.BUILT, one.name()) || plan.has(Step.IN, one.name()))
+                .flatMap(one -> one.peerUrls().stream().limit(1))
+                .toList();
+        return plan.findClusterId().map(id -> new Made(id, "plan " + plan.id(), urls));
+      }
+    }
+    return Optional.empty();
   }
 }
