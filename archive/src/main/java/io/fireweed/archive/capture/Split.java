@@ -112,10 +112,10 @@ final class Split {
     Membership members = Membership.of(run, present, split.agreeing);
     split.hearRefusals(members.seen(), addresses.keySet());
 
+    members.forced().forEach(split::missForced);
     if (same.isPresent()) {
       split.recall(same.get(), run.writer().head());
     }
-    members.forced().forEach(split::missForced);
     split.problems().forEach(run::problem);
     run.writer()
         .change(
@@ -329,7 +329,7 @@ final class Split {
   private void missForced(long id) {
     if (apart.add(id)) {
       findings.add(
-          "expected one cluster, found members that %s had removed, as by --force-new-cluster; it does not answer, and may have writes that they lack"
+          "expected one cluster, found members that %s had removed, as by --force-new-cluster; it has not answered since, and may have writes that they lack"
               .formatted(new MemberId(id)));
     }
   }

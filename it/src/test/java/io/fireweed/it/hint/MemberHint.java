@@ -6,6 +6,7 @@ public enum MemberHint {
   BACKUP("backup"),
   SAVE("save"),
   RECOVER("node recover"),
+  RECOVER_LOST("node recover --lost"),
   RESTORE_ALONE("node restore --lost"),
   JOIN("node join"),
   JOIN_ANEW("node join --directory"),

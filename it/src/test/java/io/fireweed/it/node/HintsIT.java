@@ -69,6 +69,12 @@ class HintsIT extends Scenarios {
         m1.wipe();
         yield m1.node("guard").ends(4);
       }
+      case RECOVER_LOST -> {
+        moveTheOnlyMember();
+        site.backup(m2);
+        m2.kill();
+        yield m1.node("recover").ends(4);
+      }
       case RESTORE_ALONE -> recoverWithoutTheStore();
       case JOIN_ANEW -> {
         site.all().forEach(Box::kill);

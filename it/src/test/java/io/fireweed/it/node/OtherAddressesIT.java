@@ -95,14 +95,9 @@ class OtherAddressesIT extends Scenarios {
     calls.getFirst().ends(3, m1.data + ".m3", "fireweed salvage");
   }
 
-  /// Moves the only member to the machine `m2`, and leaves its old directory behind.
   private void move(boolean updatesPeerUrl) {
     beginAlone();
-    m1.kill();
-    m2.putBack(m1.image("copy"));
-    m2.configuredName = "m1";
-    site.etcdFlags = "--name m1";
-    m2.start();
+    moveTheOnlyMember();
     String id = Long.toHexString(m2.header().getMemberId());
     if (updatesPeerUrl) {
       m2.etcdctl("member update " + id + " --peer-urls " + m2.peerUrl).requireSuccess();
@@ -118,13 +113,9 @@ class OtherAddressesIT extends Scenarios {
     m2.kill();
 
     m1.node("start").ends(4, "on the machine " + m2.id);
-    Call refused = m1.node("recover").ends(4, "on the machine " + m2.id);
+    m1.node("recover").ends(4, "on the machine " + m2.id);
 
-    if (updatesPeerUrl) {
-      m2.node("start").ends(0);
-    } else {
-      m1.follow(refused, "node recover --lost m1").ends(0);
-    }
+    m2.node("start").ends(0);
   }
 
   @Test

@@ -140,4 +140,14 @@ abstract class Scenarios {
       site.close();
     }
   }
+
+  /// Moves it to the machine `m2`, and leaves its old directory behind.
+  void moveTheOnlyMember() {
+    m1.kill();
+    m2.putBack(m1.image("copy"));
+    m2.configuredName = "m1";
+    site.etcdFlags = "--name m1";
+    m2.start();
+    m2.header();
+  }
 }
