@@ -23,6 +23,9 @@ final class Attempt {
     present.compareKeys();
     Optional<String> gap = present.goesOn() ? present.findDoubt() : Optional.empty();
     if (present.goesOn() && gap.isEmpty()) {
+      gap = present.findDoubtOfMembers();
+    }
+    if (present.goesOn() && gap.isEmpty()) {
       gap = following.catchUp();
     }
     if (present.goesOn() && witnessing.isDue() && !writer.isUnbroken()) {

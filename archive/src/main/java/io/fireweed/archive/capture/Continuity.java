@@ -147,7 +147,9 @@ record Continuity(Keys keys, Reading now) {
   ///
   /// @param taken spares the member a watch from far behind
   Optional<Boolean> continues(Head head, TakenSnapshot taken) throws IOException {
-    if (findContradiction(head).isPresent() || hashesDifferently(head)) {
+    if (findContradiction(head).isPresent()
+        || hashesDifferently(head)
+        || vanishedSince(head).findUnknownTo(taken).isPresent()) {
       return Optional.of(false);
     }
     if (head.revision() <= taken.revision()) {
@@ -165,5 +167,9 @@ record Continuity(Keys keys, Reading now) {
     } catch (Overtaken unknown) {
       return Optional.empty();
     }
+  }
+
+  VanishedMembers vanishedSince(Head head) {
+    return VanishedMembers.since(head, LiveCluster.listedBy(now.member()));
   }
 }

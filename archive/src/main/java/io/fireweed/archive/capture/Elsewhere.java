@@ -1,10 +1,13 @@
 package io.fireweed.archive.capture;
 
+import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.RestoreRecord;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -35,6 +38,14 @@ public interface Elsewhere {
   /// {@return the clusters that the operator has given up with their writes}
   default Set<Long> abandoned(Duration patience) throws IOException {
     return Set.of();
+  }
+
+  /// {@return what still runs beside a restored cluster with these members, as the text of an
+  /// alarm}
+  default Optional<String> findBeside(
+      Catalog catalog, RestoreRecord restore, List<Member> members, Instant now)
+      throws IOException {
+    return Optional.empty();
   }
 
   /// {@return whether the cluster is saved to two repositories}

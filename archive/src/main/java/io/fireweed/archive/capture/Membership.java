@@ -84,9 +84,7 @@ record Membership(SeenMembers seen, List<Long> forced) {
           lines.stream()
               .flatMap(line -> line.folders().stream())
               .flatMap(folder -> folder.head().stream())
-              .filter(
-                  head ->
-                      head.clusterId() == own.clusterId() && !own.rivals().contains(head.history()))
+              .filter(own::mayShareClusterWith)
               .map(Head::members)
               .filter(seen -> !seen.removed().isEmpty())
               .toList());

@@ -234,6 +234,13 @@ final class Present {
         && now.compactRevision() < writer.head().revision();
   }
 
+  /// {@return why a snapshot should show that members were removed} Saving does not depend on it.
+  Optional<String> findDoubtOfMembers() throws IOException {
+    return vanished().areAny() && hasRoomForSnapshot() && vanished().countTry(run.workspace())
+        ? Optional.of("the members " + vanished().ids() + " were no longer listed")
+        : Optional.empty();
+  }
+
   /// {@return why only a snapshot can show that the cluster goes on from the head}
   Optional<String> findDoubt() throws IOException {
     Head head = writer.head();
@@ -243,6 +250,10 @@ final class Present {
             && !continuity.hashesAsLedger(head, run.workspace()).orElse(false)
         ? Optional.of("no hash confirmed revision " + head.revision() + " since a compaction")
         : Optional.empty();
+  }
+
+  VanishedMembers vanished() {
+    return VanishedMembers.since(writer.head(), cluster.listOf(now.member()));
   }
 
   /// {@return what a lasting watch has told since the head, if the member has been watched all
@@ -287,15 +298,16 @@ final class Present {
     }
   }
 
-  /// One damaged member is no new history: the others are asked first.
   void readsDifferently(long revision) {
-    String cause = "revision " + revision + " read differently";
-    run.doubt(cluster, now.member(), cause + " at " + now.member());
-    beginning = Optional.of(cause);
+    contradicts("revision " + revision + " read differently");
   }
 
   void lacksUsers() {
-    String cause = "changes of users or roles were gone";
+    contradicts("changes of users or roles were gone");
+  }
+
+  /// One damaged member is no new history: the others are asked first.
+  void contradicts(String cause) {
     run.doubt(cluster, now.member(), cause + " at " + now.member());
     beginning = Optional.of(cause);
   }

@@ -21,7 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Holds a snapshot against the backups, where no call tells enough: after a compaction,
-/// and for the users of etcd 3.4. A command that waits asks often, so answers are remembered.
+/// for [VanishedMembers], and for the users of etcd 3.4. A command that waits asks often, so
+/// answers are remembered.
 public final class SnapshotCheck {
   private static final Duration SMALL_LIMIT = Duration.ofMinutes(2);
   private static final Duration LARGE_LIMIT = Duration.ofMinutes(30);
@@ -46,13 +47,16 @@ public final class SnapshotCheck {
     boolean hidesUsers =
         (now.status().getVersion().startsWith("3.4.") || Accounts.isOfLists(head.accounts()))
             && head.findBaseUsers().filter(users -> users.areBeyond(0)).isPresent();
-    if (!continuity.needsSnapshot(head) && !(hidesUsers && now.member().isSmall())) {
+    VanishedMembers vanished = continuity.vanishedSince(head);
+    if (!continuity.needsSnapshot(head)
+        && !(hidesUsers && now.member().isSmall())
+        && !(vanished.areAny() && hasRoom(now))) {
       return Optional.empty();
     }
     Question question = new Question(now, List.of(head.base(), head.newest()));
     Optional<String> answer = answers.get(question);
     if (answer == null) {
-      answer = compare(continuity, head);
+      answer = compare(continuity, head, vanished);
       answers.put(question, answer);
     }
     return answer;
@@ -69,15 +73,20 @@ public final class SnapshotCheck {
     return found;
   }
 
-  private static Survivors.Finding compare(Reading now, CompactedEnd end) throws IOException {
+  private static boolean hasRoom(Reading now) throws IOException {
     long bytes = 2 * now.status().getDbSize();
     Path folder = TemporaryFolders.withRoom(bytes);
-    return end.isReadable() && Files.isWritable(folder) && Room.fits(folder, bytes)
+    return Files.isWritable(folder) && Room.fits(folder, bytes);
+  }
+
+  private static Survivors.Finding compare(Reading now, CompactedEnd end) throws IOException {
+    return end.isReadable() && hasRoom(now)
         ? bySnapshot(now, end::compare, Survivors.Finding.UNSHOWN)
         : Survivors.Finding.UNSHOWN;
   }
 
-  private static Optional<String> compare(Continuity continuity, Head head) throws IOException {
+  private static Optional<String> compare(
+      Continuity continuity, Head head, VanishedMembers vanished) throws IOException {
     AnsweringMember member = continuity.now().member();
     // Before the snapshot, whose auth revision then shows a change meanwhile.
     Optional<Bytes> lists =
@@ -96,7 +105,8 @@ public final class SnapshotCheck {
             return Optional.of(HeadCheck.USERS_GONE);
           }
           return Optional.of("it has other keys or values at revision " + head.revision())
-              .filter(_ -> taken.hasOtherLiving(continuity.keys(), head));
+              .filter(_ -> taken.hasOtherLiving(continuity.keys(), head))
+              .or(() -> vanished.findUnknownTo(taken));
         },
         Optional.of("the db of " + member + " is damaged, and cannot be compared"));
   }

@@ -124,6 +124,9 @@ final class Snapshotting {
           && new KeptUsers(run.workspace()).areLostIn(taken.users(), writer.head())) {
         present.lacksUsers();
       }
+      if (present.goesOn()) {
+        present.vanished().findUnknownTo(taken).ifPresent(present::contradicts);
+      }
       Optional<String> hole = present.goesOn() ? bridge(taken) : Optional.empty();
       if (hole.isEmpty() && present.goesOn()) {
         present.joinWatch();
@@ -247,6 +250,7 @@ final class Snapshotting {
                   present.findBeginning().orElseThrow(),
                   now.answered()));
       run.began(begun.get());
+      new AfterRestore(run).begin(begun.get());
       lineage.problems().forEach(run::problem);
       lineage.findDoubt().ifPresent(run::note);
       if (writer.findHead().isPresent()) {

@@ -134,8 +134,7 @@ final class Split {
     try {
       return run.readCatalog().folders().stream()
           .flatMap(folder -> folder.head().stream())
-          .filter(
-              head -> head.clusterId() == own.clusterId() && !own.rivals().contains(head.history()))
+          .filter(own::mayShareClusterWith)
           .filter(head -> own.isSplit() || head.reached().isAfter(own.reached()))
           .flatMap(head -> head.addresses().keySet().stream())
           .toList();

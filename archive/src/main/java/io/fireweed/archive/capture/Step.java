@@ -264,6 +264,7 @@ final class Step implements SlowWork {
   private void check(Present present, Optional<Head> earlier) throws IOException {
     inspect(present.cluster(), present.now().member());
     Split.check(run, present, earlier);
+    new AfterRestore(run).check(present.cluster().listOf(present.now().member()));
   }
 
   /// An alarm ends with the split, and times are forgotten with the head that has them. What other

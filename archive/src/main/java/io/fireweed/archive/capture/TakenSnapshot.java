@@ -22,6 +22,7 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.BumpRecord;
 import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.verify.Examination;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A sound snapshot on the local disk, opened to become a base and to give segments.
 final class TakenSnapshot implements AutoCloseable {
@@ -88,6 +90,13 @@ final class TakenSnapshot implements AutoCloseable {
         .find(new BumpRecord(Revision.of(revision)).rowKey().segment())
         .filter(value -> value.byteSize() == 0)
         .isPresent();
+  }
+
+  /// {@return whether a member is in it, or was removed from it}
+  boolean knows(MemberId member) {
+    return Stream.of(EtcdBucket.MEMBERS, EtcdBucket.MEMBERS_REMOVED)
+        .flatMap(name -> tx.findBucket(name.bytes()).stream())
+        .anyMatch(rows -> rows.find(member.key().segment()).isPresent());
   }
 
   Users users() {

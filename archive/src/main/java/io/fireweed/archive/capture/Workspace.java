@@ -35,6 +35,8 @@ import java.util.Optional;
 /// | `members-term` | that in which the [Membership] of other machines was last read |
 /// | `ledger/` | a [RowLedger]: `start`, then a piece a segment, named by the link before it |
 /// | `look-again` | empty, unless a run is at work or the next must look for [Namesakes] |
+/// | `look-beside` | empty, unless the look [AfterRestore] is due |
+/// | `vanished` | how often a snapshot was tried for the last [VanishedMembers] |
 /// | `compared` | the [SilentHeads] that need no further look |
 /// | `ticked` | empty, unless ticks of this machine may be in the store |
 /// | `spool/` | the [Spool], which alone is forced |

@@ -43,14 +43,17 @@ public final class Alarms {
     return Collections.max(List.of(every.multipliedBy(MISSED_RUNS), SHORTEST_SILENCE));
   }
 
-  /// {@return the splits that the machines of a line saw, and its rivals in the other repository}
+  /// {@return the splits and second clusters that the machines of a line saw, and its rivals in the
+  /// other repository}
   ///
   /// Those count that were still seen when its backups ended, however long ago that is.
   public static List<Told> splits(Line line) {
     List<Told> splits = new ArrayList<>();
     for (Folder folder : line.folders()) {
       for (Alarm alarm : alarms(folder)) {
-        if (alarm.kind() == Alarm.Kind.SPLIT || alarm.kind() == Alarm.Kind.RIVAL) {
+        if (alarm.kind() == Alarm.Kind.SPLIT
+            || alarm.kind() == Alarm.Kind.RIVAL
+            || alarm.kind() == Alarm.Kind.BESIDE) {
           splits.add(
               new Told(
                   folder,

@@ -116,7 +116,7 @@ public record Overview(
                 switch (told.alarm().kind()) {
                   case SETTING, UNSHARED, FILES -> true;
                   case STALE -> isAtWork(told.folder().head().orElseThrow(), now);
-                  case SPLIT, RIVAL, OTHER -> false;
+                  case SPLIT, RIVAL, BESIDE, OTHER -> false;
                 })
         .forEach(told -> faults.remove(told.text()));
     for (Line line : overview.lines()) {

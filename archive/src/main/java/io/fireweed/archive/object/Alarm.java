@@ -18,6 +18,8 @@ public record Alarm(Kind kind, String text) {
     SPLIT,
     /// The cluster contradicts backups that only the other repository has.
     RIVAL,
+    /// The cluster was restored by hand, and another still runs beside it.
+    BESIDE,
     /// The newest base lacks a change that no watch gives.
     STALE,
     /// Files that are to be saved beside the data were not.

@@ -396,7 +396,16 @@ public final class Head {
 
   /// {@return whether its last run found members that disagree, or missed one that did}
   public boolean isSplit() {
-    return alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.SPLIT);
+    return has(Alarm.Kind.SPLIT);
+  }
+
+  /// {@return whether another head has its cluster id, and is not known to contradict it}
+  public boolean mayShareClusterWith(Head other) {
+    return other.clusterId() == clusterId() && !rivals().contains(other.history());
+  }
+
+  public boolean has(Alarm.Kind kind) {
+    return alarms().stream().anyMatch(alarm -> alarm.kind() == kind);
   }
 
   /// {@return the client URLs that members have had, each with the time when it was last listed}

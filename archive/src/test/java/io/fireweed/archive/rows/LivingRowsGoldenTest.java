@@ -2,6 +2,7 @@ package io.fireweed.archive.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.BaseUsers;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -63,6 +64,12 @@ class LivingRowsGoldenTest {
     Label lists = HEAD.with("accounts", "lists:00").with("base-users", "7 120");
     assertThat(Head.of(lists.with("open-base", NAME)).hasOpenBase()).isTrue();
     assertThat(Head.of(lists.with("open-base", "base-earlier")).hasOpenBase()).isFalse();
+  }
+
+  @Test
+  void theAlarmOfASecondClusterIsRead() {
+    assertThat(Head.of(HEAD.with("alarm", "beside also cluster 7")).alarms())
+        .containsExactly(new Alarm(Alarm.Kind.BESIDE, "also cluster 7"));
   }
 
   @Test

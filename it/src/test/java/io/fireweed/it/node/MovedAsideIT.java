@@ -421,4 +421,19 @@ class MovedAsideIT extends Scenarios {
 
     m1.node("start").ends(4, "db.bak");
   }
+
+  @Test
+  void aMemberFolderInsideAnOldCopyIsStillComparedWhenThatIsPutAside() {
+    site.size = 1;
+    site.begin();
+    Path copy = copyOf(m1);
+    m1.put("paid");
+    moveAsideFor(m1, copy);
+    Site.run("mv", m1.data + ".bak/member", m1.data.resolve("member/old"));
+    m1.start();
+    site.write("further");
+    m1.kill();
+
+    m1.node("recover").ends(3, "member/old", "fireweed salvage");
+  }
 }

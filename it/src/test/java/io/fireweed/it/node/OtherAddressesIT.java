@@ -36,10 +36,37 @@ class OtherAddressesIT extends Scenarios {
     m3.node("start").ends(4, m2.peerUrl);
     m3.start();
     m3.header();
-    m3.node("wait --timeout 1s").ends(6, m2.peerUrl);
 
-    m2.kill();
-    m3.node("wait").ends(0);
+    requireAlarmUntilStopped(m3, m2, m2.peerUrl);
+  }
+
+  private static void requireAlarmUntilStopped(Box restored, Box other, String words) {
+    restored.node("wait --timeout 1s").ends(6, words);
+    restored.fireweed("backup").ends(3, words);
+    restored.fireweed("backup").ends(3, words);
+    restored.fireweed("points --max-age 1h").ends(3, words);
+    restored.fireweed("ls @latest").ends(3, words);
+    restored.node("wait --timeout 1s").ends(6, words);
+
+    other.kill();
+    restored.node("wait").ends(0);
+    restored.fireweed("backup").ends(0);
+    restored.fireweed("ls @latest").ends(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theBackupsOfARestoredClusterTellOfWhatStillRuns(boolean hasQuorum) throws IOException {
+    if (hasQuorum) {
+      beginAlone();
+    } else {
+      loseAllButTheFirst();
+    }
+    restoreStopped("@latest", m2);
+    m2.start();
+    m2.header();
+
+    requireAlarmUntilStopped(m2, m1, m1.clientUrl);
   }
 
   @Test

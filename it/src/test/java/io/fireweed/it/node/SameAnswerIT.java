@@ -242,6 +242,7 @@ class SameAnswerIT extends Scenarios {
     m3.node("join --peer-urls " + m3.peerUrl).ends(4, "has no quorum, and has writes");
     m1.listed = Optional.of(List.of(m1));
     m1.fireweed("backup").ends(3, m2.clientUrl, "has no quorum, and has writes");
+    m1.node("wait --timeout 1s").ends(6, m2.clientUrl, "has no quorum, and has writes");
 
     m2.kill();
     m1.fireweed("backup").ends(0);
@@ -264,7 +265,7 @@ class SameAnswerIT extends Scenarios {
   }
 
   @Test
-  void copiesFromBeforeTheClusterGrewAreNotStarted() throws IOException {
+  void copiesFromBeforeTheClusterGrewAreNotTaken() throws IOException {
     site.begin();
     List<Path> images = copiesOfTheOthers();
     List<Box> later = List.of(site.add("m4"), site.add("m5"));
@@ -278,6 +279,14 @@ class SameAnswerIT extends Scenarios {
     m2.putBack(images.getFirst());
 
     m2.node("start --timeout 5s").ends(4, "raft index", "nothing was touched");
+
+    m3.putBack(images.getLast());
+    List.of(m2, m3).forEach(Box::start);
+    IntStream.range(0, 60).forEach(_ -> m2.put("beat"));
+    m2.node("wait --timeout 1s").ends(6, "has never had");
+    m1.fireweed("backup").ends(3, "expected the cluster of history");
+    m2.fireweed("backup").ends(3, "expected the cluster of history");
+    m2.fireweed("ls @latest").ends(4);
   }
 
   @Test
@@ -301,5 +310,18 @@ class SameAnswerIT extends Scenarios {
 
     m1.node("wait --timeout 1s").ends(6, "raft term went back");
     m1.fireweed("backup").ends(3, "raft term went back");
+  }
+
+  @Test
+  void aClusterThatWasMadeSmallerGoesOn() {
+    site.begin();
+    for (Box box : List.of(m2, m3)) {
+      m1.removeMember(box.header().getMemberId());
+      box.kill();
+    }
+
+    m1.node("wait").ends(0);
+    m1.fireweed("backup").ends(0);
+    m1.fireweed("ls @latest").ends(0);
   }
 }

@@ -60,7 +60,7 @@ public record MachineBackup(
             : inspection,
         new OtherPlaces(
             settings,
-            cluster.name(),
+            cluster,
             repository,
             settings.repositories().stream()
                 .filter(place -> isConfigured && !place.equals(location))

@@ -1,13 +1,16 @@
 package io.fireweed.recovery.backup;
 
+import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Errand;
+import io.fireweed.recovery.node.OtherClusters;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
@@ -16,13 +19,15 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The plans and the other repository, as one capture sees them.
+/// The plans, the other repository and other clusters, as one capture sees them.
 ///
 /// @param other the location of that, if the settings have two
-record OtherPlaces(Settings settings, String cluster, Repository own, Optional<String> other)
+record OtherPlaces(
+    Settings settings, Settings.Cluster cluster, Repository own, Optional<String> other)
     implements Elsewhere {
   @Override
   public boolean isRecovered(long clusterId, Duration patience) throws IOException {
@@ -36,7 +41,7 @@ record OtherPlaces(Settings settings, String cluster, Repository own, Optional<S
   }
 
   private boolean hasPoint(Repository repository, long clusterId) throws IOException {
-    for (Plan plan : new Plans(repository, cluster).all()) {
+    for (Plan plan : new Plans(repository, cluster.name()).all()) {
       if (plan.opening().oldClusters().contains(clusterId)
           && (plan.hasReplaced()
               || (plan.has(Step.POINT, "") && plan.state(Instant.now()) == Plan.State.OPEN))) {
@@ -54,15 +59,22 @@ record OtherPlaces(Settings settings, String cluster, Repository own, Optional<S
   }
 
   private Set<Long> abandonedIn(Repository repository) throws IOException {
-    return Plans.abandoned(new Plans(repository, cluster).all()).keySet();
+    return Plans.abandoned(new Plans(repository, cluster.name()).all()).keySet();
   }
 
   @Override
   public Optional<Restored> findRestore(long clusterId) {
     return inOther(
             PATIENCE,
-            repository -> Restored.find(Catalog.read(repository, cluster + "/"), clusterId))
+            repository -> Restored.find(Catalog.read(repository, cluster.name() + "/"), clusterId))
         .flatMap(found -> found);
+  }
+
+  @Override
+  public Optional<String> findBeside(
+      Catalog catalog, RestoreRecord restore, List<Member> members, Instant now)
+      throws IOException {
+    return OtherClusters.findAlarm(cluster, catalog, restore, members, now);
   }
 
   private interface Question<T> {

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.capture.LeaderlessMember;
+import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.client.Endpoint;
@@ -71,7 +72,9 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
   /// {@return the part that `--accept-other-history` does not overrule}
   Optional<Objection> findSplit(RollCall call, long cluster) throws IOException {
     Optional<String> split = call.findSplit(cluster);
-    return (split.isPresent() ? split : former().findSplit(call, cluster))
+    return (split.isPresent()
+            ? split
+            : former().findWider(call, cluster, wider -> wider.findSplit(cluster)))
         .map(found -> new Objection(Kind.RIVAL, found, RollCall.AFTER_SPLIT));
   }
 
@@ -90,51 +93,28 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
   ///
   /// Beside a cluster that has backups, a restore that is silent is taken for a trial.
   Optional<Objection> findBeforeStart(long cluster, List<Peer> voters) throws IOException {
-    Optional<Objection> old = findBeside(cluster);
-    return old.isPresent()
-        ? old
-        : findUnsaved(
-            cluster,
-            voters,
-            findNewRestore(cluster).isPresent()
-                ? Set.of(Network.Port.OPEN, Network.Port.SILENT)
-                : Set.of(Network.Port.OPEN));
+    Optional<RestoreRecord> restore = findNewRestore(cluster);
+    return (restore.isPresent()
+            ? others()
+                .findBeside(restore.get(), voters, Set.of(Network.Port.OPEN, Network.Port.SILENT))
+            : others().findUnsaved(cluster, voters, Set.of(Network.Port.OPEN)))
+        .map(ClusterCheck::leftBehind);
   }
 
-  /// {@return the call of `fireweed restore` that has made a cluster without backups}
+  /// {@return the call of `fireweed restore` that has made a cluster, until a backup found it
+  /// alone}
   private Optional<RestoreRecord> findNewRestore(long cluster) throws IOException {
-    return descent.catalog().hasBackupsOf(cluster)
+    boolean isSettled =
+        descent.catalog().hasBackupsOf(cluster)
+            && FormerAddresses.heads(descent.catalog())
+                .noneMatch(head -> head.clusterId() == cluster && head.has(Alarm.Kind.BESIDE));
+    return isSettled
         ? Optional.empty()
         : descent.restoresByHand(cluster).reversed().stream().findFirst();
   }
 
-  /// {@return what is left of earlier clusters, beside one that was just restored}
-  private Optional<Objection> findBeside(long cluster) throws IOException {
-    Optional<RestoreRecord> restore = findNewRestore(cluster);
-    if (restore.isEmpty()) {
-      return Optional.empty();
-    }
-    FormerAddresses former = former();
-    return former.askAll(
-        urls -> {
-          try (RollCall call = former.call(urls)) {
-            Optional<String> running = former.findRunning(call, restore.get(), now);
-            return running.isPresent()
-                ? running.map(ClusterCheck::beside)
-                : findAhead(call, cluster);
-          }
-        });
-  }
-
-  private Optional<Objection> findUnsaved(long cluster, List<Peer> voters, Set<Network.Port> alive)
-      throws IOException {
-    return new UnsavedClusters(network, descent.catalog(), plans, descent.other())
-        .findBeside(cluster, voters, alive)
-        .map(ClusterCheck::beside);
-  }
-
-  private static Objection beside(String other) {
-    return new Objection(Kind.LEFT_BEHIND, "also " + other, FormerAddresses.STOP_OTHER);
+  private static Objection leftBehind(Flaw found) {
+    return new Objection(Kind.LEFT_BEHIND, found.message(), found.hint());
   }
 
   private Optional<Objection> findPlanned(RollCall.Voice serving) throws IOException {
@@ -158,18 +138,28 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
   private Optional<Objection> findOther(RollCall call, RollCall.Voice serving) throws IOException {
     Optional<Objection> other = findEqual(call, serving.clusterId());
     if (other.isEmpty()) {
-      other = findAhead(call, serving.clusterId());
-    }
-    if (other.isEmpty()) {
-      other = findBeside(serving.clusterId());
-    }
-    if (other.isEmpty() && findNewRestore(serving.clusterId()).isPresent()) {
-      other = findUnsaved(serving.clusterId(), serving.voters(), Set.of(Network.Port.OPEN));
+      other = findBesideRestore(call, serving).map(ClusterCheck::leftBehind);
     }
     if (other.isEmpty()) {
       other = findLeaderless(call, serving);
     }
+    if (other.isEmpty()) {
+      other =
+          former().findWider(call, serving.clusterId(), wider -> findLeaderless(wider, serving));
+    }
     return other.isPresent() ? other : findForced(call, serving);
+  }
+
+  private Optional<Flaw> findBesideRestore(RollCall call, RollCall.Voice serving)
+      throws IOException {
+    Optional<Flaw> ahead =
+        descent.restoresByHand(serving.clusterId()).stream()
+            .flatMap(restore -> others().findAhead(call, restore).stream())
+            .findFirst();
+    Optional<RestoreRecord> restore = findNewRestore(serving.clusterId());
+    return ahead.isPresent() || restore.isEmpty()
+        ? ahead
+        : others().findBeside(restore.get(), serving.voters(), Set.of(Network.Port.OPEN));
   }
 
   /// {@return another cluster that the backups fit too, so that they choose none}
@@ -182,33 +172,6 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
                 Kind.RIVAL,
                 "also " + RollCall.toldOther(voice) + ", and fits the backups as well",
                 RollCall.STOP_ONE));
-      }
-    }
-    return Optional.empty();
-  }
-
-  /// {@return a member with writes that the restore of a cluster has missed}
-  ///
-  /// It needs no quorum to tell its revision.
-  private Optional<Objection> findAhead(RollCall call, long cluster) throws IOException {
-    for (RestoreRecord restore : descent.restoresByHand(cluster)) {
-      for (RollCall.Voice voice : call.voices()) {
-        long revision = voice.status().getHeader().getRevision();
-        if (voice.clusterId() != cluster
-            && restore.lacks(revision)
-            && descent.catalog().origins(restore).stream()
-                .anyMatch(old -> Descent.isOf(old, voice.clusterId()))) {
-          return Optional.of(
-              new Objection(
-                  Kind.LEFT_BEHIND,
-                  "also cluster %s at %s, at revision %d, although the restore has its writes only up to %d"
-                      .formatted(
-                          new ClusterId(voice.clusterId()),
-                          voice.endpoint(),
-                          revision,
-                          restore.revision()),
-                  "for those writes, stop etcd on every machine, then on each: fireweed node recover. To go on without them, stop that member, and keep its data directory"));
-        }
       }
     }
     return Optional.empty();
@@ -256,5 +219,9 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
 
   private FormerAddresses former() {
     return new FormerAddresses(network, machine.cluster().client(), descent.catalog());
+  }
+
+  private OtherClusters others() {
+    return new OtherClusters(former(), plans, descent.other(), now);
   }
 }

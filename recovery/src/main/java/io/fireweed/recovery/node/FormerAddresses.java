@@ -13,21 +13,20 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Where the backups have seen members of a cluster. The other side of a split may serve there,
 /// when no member and no configuration lists it any more.
 record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
-  static final String STOP_OTHER =
-      "if that one counts, stop this one and join that. If not, stop it, and keep its data directories. If it is gone, or for a rehearsal beside it, which loses what the other is given, add --accept-other-history";
-
   /// A question to whoever is at some addresses.
   interface Question<T> {
     T to(List<String> urls) throws IOException;
   }
 
-  /// {@return as [RollCall#findSplit], with the addresses that a call has not asked}
-  Optional<String> findSplit(RollCall call, long cluster) throws IOException {
+  /// {@return what a call finds that also has the addresses which an earlier one has not asked}
+  <T> Optional<T> findWider(RollCall call, long cluster, Function<RollCall, Optional<T>> look)
+      throws IOException {
     List<Head> heads = heads(catalog).filter(head -> head.clusterId() == cluster).toList();
     if (call.hasAsked(urls(heads.stream(), cluster))) {
       return Optional.empty();
@@ -36,7 +35,7 @@ record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
         heads,
         urls -> {
           try (RollCall wider = call(urls)) {
-            return wider.findSplit(cluster);
+            return look.apply(wider);
           }
         });
   }
@@ -58,7 +57,8 @@ record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
                     "cluster %s at %s, where the backups saw a member, and which still takes writes"
                         .formatted(new ClusterId(voice.clusterId()), voice.endpoint()));
     for (Head head : serving.isPresent() ? List.<Head>of() : heads(catalog).toList()) {
-      if (head.reached().isAfter(restore.time())
+      if (head.clusterId() != restore.clusterId()
+          && head.reached().isAfter(restore.time())
           && BackupReads.isFresh(head, now)
           && isOutOfReach(head, call)) {
         return Optional.of(

@@ -60,6 +60,13 @@ final class Neighbours {
         found.addAll(children(around));
       }
     }
+    // What the operator had moved into a data directory is put aside with it.
+    found.addAll(
+        found.stream()
+            .distinct()
+            .filter(one -> findTag(MemberDir.of(one)).isPresent())
+            .flatMap(kept -> below(kept, MAX_DEPTH))
+            .toList());
     List<MemberDir> neighbours = new ArrayList<>();
     for (Path one : found.stream().distinct().toList()) {
       if (Files.isDirectory(MemberDir.of(one).snapDir()) && !isSame(one, data) && !isStage(one)) {
