@@ -14,6 +14,8 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.extract.ExtractReport;
 import io.fireweed.recovery.extract.Extraction;
 import io.fireweed.recovery.extract.KeySelection;
+import io.fireweed.recovery.point.LaterWrites;
+import io.fireweed.recovery.point.PointName;
 import io.fireweed.recovery.restore.Bump;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,9 +72,14 @@ record ExtractVerb(Disk disk) implements Action {
     Optional<Bump> bump = bump(call.text("bump"));
     Path output = call.pathFlag("output");
     SalvageVerb.requireNew(disk, output);
+    PointName point = PointFlags.name(disk, call, 0);
+    Optional<LaterWrites.Search> search =
+        point instanceof PointName.InRepository saved && keys.isAll()
+            ? LaterSources.findSearch(
+                call, saved, RepositoryFlags.findSettings(call, saved.location()))
+            : Optional.empty();
     ExtractReport report =
-        new Extraction(PointFlags.name(disk, call, 0), keys, bump, output)
-            .run(PointFlags.opener(disk, call));
+        new Extraction(point, keys, bump, output).run(PointFlags.opener(disk, call), search);
     new ExtractPrinter(call.terminal(), format).print(report);
     return PointWorth.exitCode(report.built(), ExitCode.DONE);
   }

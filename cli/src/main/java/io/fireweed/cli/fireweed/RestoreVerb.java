@@ -1,29 +1,20 @@
 package io.fireweed.cli.fireweed;
 
-import io.fireweed.archive.capture.KeptHead;
-import io.fireweed.archive.capture.Spool;
-import io.fireweed.archive.catalog.Catalog;
-import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.catalog.Moment;
-import io.fireweed.archive.point.StandbyFolder;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
 import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
-import io.fireweed.cli.command.Failures;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.print.RevisionWarning;
 import io.fireweed.format.disk.Disk;
-import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.text.HumanText;
 import io.fireweed.format.text.RawWords;
 import io.fireweed.host.Progress;
-import io.fireweed.recovery.backup.ThisMachine;
 import io.fireweed.recovery.point.LaterWrites;
 import io.fireweed.recovery.point.PointName;
 import io.fireweed.recovery.point.PointOpener;
@@ -38,10 +29,8 @@ import io.fireweed.recovery.restore.RestorePlan;
 import io.fireweed.recovery.restore.RestorePreview;
 import io.fireweed.recovery.restore.RestoreReport;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -144,12 +133,7 @@ final class RestoreVerb implements Action {
       // A place that is taken is told before a mistake in --bump.
       new Restore(disk, Progress.NONE).requireFree(members);
       Optional<Settings> settings = RepositoryFlags.findSettings(call, name.get().location());
-      LaterWrites.Sources sources =
-          catalog ->
-              settings.isEmpty()
-                  ? withoutSettings(call)
-                  : withinReach(call, name.get(), settings.get(), catalog);
-      Optional<LaterWrites.Search> search = findSearch(call, name.get().moment(), sources);
+      Optional<LaterWrites.Search> search = LaterSources.findSearch(call, name.get(), settings);
       PointRestore restore =
           PointRestore.of(
               opener,
@@ -173,75 +157,6 @@ final class RestoreVerb implements Action {
         source,
         plan(call, source.file(), proof(call, source.isDirectory())),
         givenBump(call, call.isGiven("evidence") ? "auto" : "none"));
-  }
-
-  /// Whoever names a revision or a pin has chosen.
-  private static Optional<LaterWrites.Search> findSearch(
-      Invocation call, Moment moment, LaterWrites.Sources sources) {
-    if (moment instanceof Moment.Latest
-        || call.arguments().getFirst().matches("(?is).*@\\s*now\\s*")) {
-      return Optional.of(new LaterWrites.Search(sources, Optional.empty()));
-    }
-    return moment instanceof Moment.AtTime(Instant time)
-        ? Optional.of(new LaterWrites.Search(sources, Optional.of(time)))
-        : Optional.empty();
-  }
-
-  /// The default configuration may be of another repository, or empty as the package has it.
-  private static LaterWrites withoutSettings(Invocation call) {
-    Path file = call.pathFlag(Configuration.FLAG);
-    try {
-      if (!Files.notExists(file) && (!Files.isReadable(file) || Configuration.isFilledIn(call))) {
-        Settings _ = Configuration.read(call);
-      }
-    } catch (IOException | UncheckedIOException | Fault | CommandFailure unusable) {
-      call.terminal()
-          .err()
-          .println(
-              "warning: %s cannot be read, so later writes on this machine or in another repository would not show: %s"
-                  .formatted(file, Failures.message(unusable)));
-    }
-    return LaterWrites.NONE;
-  }
-
-  private static LaterWrites withinReach(
-      Invocation call, PointName.InRepository name, Settings settings, Catalog catalog)
-      throws IOException {
-    // A copy of less than a cluster's folder has no name.
-    String listed = catalog.clusters().getFirst();
-    String configured =
-        settings.clusters().size() == 1
-            ? settings.clusters().getFirst().name()
-            : call.text(RepositoryFlags.CLUSTER);
-    String cluster = listed.isEmpty() ? configured : listed;
-    Optional<Path> standby = settings.agent().standby();
-    return new LaterWrites(
-        keptHeads(call, settings, cluster, catalog),
-        standby.isPresent()
-            ? new StandbyFolder(standby.get(), cluster).findPoint(catalog.repository().keys())
-            : Optional.empty(),
-        OtherPlace.read(call, settings, name.location(), catalog.repository().keys(), cluster));
-  }
-
-  private static List<KeptHead> keptHeads(
-      Invocation call, Settings settings, String cluster, Catalog catalog) throws IOException {
-    Path workDir = ThisMachine.workDir(settings);
-    if (Files.notExists(workDir)) {
-      return List.of();
-    }
-    String machine = ThisMachine.id(settings.machineId(), _ -> {});
-    try {
-      Spool.requireReadable(workDir, cluster, machine);
-    } catch (RefusedException unread) {
-      call.terminal()
-          .err()
-          .println("warning: " + unread.getMessage() + "; later writes in it would not show");
-    }
-    // The machine may have had another id.
-    List<String> histories = catalog.folders().stream().map(Folder::history).toList();
-    return KeptHead.all(workDir).stream()
-        .filter(kept -> kept.isOf(cluster, machine) || histories.contains(kept.head().history()))
-        .toList();
   }
 
   private static RestoreSource.Evidence evidence(Invocation call) {

@@ -113,7 +113,7 @@ final class SwitchVerbs {
       if (NodeVerbs.kin(call) == Orders.Kin.OF_THE_BACKUPS) {
         new EmptyStart(machine).requireKnownToBeNew(catalog);
       }
-      requireContained(call, machine, catalog);
+      requireContained(call, machine, catalog, other);
       NodeVerbs.print(
           new MemberSwitch(machine, NodeVerbs.patience(call))
               .start(
@@ -130,7 +130,7 @@ final class SwitchVerbs {
 
   /// Without the store, the cluster and this machine's files still have their say.
   private static void requireContained(
-      Invocation call, Machine machine, Optional<Catalog> catalog) {
+      Invocation call, Machine machine, Optional<Catalog> catalog, OtherRepository other) {
     try (Scratch scratch = PointFlags.folders(call).newScratch();
         ObjectStore empty = Stores.open("file:" + scratch.fresh("no-backups"), Map.of());
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
@@ -140,7 +140,8 @@ final class SwitchVerbs {
               machine,
               RecoverVerb.given(call, "history"),
               NodeVerbs.kin(call),
-              new Backups(known, machine.cluster().name(), scratch, progress),
+              new Backups(
+                  known, machine.cluster().name(), scratch, progress, other, Optional.empty()),
               NodeVerbs.patience(call))
           .requireContained();
     } catch (UnavailableException | IOException unread) {

@@ -338,6 +338,21 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  void aRestoreThatLacksTheSpoolIsNotStarted() throws IOException {
+    spoolWhileAway(m2);
+    restoreDirectories("@latest", site.all());
+
+    m2.node("start --timeout 5s").ends(4, "to its spool");
+    site.all().forEach(Box::start);
+    m2.node("wait --all").ends(0, "warning", "to its spool");
+
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    site.onEach(site.all(), "recover --directory ignore", 0);
+    site.requireRecovered();
+  }
+
+  @Test
   void aSpoolIsNotForgottenAfterAPlanAndARestore() throws IOException {
     spoolWhileAway(m3);
     site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);

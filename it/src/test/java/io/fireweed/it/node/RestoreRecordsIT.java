@@ -261,7 +261,8 @@ class RestoreRecordsIT extends Scenarios {
     Path production = site.store().resolve("prod/" + m1.id + "/" + historyOf(m1));
     m2.id = m1.id;
     restore(site.repository, List.of(m2));
-    site.backup(m2);
+    m2.header();
+    m2.fireweed("backup").ends(3, "which still takes writes");
     Eventually.within(
         Site.PATIENCE,
         site::lastWords,

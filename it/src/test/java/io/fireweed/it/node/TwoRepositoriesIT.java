@@ -16,6 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What only the repository that a command does not use knows of the cluster counts too.
 @Slow
@@ -418,5 +419,70 @@ class TwoRepositoriesIT extends Scenarios {
     Files.move(later, head, StandardCopyOption.ATOMIC_MOVE);
 
     recovery.ends(4, "a backup has just read");
+  }
+
+  private void restoreFromTheSecond() {
+    m2.listed = Optional.of(List.of(m2));
+    restore(site.second.orElseThrow(), List.of(m2));
+    m2.put("paid");
+  }
+
+  @Test
+  void theOldClusterIsNotTakenBesideOneRestoredFromTheSecond() {
+    begin();
+    m1.kill();
+    restoreFromTheSecond();
+
+    m1.node("start").ends(4, m2.peerUrl);
+    m1.start();
+    m1.header();
+    m1.node("wait --timeout 1s").ends(6, m2.peerUrl);
+    m1.kill();
+
+    m2.node("wait --timeout 1s").ends(6, "restored from the other repository", "fireweed backup");
+    site.backup(m2);
+    m2.node("wait").ends(0);
+    m2.kill();
+    rollBack();
+    m1.node("start").ends(4, "whose place a restored cluster has taken");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"second", "+10m", "-10m"})
+  void anOpenPlanSeesEachLaterRestore(String way) throws IOException {
+    begin();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.fireweed("recover").ends(0);
+    String flags =
+        "@latest --members m2=%s --output-dir %s".formatted(m2.peerUrl, m2.home.resolve("out"));
+    (way.equals("second")
+            ? m2.fireweed("restore " + site.second.orElseThrow() + flags)
+            : m2.withClock(way, "restore " + flags))
+        .ends(0);
+
+    m1.node("recover").ends(4, "was restored since it was opened");
+
+    m1.fireweed("recover cancel").ends(0);
+    m1.fireweed("recover").ends(0);
+    m1.node("recover").ends(0);
+  }
+
+  @Test
+  void aForcedMemberThatOnlyTheSecondHasSeenCounts() {
+    site.second = Optional.of("file:" + site.folder.resolve("far"));
+    site.begin();
+    Site.run("cp", "-a", site.store(), site.folder.resolve("copy"));
+    site.all().forEach(Box::kill);
+    m1.force();
+    m1.fireweed("backup").exitCode();
+    m1.put("paid");
+    m1.kill();
+    rollBack();
+
+    m2.node("start --timeout 5s").ends(4, "as by --force-new-cluster");
+    List.of(m2, m3).forEach(Box::start);
+    m2.header();
+    m2.node("wait --timeout 1s").ends(6, "as by --force-new-cluster");
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -432,6 +433,7 @@ class WrongClusterIT extends Scenarios {
 
   @Test
   void allAreNotInWhileAMemberRunsThatWasForcedOut() {
+    Assumptions.assumeTrue(m1.kind != Kind.OURS, "ours is not forced while another member runs");
     site.begin();
     m1.kill();
     m2.put("paid");

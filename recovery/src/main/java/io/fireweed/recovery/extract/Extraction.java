@@ -5,6 +5,7 @@ import io.fireweed.archive.point.Scratch;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.recovery.point.LaterWrites;
 import io.fireweed.recovery.point.PointFile;
 import io.fireweed.recovery.point.PointName;
 import io.fireweed.recovery.point.PointOpener;
@@ -20,12 +21,14 @@ import java.util.Optional;
 public record Extraction(PointName point, KeySelection keys, Optional<Bump> bump, Path output) {
   /// Writes the snapshot in a hidden directory beside the output, proves it, and gives it its name.
   ///
+  /// @param search for later writes, as a restore does
   /// @throws FileAlreadyExistsException if the output exists
   /// @throws io.fireweed.format.fault.CorruptException if the point is damaged
   /// @throws io.fireweed.format.fault.NotFoundException if keys are selected, and there is none
   /// @throws RefusedException if the log of a directory holds more than its db, if a bump cannot be
   ///     computed, or if there is no room
-  public ExtractReport run(PointOpener opener) throws IOException {
+  public ExtractReport run(PointOpener opener, Optional<LaterWrites.Search> search)
+      throws IOException {
     Disk disk = opener.disk();
     if (disk.exists(output)) {
       throw new FileAlreadyExistsException(output.toString());
@@ -37,7 +40,8 @@ public record Extraction(PointName point, KeySelection keys, Optional<Bump> bump
             PointFile.open(
                 opener,
                 point,
-                isAsItWas ? PointRequest.Shape.AS_IT_WAS : PointRequest.Shape.COMPACTED)) {
+                isAsItWas ? PointRequest.Shape.AS_IT_WAS : PointRequest.Shape.COMPACTED,
+                search)) {
       Cut cut = cut(source.revision(), bump.isPresent() ? bump.get() : source.autoBump());
       Path file = beside.fresh("snapshot");
       WrittenSnapshot snapshot;

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.capture.LeaderlessMember;
 import io.fireweed.archive.object.Alarm;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.client.Endpoint;
@@ -63,10 +64,40 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
           new Objection(Kind.NOT_SAVED, found, hint);
       case Descent.Finding.Continues(Optional<String> doubt) -> {
         Optional<Objection> other =
-            descent.catalog().folders().isEmpty() ? Optional.empty() : findOther(call, serving);
-        yield other.isPresent() ? other.get() : new Counts(doubt);
+            descent.catalog().folders().isEmpty() && descent.allHeads().isEmpty()
+                ? Optional.empty()
+                : findOther(call, serving);
+        yield other.isPresent() ? other.get() : besideUnsaved(serving, doubt);
       }
     };
+  }
+
+  /// A restored cluster is taken for a rehearsal once this one was backed up, or planned, beside
+  /// it.
+  private Finding besideUnsaved(RollCall.Voice serving, Optional<String> doubt) throws IOException {
+    long cluster = serving.clusterId();
+    Optional<UnsavedClusters.Found> found =
+        others().unsaved().findBeside(cluster, serving.voters(), Set.of(Network.Port.OPEN));
+    if (found.isEmpty()) {
+      return new Counts(doubt);
+    }
+    boolean isRehearsal =
+        plans
+                .findMaker(cluster)
+                .filter(plan -> plan.opening().time().isAfter(found.get().made()))
+                .isPresent()
+            || descent.allHeads().stream()
+                .anyMatch(
+                    head ->
+                        head.clusterId() == cluster && head.reached().isAfter(found.get().made()));
+    return isRehearsal
+        ? new Counts(
+            Optional.of(
+                doubt.map(text -> text + ". And ").orElse("")
+                    + "there is also "
+                    + found.get().told()
+                    + "; unless that is a rehearsal, stop one of the two"))
+        : leftBehind(OtherClusters.also(found.get().told()));
   }
 
   /// {@return the part that `--accept-other-history` does not overrule}
@@ -104,10 +135,11 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
   /// {@return the call of `fireweed restore` that has made a cluster, until a backup found it
   /// alone}
   private Optional<RestoreRecord> findNewRestore(long cluster) throws IOException {
+    List<Head> heads =
+        descent.allHeads().stream().filter(head -> head.clusterId() == cluster).toList();
     boolean isSettled =
-        descent.catalog().hasBackupsOf(cluster)
-            && FormerAddresses.heads(descent.catalog())
-                .noneMatch(head -> head.clusterId() == cluster && head.has(Alarm.Kind.BESIDE));
+        (descent.catalog().hasBackupsOf(cluster) || descent.other().hasBackupsOf(cluster))
+            && heads.stream().noneMatch(head -> head.has(Alarm.Kind.BESIDE));
     return isSettled
         ? Optional.empty()
         : descent.restoresByHand(cluster).reversed().stream().findFirst();
@@ -152,13 +184,15 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
 
   private Optional<Flaw> findBesideRestore(RollCall call, RollCall.Voice serving)
       throws IOException {
-    Optional<Flaw> ahead =
-        descent.restoresByHand(serving.clusterId()).stream()
-            .flatMap(restore -> others().findAhead(call, restore).stream())
-            .findFirst();
+    for (RestoreRecord any : descent.restoresByHand(serving.clusterId())) {
+      Optional<Flaw> ahead = others().findAhead(call, any);
+      if (ahead.isPresent()) {
+        return ahead;
+      }
+    }
     Optional<RestoreRecord> restore = findNewRestore(serving.clusterId());
-    return ahead.isPresent() || restore.isEmpty()
-        ? ahead
+    return restore.isEmpty()
+        ? Optional.empty()
         : others().findBeside(restore.get(), serving.voters(), Set.of(Network.Port.OPEN));
   }
 
@@ -217,11 +251,11 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
     return machine.cluster().client().endpoints();
   }
 
-  private FormerAddresses former() {
-    return new FormerAddresses(network, machine.cluster().client(), descent.catalog());
+  FormerAddresses former() throws IOException {
+    return new FormerAddresses(network, machine.cluster().client(), descent.allHeads());
   }
 
-  private OtherClusters others() {
-    return new OtherClusters(former(), plans, descent.other(), now);
+  private OtherClusters others() throws IOException {
+    return new OtherClusters(former(), descent.catalog(), plans, descent.other(), now);
   }
 }

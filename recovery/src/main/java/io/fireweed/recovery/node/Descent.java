@@ -102,9 +102,24 @@ record Descent(
     return serving.stream().findFirst();
   }
 
-  /// {@return the calls of `fireweed restore` that have made a cluster}
+  /// {@return the calls of `fireweed restore` that have made a cluster, from either repository}
   List<RestoreRecord> restoresByHand(long cluster) throws IOException {
-    return isPlanned(cluster) ? List.of() : restores(cluster, Long.MAX_VALUE);
+    if (isPlanned(cluster) || Plans.findMaker(other.plans(), cluster).isPresent()) {
+      return List.of();
+    }
+    List<RestoreRecord> own = restores(cluster, Long.MAX_VALUE);
+    return own.isEmpty()
+        ? other.list((there, planned) -> alone(there, planned).restores(cluster, Long.MAX_VALUE))
+        : own;
+  }
+
+  private static Descent alone(Catalog catalog, List<Plan> plans) {
+    return new Descent(catalog, plans, Optional.empty(), Optional.empty(), OtherRepository.NONE);
+  }
+
+  /// {@return those of all clusters and histories, in both repositories}
+  List<Head> allHeads() throws IOException {
+    return other.listAfter(catalog, plans, (listed, _) -> FormerAddresses.heads(listed).toList());
   }
 
   /// {@return what the backups of a cluster have seen of its members}
@@ -123,13 +138,27 @@ record Descent(
             : candidates(cluster, Long.MAX_VALUE);
     return lines.size() > 1
         ? List.of()
-        : Stream.concat(
+        : Stream.of(
                 lines.stream()
                     .flatMap(line -> line.folders().stream())
                     .flatMap(folder -> folder.head().stream()),
-                findRemembered(cluster, Long.MAX_VALUE).map(KeptHead::head).stream())
+                findRemembered(cluster, Long.MAX_VALUE).map(KeptHead::head).stream(),
+                headsElsewhere(cluster).stream())
+            .flatMap(heads -> heads)
             .filter(head -> head.clusterId() == cluster)
             .toList();
+  }
+
+  /// The other repository may have missed a restore that gave the cluster its id again.
+  private List<Head> headsElsewhere(long cluster) throws IOException {
+    boolean isRestored = restoredBy(catalog).contains(cluster);
+    return history.isPresent()
+        ? List.of()
+        : other.list(
+            (there, planned) ->
+                isRestored && !restoredBy(there).contains(cluster)
+                    ? List.of()
+                    : alone(there, planned).heads(cluster));
   }
 
   /// {@return whether it breaks with these backups, and no further one or `--history` changes that}
@@ -156,6 +185,12 @@ record Descent(
 
   Finding of(RollCall.Voice serving) throws IOException {
     Finding own = byCatalog(serving);
+    if (own instanceof Finding.Breaks && isRestoredElsewhere(serving.clusterId())) {
+      return new Finding.Breaks(
+          "cluster %s at %s, which was restored from the other repository, and is unknown in this one"
+              .formatted(new ClusterId(serving.clusterId()), serving.endpoint()),
+          "run the command " + other.switching() + ", or first: fireweed backup");
+    }
     // Histories have other ids in the other repository, so the operator's choice cannot be found
     // there.
     if (!(own instanceof Finding.Continues)
@@ -179,6 +214,13 @@ record Descent(
                 .orElse(0))
         .of(serving)
         .orElse(own);
+  }
+
+  /// {@return whether only the other repository knows how `fireweed restore` has made a cluster}
+  boolean isRestoredElsewhere(long cluster) throws IOException {
+    return !isSaved(catalog, cluster)
+        && !restoredBy(catalog).contains(cluster)
+        && !restoresByHand(cluster).isEmpty();
   }
 
   static boolean isSaved(Catalog catalog, long cluster) {
@@ -224,9 +266,13 @@ record Descent(
       if (outdated.isEmpty()) {
         outdated = findOutdated(serving.clusterId(), lines);
       }
+      if (outdated.isEmpty()) {
+        outdated = findOtherOrigin(serving.clusterId());
+      }
       Optional<String> broken =
           outdated.isPresent() ? outdated : findBreak(serving, revision.get(), lines);
-      Optional<String> passed = findPassed(serving.clusterId());
+      Optional<String> spooled = findSpooled(serving.clusterId());
+      Optional<String> passed = findPassed(serving.clusterId()).or(() -> spooled);
       Optional<String> why =
           (broken.isPresent() ? broken : findUnstored(serving, revision.get()))
               .or(() -> findUnshown(serving, lines));
@@ -299,7 +345,7 @@ record Descent(
   /// {@return what speaks against a cluster by its id alone, so before a member of it has started}
   Optional<String> findAgainst(long cluster) throws IOException {
     if (history.isPresent() || Plans.isGivenBack(plans, cluster)) {
-      return Optional.empty();
+      return findOtherOrigin(cluster);
     }
     List<Line> lines = candidates(cluster, Long.MAX_VALUE);
     return lines.isEmpty() || lines.stream().anyMatch(line -> isOf(line, cluster))
@@ -346,6 +392,36 @@ record Descent(
     }
     return findLaterPlan(cluster)
         .map(later -> "it has no backups, and plan " + later.id() + " has made another since");
+  }
+
+  /// {@return what tells that a cluster without backups is not from the history that was named}
+  private Optional<String> findOtherOrigin(long cluster) throws IOException {
+    List<RestoreRecord> restores = restores(cluster, Long.MAX_VALUE);
+    if (history.isEmpty() || restores.isEmpty() || isSaved(catalog, cluster)) {
+      return Optional.empty();
+    }
+    Line named = named(new Lines(catalog));
+    List<String> ids = named.folders().stream().map(Folder::id).toList();
+    return Optional.of(
+            "it was restored from history %s, and not from %s"
+                .formatted(restores.getLast().history(), named.id()))
+        .filter(_ -> restores.stream().map(RestoreRecord::history).noneMatch(ids::contains));
+  }
+
+  /// {@return what a restore on another machine could not know}
+  Optional<String> findSpooled(long cluster) throws IOException {
+    for (RestoreRecord restore : restoresByHand(cluster).reversed().stream().limit(1).toList()) {
+      List<String> origins = catalog.origins(restore).stream().map(Folder::id).toList();
+      Optional<KeptHead> later =
+          remembered.filter(
+              kept -> origins.contains(kept.head().history()) && restore.lacks(kept.revision()));
+      if (later.isPresent()) {
+        return Optional.of(
+            "the cluster was restored from revision %d, and %s"
+                .formatted(restore.revision(), toldKept(later.get())));
+      }
+    }
+    return Optional.empty();
   }
 
   private static String toldKept(KeptHead kept) {

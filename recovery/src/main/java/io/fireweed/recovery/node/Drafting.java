@@ -78,7 +78,8 @@ public record Drafting(BackupView backups, Plans plans) {
             electors.learners().stream().flatMap(learner -> learner.clientUrls().stream()).toList(),
             Peer.toBeMade(members.orElse(electors.usual())),
             members.isPresent() ? Opening.Choice.GIVEN : Opening.Choice.AS_THEY_WERE,
-            founder);
+            founder,
+            Optional.of(new Successors(backups, plans).seenRestores()));
     require(opening);
     return new Draft(opening, point.revision(), point.dbBytes(), point.losses());
   }

@@ -18,7 +18,9 @@ import java.util.stream.Stream;
 
 /// Where the backups have seen members of a cluster. The other side of a split may serve there,
 /// when no member and no configuration lists it any more.
-record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
+///
+/// @param seen the heads of all clusters, from wherever
+record FormerAddresses(Network network, ClientOptions client, List<Head> seen) {
   /// A question to whoever is at some addresses.
   interface Question<T> {
     T to(List<String> urls) throws IOException;
@@ -27,7 +29,7 @@ record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
   /// {@return what a call finds that also has the addresses which an earlier one has not asked}
   <T> Optional<T> findWider(RollCall call, long cluster, Function<RollCall, Optional<T>> look)
       throws IOException {
-    List<Head> heads = heads(catalog).filter(head -> head.clusterId() == cluster).toList();
+    List<Head> heads = seen.stream().filter(head -> head.clusterId() == cluster).toList();
     if (call.hasAsked(urls(heads.stream(), cluster))) {
       return Optional.empty();
     }
@@ -56,7 +58,7 @@ record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
                 voice ->
                     "cluster %s at %s, where the backups saw a member, and which still takes writes"
                         .formatted(new ClusterId(voice.clusterId()), voice.endpoint()));
-    for (Head head : serving.isPresent() ? List.<Head>of() : heads(catalog).toList()) {
+    for (Head head : serving.isPresent() ? List.<Head>of() : seen) {
       if (head.clusterId() != restore.clusterId()
           && head.reached().isAfter(restore.time())
           && BackupReads.isFresh(head, now)
@@ -80,7 +82,7 @@ record FormerAddresses(Network network, ClientOptions client, Catalog catalog) {
   }
 
   <T> T askAll(Question<T> question) throws IOException {
-    return ask(heads(catalog).toList(), question);
+    return ask(seen, question);
   }
 
   /// Asks where some heads saw members, and leaves out strangers that have such an address now.

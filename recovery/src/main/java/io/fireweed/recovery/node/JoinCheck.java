@@ -382,7 +382,8 @@ record JoinCheck(Node node, RollCall.Voice serving) {
   /// {@return how far the directory of another cluster is}
   private Extent requireExtent(long cluster) throws IOException {
     MemberDir place = node.machine().place();
-    Optional<Extent> extent = node.workshop().findExtent(place, UncommittedTail.DROP);
+    Optional<Extent> extent =
+        node.workshop().findExtent(place, node.orders().decisions().uncommitted());
     // A join leaves nothing but ids until its member has started.
     if (extent.isEmpty() && !(Files.notExists(place.db()) && node.directories().logEnd() == 0)) {
       throw new RefusedException(

@@ -13,19 +13,25 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Finds what else still runs beside a cluster that `fireweed restore` has made. That writes no
 /// plan, so nothing has stopped the old members. Backups and the [ClusterCheck] both ask here.
 public final class OtherClusters {
+  static final String FOR_THOSE_WRITES =
+      "for those writes, stop etcd on every machine, then on each: fireweed node recover. To go on without them, stop that member, and keep its data directory";
   private static final String STOP_OTHER =
       "if that one counts, stop this one and join that. If not, stop it, and keep its data directories. If it is gone, or for a rehearsal beside it, which loses what the other is given, add --accept-other-history";
 
   private final FormerAddresses former;
+  private final Catalog catalog;
   private final Plans plans;
   private final OtherRepository other;
   private final Instant now;
 
-  OtherClusters(FormerAddresses former, Plans plans, OtherRepository other, Instant now) {
+  OtherClusters(
+      FormerAddresses former, Catalog catalog, Plans plans, OtherRepository other, Instant now) {
+    this.catalog = catalog;
     this.former = former;
     this.plans = plans;
     this.other = other;
@@ -46,7 +52,9 @@ public final class OtherClusters {
     }
     try {
       return new OtherClusters(
-              new FormerAddresses(new SocketNetwork(), cluster.client(), catalog),
+              new FormerAddresses(
+                  new SocketNetwork(), cluster.client(), FormerAddresses.heads(catalog).toList()),
+              catalog,
               plans,
               OtherRepository.NONE,
               now)
@@ -66,10 +74,10 @@ public final class OtherClusters {
         former.askAll(
             urls -> {
               try (RollCall call = former.call(urls)) {
-                return former
-                    .findRunning(call, restore, now)
-                    .map(OtherClusters::also)
-                    .or(() -> findAhead(call, restore));
+                Optional<String> running = former.findRunning(call, restore, now);
+                return running.isPresent()
+                    ? running.map(OtherClusters::also)
+                    : findAhead(call, restore);
               }
             });
     return old.isPresent() ? old : findUnsaved(restore.clusterId(), voters, alive);
@@ -77,20 +85,24 @@ public final class OtherClusters {
 
   Optional<Flaw> findUnsaved(long cluster, List<Peer> voters, Set<Network.Port> alive)
       throws IOException {
-    return new UnsavedClusters(former.network(), former.catalog(), plans, other)
-        .findBeside(cluster, voters, alive)
-        .map(OtherClusters::also);
+    return unsaved().findBeside(cluster, voters, alive).map(found -> also(found.told()));
+  }
+
+  UnsavedClusters unsaved() {
+    return new UnsavedClusters(former.network(), catalog, plans, other);
   }
 
   /// {@return a member with writes that a restore has missed} It needs no quorum to tell its
   /// revision.
-  Optional<Flaw> findAhead(RollCall call, RestoreRecord restore) {
+  Optional<Flaw> findAhead(RollCall call, RestoreRecord restore) throws IOException {
     for (RollCall.Voice voice : call.voices()) {
       long revision = voice.status().getHeader().getRevision();
       if (voice.clusterId() != restore.clusterId()
           && restore.lacks(revision)
-          && former.catalog().origins(restore).stream()
-              .anyMatch(old -> Descent.isOf(old, voice.clusterId()))) {
+          && other
+              .listAfter(
+                  catalog, plans.all(), (listed, _) -> forerunners(listed, restore, revision))
+              .contains(voice.clusterId())) {
         return Optional.of(
             new Flaw(
                 "also cluster %s at %s, at revision %d, although the restore has its writes only up to %d"
@@ -99,13 +111,25 @@ public final class OtherClusters {
                         voice.endpoint(),
                         revision,
                         restore.revision()),
-                "for those writes, stop etcd on every machine, then on each: fireweed node recover. To go on without them, stop that member, and keep its data directory"));
+                FOR_THOSE_WRITES));
       }
     }
     return Optional.empty();
   }
 
-  private static Flaw also(String cluster) {
+  /// {@return the origin of a restore, and the other restored clusters that have written if they
+  /// are at a revision}
+  private static List<Long> forerunners(Catalog listed, RestoreRecord restore, long revision)
+      throws IOException {
+    return Stream.concat(
+            listed.origins(restore).stream().flatMap(old -> old.findClusterId().stream()),
+            Successors.restoredLast(listed).stream()
+                .filter(another -> another.startRevision() < revision)
+                .map(RestoreRecord::clusterId))
+        .toList();
+  }
+
+  static Flaw also(String cluster) {
     return new Flaw("also " + cluster, STOP_OTHER);
   }
 }

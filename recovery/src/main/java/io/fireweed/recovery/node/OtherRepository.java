@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The repository of the configuration that a command does not use. It may know of a later cluster,
 /// of later writes, or of a quorum, so whatever asks the first about those asks it too.
@@ -163,6 +164,10 @@ public final class OtherRepository implements Closeable {
         : ask(LIST_LIMIT, _ -> LaterWrites.Other.of(location, listed.get(), read));
   }
 
+  boolean hasBackupsOf(long clusterId) throws IOException {
+    return findCatalog().filter(listed -> listed.hasBackupsOf(clusterId)).isPresent();
+  }
+
   Holdings holdings() throws IOException {
     Optional<Catalog> listed = findCatalog();
     List<Plan> read = plans();
@@ -225,6 +230,22 @@ public final class OtherRepository implements Closeable {
     return listed.isEmpty()
         ? Optional.empty()
         : ask(LIST_LIMIT, _ -> judge.of(listed.get(), read)).flatMap(found -> found);
+  }
+
+  /// What it knows of some kind.
+  interface Listing<T> {
+    List<T> of(Catalog catalog, List<Plan> plans) throws IOException;
+  }
+
+  /// {@return none if it is silent}
+  <T> List<T> list(Listing<T> listing) throws IOException {
+    return findObjection((listed, read) -> Optional.of(listing.of(listed, read))).orElse(List.of());
+  }
+
+  /// {@return what the repository of the command knows, and then what this one does}
+  <T> List<T> listAfter(Catalog first, List<Plan> firstPlans, Listing<T> listing)
+      throws IOException {
+    return Stream.concat(listing.of(first, firstPlans).stream(), list(listing).stream()).toList();
   }
 
   /// {@return a replaced cluster that is still backed up, by the plans and heads of both}

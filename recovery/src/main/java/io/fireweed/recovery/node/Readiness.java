@@ -129,7 +129,13 @@ public final class Readiness {
             Part.CLUSTER,
             () ->
                 examineDirectory(
-                    new Backups(catalog.get(), machine.cluster().name(), scratch, progress),
+                    new Backups(
+                        catalog.get(),
+                        machine.cluster().name(),
+                        scratch,
+                        progress,
+                        other,
+                        Optional.empty()),
                     history));
       }
       attempt(Part.BACKUPS, () -> examineBackups(catalog.get(), history, scratch, progress));

@@ -11,6 +11,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Roster;
 import io.fireweed.recovery.salvage.UncommittedTail;
@@ -73,6 +74,34 @@ public final class StartCheck {
         check.requireOfNeighbours();
       } else if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
         requireFitToFound(own.get(), voters);
+        requireNotRestoredAgain(call, voters);
+      }
+    }
+  }
+
+  /// An equal restore has the ids of the one before, and its members would outvote a survivor of
+  /// that. The log of a restored member has one entry for each voter until it runs, and it tells
+  /// its client URLs when it does.
+  private void requireNotRestoredAgain(RollCall call, List<Peer> voters) throws IOException {
+    WalMetadata own = node.directories().findWholeIdentity().orElseThrow();
+    long here = node.directories().findRoster().map(Roster::revision).orElse(Long.MAX_VALUE);
+    for (RollCall.Voice voice : call.voices()) {
+      long revision = voice.status().getHeader().getRevision();
+      if (voice.clusterId() == own.clusterId()
+          && revision > here
+          && voice.voters().stream()
+              .anyMatch(one -> one.id() == own.nodeId() && !one.clientUrls().isEmpty())
+          && node.directories().logEnd() <= voters.size()) {
+        throw new Flaw(
+                "%s: expected the directory on which %s has run, found a restored one at revision %d; it could outvote the member at %s, which is at %d"
+                    .formatted(
+                        node.machine().place().dataDir(),
+                        node.machine().name(),
+                        here,
+                        voice.endpoint(),
+                        revision),
+                OtherClusters.FOR_THOSE_WRITES)
+            .refusal();
       }
     }
   }
@@ -97,43 +126,53 @@ public final class StartCheck {
 
   /// A forced member ends the others as soon as it starts, wherever they are.
   private RollCall callAllKnown(long cluster) throws IOException {
+    FormerAddresses former = node.clusterCheck().former();
     Stream<Head> heads =
         Stream.concat(
-            FormerAddresses.heads(node.backups().catalog()),
-            node.files().keptHeads().stream().map(KeptHead::head));
-    return new FormerAddresses(
-            node.network(), node.machine().cluster().client(), node.backups().catalog())
-        .ask(
-            heads.filter(head -> head.clusterId() == cluster).toList(),
-            urls -> node.rollCall(urls, RollCall.Haste.QUICK));
+            former.seen().stream(), node.files().keptHeads().stream().map(KeptHead::head));
+    return former.ask(
+        heads.filter(head -> head.clusterId() == cluster).toList(),
+        urls -> node.rollCall(urls, RollCall.Haste.QUICK));
   }
 
   /// The guard goes by plans, and `fireweed restore` writes none.
   private void requireNotReplaced(long cluster) throws IOException {
     Catalog catalog = node.backups().catalog();
-    Lines lines = new Lines(catalog);
-    List<Folder> own =
-        catalog.folders().stream()
-            .filter(folder -> folder.findClusterId().equals(Optional.of(cluster)))
-            .toList();
-    if (!own.isEmpty()
-        && own.stream().allMatch(lines::isReplaced)
-        && node.orders()
-            .history()
-            .filter(
-                id ->
-                    own.stream()
-                        .anyMatch(
-                            folder -> folder.id().startsWith(id.strip().toLowerCase(Locale.ROOT))))
-            .isEmpty()
-        && !Plans.isGivenBack(node.plans().all(), cluster)) {
+    OtherRepository other = node.backups().other();
+    Optional<String> named = node.orders().history().map(id -> id.strip().toLowerCase(Locale.ROOT));
+    List<Folder> own = foldersOf(catalog, cluster);
+    if (Plans.isGivenBack(node.plans().all(), cluster)
+        || named
+            .filter(id -> own.stream().anyMatch(folder -> folder.id().startsWith(id)))
+            .isPresent()) {
+      return;
+    }
+    if (!other
+        .listAfter(catalog, node.plans().all(), (listed, plans) -> replaced(listed, plans, cluster))
+        .isEmpty()) {
       throw new Flaw(
               "%s: expected a member of the cluster that is backed up, found one of %s, whose place a restored cluster has taken"
                   .formatted(node.machine().place().dataDir(), new ClusterId(cluster)),
-              "bring this machine in with: fireweed node join. If the restored one was a rehearsal: fireweed node start --history "
-                  + Collections.max(own, Comparator.comparingLong(Folder::lastRevision)).id())
+              own.isEmpty()
+                  ? "only the other repository knows that; run the command " + other.switching()
+                  : "bring this machine in with: fireweed node join. If the restored one was a rehearsal: fireweed node start --history "
+                      + Collections.max(own, Comparator.comparingLong(Folder::lastRevision)).id())
           .refusal();
     }
+  }
+
+  /// {@return the folders of a cluster, if another has taken the place of all}
+  private static List<Folder> replaced(Catalog catalog, List<Plan> plans, long cluster)
+      throws IOException {
+    List<Folder> own = foldersOf(catalog, cluster);
+    return own.stream().allMatch(new Lines(catalog)::isReplaced)
+            && !Plans.isGivenBack(plans, cluster)
+        ? own
+        : List.of();
+  }
+
+  private static List<Folder> foldersOf(Catalog catalog, long cluster) {
+    return catalog.folders().stream().filter(folder -> Descent.isOf(folder, cluster)).toList();
   }
 
   /// The wait that follows would never take this cluster, and clients could write to it meanwhile.
@@ -141,7 +180,17 @@ public final class StartCheck {
     Optional<String> against = node.descent().findAgainst(cluster);
     if (against.isEmpty()) {
       against = findTooLow(cluster);
+    } else if (node.descent().isRestoredElsewhere(cluster)) {
+      throw new Flaw(
+              "%s: expected a member of the cluster of the backups, found one of %s, which was restored from the other repository"
+                  .formatted(node.machine().place().dataDir(), new ClusterId(cluster)),
+              "run the command " + node.backups().other().switching())
+          .refusal();
     }
+    requireNone(against, cluster);
+  }
+
+  private void requireNone(Optional<String> against, long cluster) {
     if (against.isPresent()) {
       throw new Flaw(
               "%s: expected a member of the cluster of the backups, found one of %s, which they do not continue: %s"
@@ -190,6 +239,7 @@ public final class StartCheck {
     new MovedAside(node)
         .requireNoneNewer(
             "To start this one all the same, and give up what only that has: fireweed node start --accept-other-history");
+    requireNone(node.descent().findSpooled(cluster), cluster);
     requireNotRemoved(cluster, voters);
     new MovedMember(node).requireStartable(cluster, voters);
     requireNoOldCopy(cluster);
@@ -259,10 +309,10 @@ public final class StartCheck {
   /// Members that a forced one has removed do not know that, and are a quorum among themselves.
   ///
   /// One that was added since the last backup is not listed either, but was never seen before.
-  private void requireNotRemoved(long cluster, List<Peer> voters) {
+  private void requireNotRemoved(long cluster, List<Peer> voters) throws IOException {
     String name = node.machine().name();
     List<Head> heads =
-        FormerAddresses.heads(node.backups().catalog())
+        node.descent().allHeads().stream()
             .filter(head -> head.clusterId() == cluster)
             .sorted(Comparator.comparing(Head::reached))
             .toList();

@@ -11,10 +11,12 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.RenamedPlan;
 import io.fireweed.recovery.plan.Report;
+import io.fireweed.recovery.plan.SeenRestores;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.UnusedReport;
 import io.fireweed.recovery.plan.Verdict;
@@ -23,6 +25,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,12 +34,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Looks for signs that the cluster has gone on where the backups of a recovery do not show it.
 ///
 /// A machine that opens a plan by itself refuses on such a sign. A plan that the operator has
 /// written is their word that it does not count.
 public record Successors(BackupView backups, Plans plans) {
+  /// A plan names more than the last restore of a repository, since that may expire.
+  private static final int SEEN_RESTORES = 20;
+
   /// @param advice what to do if it counts
   /// @param unless when it does not
   public record Sign(String message, String advice, String unless) {}
@@ -235,8 +243,59 @@ public record Successors(BackupView backups, Plans plans) {
 
   /// A plan records its restore with its own time, and may be cancelled before a member is built.
   private boolean isOfAPlan(RestoreRecord restore) {
-    return plans.all().stream()
-        .anyMatch(plan -> plan.opening().time().toEpochMilli() == restore.time().toEpochMilli());
+    return plans.all().stream().anyMatch(plan -> isOf(plan, restore));
+  }
+
+  private static boolean isOf(Plan plan, RestoreRecord restore) {
+    return plan.opening().time().toEpochMilli() == restore.time().toEpochMilli();
+  }
+
+  /// {@return what a plan that is opened now has seen}
+  SeenRestores seenRestores() throws IOException {
+    return SeenRestores.of(
+        backups
+            .other()
+            .listAfter(
+                backups.catalog(),
+                plans.all(),
+                (listed, _) ->
+                    lastFirst(listed.restores().values()).limit(SEEN_RESTORES).toList()));
+  }
+
+  /// {@return those that have made a cluster, and not for a plan of this repository}
+  private Stream<RestoreRecord> lastFirst(Collection<RestoreRecord> restores) {
+    return List.copyOf(restores).reversed().stream()
+        .filter(restore -> restore.clusterId() != 0 && !isOfAPlan(restore));
+  }
+
+  /// The other repository may have been silent at the opening, so only what may still run counts
+  /// there.
+  private List<RestoreRecord> restoredSince(Opening opening, Instant now) throws IOException {
+    Stream<RestoreRecord> own = lastFirst(backups.catalog().restores().values());
+    if (opening.sawRestores().isEmpty()) {
+      return own.filter(one -> one.time().isAfter(opening.time()) && one.time().isBefore(now))
+          .limit(1)
+          .toList();
+    }
+    List<Plan> idle = new ArrayList<>();
+    for (Plan plan : backups.other().plans()) {
+      if (!plan.hasReplaced()) {
+        idle.add(plan);
+      }
+    }
+    List<RestoreRecord> elsewhere =
+        backups
+            .other()
+            .list(
+                (there, _) ->
+                    lastFirst(restoredLast(there))
+                        .filter(one -> !opening.oldClusters().contains(one.clusterId()))
+                        .filter(one -> idle.stream().noneMatch(plan -> isOf(plan, one)))
+                        .limit(1)
+                        .toList());
+    return Stream.concat(elsewhere.stream(), own.limit(1))
+        .filter(one -> !opening.sawRestores().orElseThrow().has(one.time()))
+        .toList();
   }
 
   /// Refuses a plan in whose place another cluster was made since it was opened.
@@ -249,13 +308,8 @@ public record Successors(BackupView backups, Plans plans) {
             .filter(record -> record.restore().isPresent() && !known.contains(record.clusterId()))
             .map(HistoryRecord::clusterId)
             .findFirst();
-    for (RestoreRecord restore : backups.catalog().restores().values()) {
-      if (restore.clusterId() != 0
-          && restore.time().isAfter(plan.opening().time())
-          && restore.time().isBefore(now)
-          && !isOfAPlan(restore)) {
-        later = Optional.of(restore.clusterId());
-      }
+    for (RestoreRecord restore : restoredSince(plan.opening(), now)) {
+      later = Optional.of(restore.clusterId());
     }
     for (Plan other : backups.other().plans()) {
       if (other.hasReplaced() && other.opening().time().isAfter(plan.opening().time())) {

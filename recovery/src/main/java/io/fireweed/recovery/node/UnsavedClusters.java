@@ -9,6 +9,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,12 +22,15 @@ import java.util.Set;
 record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepository other) {
   /// @param maker in words
   /// @param peerUrls one for each member
-  private record Made(long cluster, String maker, List<String> peerUrls) {}
+  private record Made(long cluster, String maker, Instant time, List<String> peerUrls) {}
+
+  /// @param made when it was, by its maker's clock
+  record Found(String told, Instant made) {}
 
   /// {@return one that may have a quorum beside a cluster with these voters}
   ///
   /// @param alive the ports that count
-  Optional<String> findBeside(long cluster, List<Peer> voters, Set<Network.Port> alive)
+  Optional<Found> findBeside(long cluster, List<Peer> voters, Set<Network.Port> alive)
       throws IOException {
     List<Address> own =
         Address.all(voters.stream().flatMap(voter -> voter.peerUrls().stream()).toList());
@@ -43,14 +47,16 @@ record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepos
           apart.size() < quorum ? List.of() : network.probe(apart).values();
       if (ports.stream().filter(alive::contains).count() >= quorum) {
         return Optional.of(
-            "cluster %s, which %s has made at %s; it has no backups, and %s"
-                .formatted(
-                    new ClusterId(made.cluster()),
-                    made.maker(),
-                    made.peerUrls(),
-                    ports.contains(Network.Port.OPEN)
-                        ? "takes connections"
-                        : "may run out of reach"));
+            new Found(
+                "cluster %s, which %s has made at %s; it has no backups, and %s"
+                    .formatted(
+                        new ClusterId(made.cluster()),
+                        made.maker(),
+                        made.peerUrls(),
+                        ports.contains(Network.Port.OPEN)
+                            ? "takes connections"
+                            : "may run out of reach"),
+                made.time()));
       }
     }
     return Optional.empty();
@@ -66,11 +72,13 @@ record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepos
   private List<Made> all() throws IOException {
     List<Made> all = new ArrayList<>();
     findOfLastPlan().ifPresent(all::add);
-    for (RestoreRecord restore : Successors.restoredLast(catalog)) {
+    for (RestoreRecord restore :
+        other.listAfter(catalog, plans.all(), (listed, _) -> Successors.restoredLast(listed))) {
       all.add(
           new Made(
               restore.clusterId(),
               "the restore of " + restore.time().truncatedTo(ChronoUnit.SECONDS),
+              restore.time(),
               restore.peerUrls()));
     }
     return all;
@@ -85,7 +93,8 @@ record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepos
                 .filter(one -> plan.has(Step.BUILT, one.name()) || plan.has(Step.IN, one.name()))
                 .flatMap(one -> one.peerUrls().stream().limit(1))
                 .toList();
-        return plan.findClusterId().map(id -> new Made(id, "plan " + plan.id(), urls));
+        return plan.findClusterId()
+            .map(id -> new Made(id, "plan " + plan.id(), plan.opening().time(), urls));
       }
     }
     return Optional.empty();

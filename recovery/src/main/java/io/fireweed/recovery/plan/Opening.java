@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 /// @param oldLearners their names; they have no vote, but a disk
 /// @param learnerUrls where clients reach those
 /// @param founder who starts alone; nothing if all start together
+/// @param sawRestores nothing if the plan does not tell
 public record Opening(
     String id,
     String cluster,
@@ -38,7 +39,8 @@ public record Opening(
     List<String> learnerUrls,
     List<Peer> members,
     Choice choice,
-    Optional<String> founder) {
+    Optional<String> founder,
+    Optional<SeenRestores> sawRestores) {
   private static final String FORMER = "@old";
   private static final String AS_THEY_WERE = "as-they-were";
 
@@ -77,10 +79,17 @@ public record Opening(
         label.all("learner-url"),
         label.all("member").stream().map(Peer::parse).toList(),
         label.all("members").contains(AS_THEY_WERE) ? Choice.AS_THEY_WERE : Choice.GIVEN,
-        label.find("founder"));
+        label.find("founder"),
+        SeenRestores.find(label));
   }
 
   Label label() {
+    return terms()
+        .withAll(SeenRestores.FIELD, sawRestores.map(SeenRestores::text).stream().toList());
+  }
+
+  /// {@return the part of which machines compare a digest, whatever their releases}
+  Label terms() {
     Label start =
         Plan.blank()
             .with("plan", id)
@@ -122,7 +131,8 @@ public record Opening(
         learnerUrls,
         follows ? Peer.toBeMade(voters) : members,
         choice,
-        founder);
+        founder,
+        sawRestores);
   }
 
   public Optional<Peer> findVoter(String name) {

@@ -389,7 +389,7 @@ public final class Plan {
         verdict.digest()
             + (fixed.members().equals(first.members())
                 ? ""
-                : Sha256Trailer.of(fixed.label().encode(Keys.NONE).segment())
+                : Sha256Trailer.of(fixed.terms().encode(Keys.NONE).segment())
                     .slice(0, Integer.BYTES)
                     .toHex()));
     files.refresh();

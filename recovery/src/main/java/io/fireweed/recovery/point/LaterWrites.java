@@ -183,11 +183,18 @@ public record LaterWrites(
     if (left.isPositive()) {
       beforeWaiting.run();
       Retry retry = Retry.every(LOOK).within(left);
-      while (findLagging(all, cluster, history).isPresent() && retry.again()) {
+      while ((findLagging(all, cluster, history).isPresent() || awaitsHead(all, cluster))
+          && retry.again()) {
         all = Catalog.read(first.repository(), "");
       }
     }
     return all;
+  }
+
+  /// A run that replaces lost objects stores its base before its head.
+  private static boolean awaitsHead(Catalog all, String cluster) {
+    return all.ofCluster(Optional.of(cluster)).folders().stream()
+        .anyMatch(folder -> !folder.gone().isEmpty());
   }
 
   private Optional<Line> findLagging(Catalog all, String cluster, Optional<String> history)

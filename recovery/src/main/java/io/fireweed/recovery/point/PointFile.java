@@ -43,13 +43,25 @@ public final class PointFile implements AutoCloseable {
   /// @throws RefusedException as [PointOpener#open] does
   public static PointFile open(PointOpener opener, PointName name, PointRequest.Shape shape)
       throws IOException {
+    return open(opener, name, shape, Optional.empty());
+  }
+
+  /// @param search for later writes, which are then among the losses of the point
+  public static PointFile open(
+      PointOpener opener,
+      PointName name,
+      PointRequest.Shape shape,
+      Optional<LaterWrites.Search> search)
+      throws IOException {
     return new PointFile(
         opener,
         switch (name) {
           case PointName.OnDisk given ->
               new Source.Given(given, opener.open(given, History.Trust.PROVEN));
           case PointName.InRepository saved ->
-              new Source.Saved(opener.build(saved, shape, PointRequest.Dissent.REFUSED));
+              new Source.Saved(
+                  opener.build(
+                      saved, shape, PointRequest.Dissent.REFUSED, Optional.empty(), search));
         });
   }
 

@@ -1,0 +1,109 @@
+package io.fireweed.it.node;
+
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.fixtures.Slow;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `fireweed restore` writes no plan, and sees only its own machine.
+@Slow
+class RestoredByHandIT extends Scenarios {
+  private void beginAlone() {
+    site.size = 1;
+    site.begin();
+  }
+
+  /// {@return the folder with the directories}
+  private Path restoreOnSecondMachine(String flags) {
+    Path out = m2.home.resolve("out");
+    m2.fireweed(
+            "restore @latest --format 3.4 --members %s --output-dir %s%s"
+                .formatted(site.initialCluster(m1), out, flags))
+        .ends(0);
+    return out;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " --token second"})
+  void aSecondRestoreIsNotStartedBesideASurvivorOfTheFirst(String token) {
+    site.begin();
+    site.lose(m1, m2, m3);
+    restore("", site.all());
+    site.all().forEach(Box::header);
+    m1.put("paid");
+    site.lose(m2, m3);
+    m2.putBack(restoreOnSecondMachine(token).resolve("m2"));
+
+    m2.node("start --timeout 5s").ends(4, m1.clientUrl, "fireweed node recover");
+  }
+
+  @Test
+  void aJoinCountsAWriteThatOnlyTheLogOfTheFirstRestoreHas() {
+    site.begin();
+    site.lose(m1, m2, m3);
+    site.etcdFlags = "--backend-batch-interval 1h";
+    restore("", site.all());
+    site.all().forEach(Box::header);
+    m1.put("paid");
+    m1.kill();
+    site.lose(m2, m3);
+    Path out = restoreOnSecondMachine(" --token second");
+    for (Box box : List.of(m2, m3)) {
+      box.putBack(out.resolve(box.name));
+      box.start();
+    }
+    m2.header();
+
+    m1.node("join --peer-urls " + m1.peerUrl).ends(4, "with writes of its own");
+  }
+
+  @Test
+  void aRestoreOfAnotherHistoryIsNotTheNamedOne() throws IOException {
+    beginAlone();
+    String good = site.catalog().folders().getFirst().history();
+    m1.wipe();
+    m1.start();
+    m1.put("junk");
+    m1.fireweed("backup").ends(3);
+    m1.wipe();
+    String junk =
+        site.catalog().folders().stream()
+            .map(Folder::id)
+            .filter(id -> !id.equals(good))
+            .findFirst()
+            .orElseThrow();
+    restoreDirectories("@latest --history " + junk, List.of(m1));
+
+    m1.node("start --history " + good).ends(4, "restored from history " + junk);
+    m1.node("start --history " + junk).ends(0);
+    m1.node("wait --timeout 1s --history " + good).ends(6, "restored from history " + junk);
+  }
+
+  @Test
+  void aWholeSnapshotIsJudgedAsARestoreIs() throws IOException {
+    beginAlone();
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(0);
+
+    m1.fireweed("extract @latest --output " + m1.home.resolve("a.db"))
+        .ends(3, "has replaced this cluster");
+    m1.fireweed("extract @rev:9 --output " + m1.home.resolve("b.db")).ends(0);
+  }
+
+  @Test
+  void aRehearsalBesideAClusterThatWasBackedUpSinceIsAWarning() {
+    beginAlone();
+    restore("", List.of(m2));
+    m2.header();
+    m1.node("wait --timeout 1s").ends(6, m2.peerUrl);
+
+    site.backup(m1);
+
+    m1.node("wait").ends(0, "warning", m2.peerUrl);
+  }
+}
