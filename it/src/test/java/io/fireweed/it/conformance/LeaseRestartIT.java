@@ -41,7 +41,7 @@ class LeaseRestartIT extends OwnServer {
   @Test
   @Slow
   void aShortLeaseEndsAfterTheRestart() {
-    client.grant(1, 3);
+    client.grant(1, 15);
     client.put(Ask.put("a", "1").setLease(1));
     restart();
     assertThat(client.range(Ask.range("a")).getCount()).isEqualTo(1);

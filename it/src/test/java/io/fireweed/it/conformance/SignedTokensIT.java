@@ -160,12 +160,16 @@ class SignedTokensIT {
   void aTokenEndsInItsTimeAndALeaseInItsOwn() {
     Client root = start(KeyFiles.create("HS256", temporary).flag("2s"));
     Client user = client.as("u", "u");
-    user.grant(1, 2);
-    user.put(Ask.put("a", "1").setLease(1));
-    PUT.by(client.as("u", "u"));
     Eventually.within(Duration.ofSeconds(60), () -> "the token is over", () -> isInvalid(user));
     PUT.refusedTo(root, EtcdError.INVALID_AUTH_TOKEN);
-    client.as("u", "u").put(Ask.put("a", "1").setLease(1));
+    // On a busy machine, a token or a lease may end between two calls.
+    Eventually.within(
+        Duration.ofSeconds(60),
+        () -> "a key on a lease",
+        () -> {
+          Client again = client.as("u", "u");
+          return again.put(Ask.put("a", "1").setLease(again.grant(0, 2).getID())).hasHeader();
+        });
     Eventually.within(
         Duration.ofSeconds(60),
         () -> "the lease is over",

@@ -151,15 +151,12 @@ final class Site {
   String lastWords() {
     return Stream.concat(
             calls.reversed().stream().limit(LAST_CALLS).map(Call::toString),
-            boxes.stream()
-                .map(
-                    box ->
-                        box.name
-                            + " "
-                            + box.findPid()
-                            + ": "
-                            + box.log().substring(Math.max(0, box.log().length() - 600))))
+            boxes.stream().map(box -> box.name + " " + box.findPid() + ": " + endOf(box.log())))
         .collect(Collectors.joining("\n-- ", "\n-- ", ""));
+  }
+
+  private static String endOf(String log) {
+    return log.substring(Math.max(0, log.length() - 600));
   }
 
   /// Starts a cluster whose backups have a base and a segment.
