@@ -39,6 +39,7 @@ final class Following {
         && present.findDoubt().isEmpty()
         && watch().isEmpty()
         && present.goesOn()) {
+      Split.noteAddresses(run, present);
       present.reached();
       writer.publish("");
       return true;

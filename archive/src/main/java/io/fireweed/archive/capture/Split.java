@@ -128,6 +128,14 @@ final class Split {
     run.writer().flagSplit(earlier);
   }
 
+  /// Notes where the members are, for a run that compares none of them.
+  static void noteAddresses(Run run, Present present) {
+    Split split = new Split(present.cluster(), present.now().member());
+    run.writer()
+        .change(
+            head -> head.withAddresses(split.addresses(head.addresses(), run.clock().instant())));
+  }
+
   /// {@return where other machines have saved a cluster of one since this one did} It may have
   /// moved there, and its old directory may have been started again.
   private static List<String> seenByOthers(Run run, Head own) {

@@ -418,6 +418,18 @@ public final class Head {
     return addresses;
   }
 
+  /// {@return those of its [#addresses] that its last run has listed} After a clock was set back,
+  /// earlier ones too.
+  public List<String> listedAddresses() {
+    Map<String, Instant> all = addresses();
+    Instant listed =
+        all.values().stream().max(Instant::compareTo).filter(reached()::isAfter).orElse(reached());
+    return all.entrySet().stream()
+        .filter(one -> !one.getValue().isBefore(listed))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   public Head withAddresses(Map<String, Instant> addresses) {
     return new Head(
         label.withAll(

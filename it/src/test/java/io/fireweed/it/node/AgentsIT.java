@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.Trouble.Kind;
 import io.fireweed.api.rpc.AuthUserAddRequest;
+import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Pins;
@@ -347,9 +348,35 @@ class AgentsIT extends Scenarios {
     m2.node("wait --all").ends(0, "warning", "to its spool");
 
     site.all().forEach(Box::kill);
-    site.awaitStaleBackup();
     site.onEach(site.all(), "recover --directory ignore", 0);
     site.requireRecovered();
+  }
+
+  @Test
+  void membersThatOnlyASpoolKnowsAreAsked() throws IOException {
+    Path disk = Files.createDirectory(site.folder.resolve("disk"));
+    Files.createSymbolicLink(site.store(), disk);
+    site.size = 1;
+    site.begin();
+    start(m1).awaitWatching(m1.header().getRevision());
+    Path away = Files.move(disk, site.folder.resolve("away"));
+    String repository = site.repository;
+    site.repository = "file:" + away;
+    growFromOne();
+    site.repository = repository;
+    long revision = site.write("grown");
+    Eventually.within(
+        Site.PATIENCE,
+        agents.getFirst()::log,
+        () ->
+            KeptHead.all(m1.home.resolve("work")).stream()
+                .anyMatch(kept -> kept.head().revision() == revision));
+    stopAgents();
+    m1.wipe();
+    m2.header();
+    Files.move(away, disk);
+
+    m1.node("recover").ends(4, "expected no quorum");
   }
 
   @Test

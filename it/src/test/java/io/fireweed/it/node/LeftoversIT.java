@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.DefragmentRequest;
 import io.fireweed.client.Rpc;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.recovery.plan.Step;
@@ -504,5 +505,27 @@ class LeftoversIT extends Scenarios {
     Path moved = Files.move(m1.home.resolve("disk"), m1.home.resolve("disk.bak"));
     Files.createDirectory(m1.home.resolve("disk"));
     m1.node("recover").ends(4, moved.resolve("data") + " is at revision");
+  }
+
+  @Test
+  void writesAfterAReportAreSalvagedOnceTheNewClusterHasBackups() throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    List<Call> first = List.of(m1.node("recover"), m2.node("recover"));
+    Eventually.within(
+        Site.PATIENCE,
+        first::toString,
+        () -> !site.plans().all().isEmpty() && site.plan().reports().size() == 2);
+    first.forEach(Call::abandon);
+    List.of(m1, m2).forEach(Box::start);
+    m1.put("late");
+    m1.noteCommitted();
+    m1.kill();
+    m2.wipe();
+    site.onEach(List.of(m2, m3), "recover", 0);
+    site.backup(m2);
+
+    m1.node("recover").ends(4, "a new plan would lack that disk too", "fireweed salvage");
   }
 }

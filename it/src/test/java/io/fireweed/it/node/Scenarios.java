@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -61,6 +62,14 @@ abstract class Scenarios {
     site.all().forEach(Box::kill);
     m1.force();
     IntStream.range(0, 8).forEach(i -> m1.put("forced-" + i));
+  }
+
+  /// `m2` and `m3` join the cluster of `m1`, whose configuration does not learn of them.
+  void growFromOne() {
+    for (Box box : List.of(m2, m3)) {
+      box.listed = Optional.of(List.of(m1, box));
+      box.node("join --peer-urls " + box.peerUrl).ends(0);
+    }
   }
 
   /// On loopback it is frozen.

@@ -485,4 +485,24 @@ class TwoRepositoriesIT extends Scenarios {
     m2.header();
     m2.node("wait --timeout 1s").ends(6, "as by --force-new-cluster");
   }
+
+  @Test
+  void membersThatOnlyTheOtherHasSeenAreAskedAndAwaited() throws IOException {
+    begin();
+    growFromOne();
+    m1.fireweed("backup").ends(0);
+    site.write("grown");
+    m2.noteCommitted();
+    m1.wipe();
+    m2.header();
+    rollBack();
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(4, "expected no quorum");
+
+    List.of(m2, m3).forEach(Box::kill);
+    m1.node("recover --timeout 25s").ends(4, "expected no quorum");
+    site.onEach(List.of(m1, m2, m3), "recover", 0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
 }

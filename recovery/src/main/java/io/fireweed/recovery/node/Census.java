@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,25 +32,29 @@ final class Census {
   private static final Set<String> OWN_HOSTS = Set.of("localhost", "127.0.0.1", "[::1]");
 
   private final Node node;
-  private final List<KnownEndpoint> known = new ArrayList<>();
+  private final Set<KnownEndpoint> known = new LinkedHashSet<>();
 
-  Census(Node node) {
+  Census(Node node, Opening opening) throws IOException {
     this.node = node;
     node.machine()
         .cluster()
         .client()
         .endpoints()
         .forEach(endpoint -> known.add(new KnownEndpoint(endpoint.toString(), Optional.empty())));
-    List<Head> heads = heads().toList();
+    List<Head> heads = node.descent().allHeads();
     Instant newest =
         heads.stream().map(Head::reached).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
     heads.stream()
         .filter(head -> head.reached().plus(HEAD_LIFE).isAfter(newest))
         .forEach(head -> known.addAll(KnownEndpoint.all(head)));
+    learn(opening);
   }
 
-  private Stream<Head> heads() {
-    return node.backups().catalog().folders().stream().flatMap(folder -> folder.head().stream());
+  /// Adds the members that have come since the backups of a plan.
+  void learn(Opening opening) throws IOException {
+    new LaterMembers(node)
+        .urls(opening)
+        .forEach(url -> known.add(new KnownEndpoint(url, Optional.empty())));
   }
 
   /// What is asked about: a plan as it was opened and as it is, and what other machines have told.

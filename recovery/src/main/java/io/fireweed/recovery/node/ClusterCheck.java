@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.api.rpc.Member;
+import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.capture.LeaderlessMember;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Whether a cluster that serves is the one that counts. `node start`, `wait`, `join`, `recover`
 /// and `doctor` all ask here, so that none takes or advises what another refuses.
@@ -252,7 +254,12 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
   }
 
   FormerAddresses former() throws IOException {
-    return new FormerAddresses(network, machine.cluster().client(), descent.allHeads());
+    return new FormerAddresses(
+        network,
+        machine.cluster().client(),
+        Stream.concat(
+                descent.allHeads().stream(), descent.remembered().map(KeptHead::head).stream())
+            .toList());
   }
 
   private OtherClusters others() throws IOException {

@@ -55,10 +55,10 @@ final class Gathering {
   /// The last that was taken, and for which voters.
   private Optional<Map.Entry<Opening, PlanRole>> taken = Optional.empty();
 
-  Gathering(Node node, Plan plan) {
+  Gathering(Node node, Plan plan) throws IOException {
     this.node = node;
     this.plan = plan;
-    this.census = new Census(node);
+    this.census = new Census(node, plan.opening());
     this.down = new DownSteps(node, plan);
     this.barrier = new Barrier(node, plan);
     this.vigil = new Vigil(node, plan, census, down);
@@ -260,6 +260,7 @@ final class Gathering {
     }
     node.workshop().uploadSpool(plan);
     node.backups().refresh();
+    census.learn(plan.opening());
     BackupView.Saved saved = node.backups().read(plan.opening());
     node.workshop().requireRoom(saved.dbBytes());
     Optional<Unsaved.Found> unsaved = findUnsaved(saved);

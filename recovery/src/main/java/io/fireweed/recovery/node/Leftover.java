@@ -75,6 +75,10 @@ record Leftover(Node node, MemberDir place) {
   }
 
   String howToSalvage() {
+    return howToSalvage(place);
+  }
+
+  static String howToSalvage(MemberDir place) {
     String word = ShellWord.of(place.dataDir());
     return place.dataDir().equals(place.memberDir())
         ? "move "

@@ -208,7 +208,7 @@ public final class NodeRecovery {
 
   /// A command that will be refused leaves no plan behind.
   private void requireWorthOpening(Opening first) throws IOException {
-    Census census = new Census(node);
+    Census census = new Census(node, first);
     Census.Subject drafted = new Census.Subject(first, first, List.of());
     try (RollCall call = census.call(drafted)) {
       Opening opening =

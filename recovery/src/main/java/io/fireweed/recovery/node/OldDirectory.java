@@ -196,7 +196,11 @@ final class OldDirectory {
                 + " as reported, found "
                 + end
                 + ": the old member has run since, or its disk was not there",
-            "to get those writes too: fireweed recover cancel REPO; stop every member; then this command on each machine. To go on, and lose them: --directory ignore");
+            plan.findClusterId().filter(node.backups().catalog()::hasBackupsOf).isPresent()
+                ? "the new cluster has backups by now, so a new plan would lack that disk too; "
+                    + Leftover.howToSalvage(node.machine().place())
+                    + ". To go on, and lose them: --directory ignore"
+                : "to get those writes too: fireweed recover cancel REPO; stop every member; then this command on each machine. To go on, and lose them: --directory ignore");
       }
     }
   }

@@ -236,7 +236,7 @@ record OldQuorum(Node node, RollCall call) {
           new Finding.Stirring(
               "for "
                   + open
-                  + ", which no backup saw as members, and which take connections but do not answer: run this command on their machines too, or stop what runs there"));
+                  + ", which the backups of this plan lack as members, and which take connections but do not answer: run this command on their machines too, or stop what runs there"));
     }
     // A voter forgets its leader within an election's time. A learner never does.
     return call.voices().stream()

@@ -60,7 +60,7 @@ record Unsaved(Node node, Plan plan) {
             && last.accountsSeen().equals(last.accounts());
     Users point = node.workshop().users(plan, verdict);
     return Optional.of(
-            "this machine has backed up changes of users or roles that the point lacks; the repository may be an old copy")
+            "this machine has backed up changes of users or roles that the point lacks; the store was away then, or the repository is an old copy")
         .filter(
             _ ->
                 point.revision() < known
