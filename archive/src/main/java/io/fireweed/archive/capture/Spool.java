@@ -385,6 +385,16 @@ public final class Spool {
     return asides(root.resolveSibling("")).stream().map(Spool::toldAside).toList();
   }
 
+  /// {@return the same for all of a machine's jobs for one cluster}
+  public static List<Problem> allAside(Path workDir, String cluster, String machine)
+      throws IOException {
+    List<Problem> all = new ArrayList<>();
+    for (Path job : workspaces(workDir, cluster, machine)) {
+      asides(job).forEach(aside -> all.add(toldAside(aside)));
+    }
+    return all;
+  }
+
   private static Problem toldAside(Path aside) {
     return new Problem(
         "expected to store what waited in the spool, found that its cluster was restored meanwhile; it is kept in "

@@ -731,6 +731,7 @@ class AgentsIT extends Scenarios {
                             .anyMatch(trouble -> trouble.kind() == Kind.SPOOL_ASIDE)));
     m1.fireweed("get " + site.repository + "@latest last").ends(0, "afterwards");
     m3.node("join").ends(3, "this machine has backed up revision");
+    m3.fireweed("doctor").says("it may have writes that the restored cluster lacks");
   }
 
   @Test

@@ -14,10 +14,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A founder, and joiners.
 @Slow
@@ -160,6 +163,77 @@ class FounderIT extends Scenarios {
         List.of(m1.node("recover").says("--lost m2,m3"), m2.node("recover"), m3.node("recover")),
         0);
     site.requireRecovered();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"restore", "recover", "join"})
+  void anOpenPlanStartsNoCopyFromWhenTheFounderWasAlone(String verb) throws IOException {
+    putTheFounderBack();
+
+    Call refused = m1.node(verb).ends(4, "m1 as the only voter");
+    assertThat(m1.findPid()).isEmpty();
+
+    m1.follow(refused, "recover cancel").ends(0);
+    site.recover();
+    site.requireRecovered();
+  }
+
+  @Test
+  void aJoinThatWaitsTakesNoCopyFromWhenTheFounderWasAlone() throws IOException {
+    putTheFounderBack();
+    Call joining = m3.node("join").says("for a quorum of the other members");
+
+    m1.start();
+
+    joining.ends(4, "m1 as the only voter");
+    m1.node("restore").ends(4, "m1 as the only voter");
+    m3.node("join --accept-other-history").ends(0);
+  }
+
+  @Test
+  void anOpenPlanStartsNoCopyThatIsBehindItsBackups() throws IOException {
+    Path image = foundAndCopy();
+    site.write("saved");
+    site.backup();
+    m1.putBack(image);
+
+    m1.node("restore").ends(4, "old copy", "fireweed recover cancel");
+
+    assertThat(m1.findPid()).isEmpty();
+  }
+
+  @Test
+  void anOpenPlanStopsACopyAgainThatContradictsItsBackups() throws IOException {
+    Path image = foundAndCopy();
+    site.write("saved");
+    site.backup();
+    m1.putBack(image);
+    m1.start();
+    m1.put("a", "b", "c", "d", "e", "f", "g", "h");
+    m1.kill();
+
+    m1.node("restore").ends(4, "was stopped again", "fireweed recover cancel");
+
+    assertThat(m1.findPid()).isEmpty();
+  }
+
+  /// The plan stays open for `m3`, and only the stopped `m2` has the last writes.
+  private void putTheFounderBack() throws IOException {
+    Path image = foundAndCopy();
+    m2.node("join").ends(0);
+    site.write("of-two");
+    m2.noteCommitted();
+    site.age();
+    m2.kill();
+    m1.putBack(image);
+  }
+
+  private Path foundAndCopy() throws IOException {
+    foundAlone();
+    m1.kill();
+    Path image = m1.image("image");
+    m1.node("restore").ends(0);
+    return image;
   }
 
   private void foundAlone() throws IOException {

@@ -106,4 +106,37 @@ class RestoredByHandIT extends Scenarios {
 
     m1.node("wait").ends(0, "warning", m2.peerUrl);
   }
+
+  /// Restores an earlier point for `m2` and for `m3`, while `m1` goes on for a moment.
+  private void prepareAMove() throws IOException {
+    beginAlone();
+    restoreDirectories("@rev:5", List.of(m2));
+    restoreDirectories("@rev:5", List.of(m3));
+    site.write("meanwhile");
+    site.backup(m1);
+    m1.kill();
+    site.awaitStaleBackup();
+  }
+
+  @Test
+  void aRestoreThatRunsCountsAlthoughItsOriginHasSavedMore() throws IOException {
+    prepareAMove();
+    m2.start();
+    m2.header();
+
+    m3.node("start").ends(4, m2.peerUrl);
+    m1.node("start").ends(4, m2.peerUrl);
+    m1.node("recover").ends(4, m2.peerUrl);
+    m1.start();
+    m1.node("wait").ends(0, "warning", m2.peerUrl);
+  }
+
+  @Test
+  void aRestoreThatNeverRanIsATrialOnceItsOriginHasSavedMore() throws IOException {
+    prepareAMove();
+
+    m1.node("recover").ends(0);
+
+    site.requireRecovered();
+  }
 }

@@ -174,9 +174,12 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
     if (other.isEmpty()) {
       other = findBesideRestore(call, serving).map(ClusterCheck::leftBehind);
     }
-    if (other.isEmpty()) {
-      other = findLeaderless(call, serving);
-    }
+    return other.isPresent() ? other : findLeftBehind(call, serving);
+  }
+
+  /// {@return the part that is about members with the cluster's own id}
+  Optional<Objection> findLeftBehind(RollCall call, RollCall.Voice serving) throws IOException {
+    Optional<Objection> other = findLeaderless(call, serving);
     if (other.isEmpty()) {
       other =
           former().findWider(call, serving.clusterId(), wider -> findLeaderless(wider, serving));

@@ -29,6 +29,7 @@ final class Joining {
   private final Wait waiting;
   private final long cluster;
   private final List<String> peerUrls;
+  private final Check check;
 
   /// As [Patience#pause].
   interface Wait {
@@ -40,7 +41,16 @@ final class Joining {
     void install(long member) throws IOException;
   }
 
-  Joining(Node node, Wait waiting, long cluster, List<String> peerUrls) {
+  /// Refuses the cluster that has come to answer, before anything is stopped.
+  interface Check {
+    /// For a caller that has seen the cluster serve.
+    Check DONE = (_, _) -> {};
+
+    void require(RollCall call, RollCall.Voice serving) throws IOException;
+  }
+
+  Joining(Node node, Wait waiting, long cluster, List<String> peerUrls, Check check) {
+    this.check = check;
     this.node = node;
     this.machine = node.machine();
     this.process = node.process();
@@ -99,6 +109,7 @@ final class Joining {
           return own.get();
         }
         if (!listed.isEmpty() && !isStopped) {
+          check.require(call, serving.orElseThrow());
           former.ifPresent(member -> requireSpare(member, listed, call));
           process.stop();
           isStopped = true;

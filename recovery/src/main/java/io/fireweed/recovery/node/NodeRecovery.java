@@ -170,6 +170,7 @@ public final class NodeRecovery {
                   .findWholeIdentity()
                   .map(WalMetadata::clusterId)
                   .filter(_ -> !isUnused),
+              opening,
               node);
     } catch (RefusedException refusal) {
       // Faster machines may have begun meanwhile.

@@ -7,6 +7,7 @@ import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import java.io.IOException;
 import java.time.Instant;
@@ -101,7 +102,9 @@ public final class OtherClusters {
           && restore.lacks(revision)
           && other
               .listAfter(
-                  catalog, plans.all(), (listed, _) -> forerunners(listed, restore, revision))
+                  catalog,
+                  plans.all(),
+                  (listed, read) -> forerunners(listed, read, restore, revision))
               .contains(voice.clusterId())) {
         return Optional.of(
             new Flaw(
@@ -119,11 +122,14 @@ public final class OtherClusters {
 
   /// {@return the origin of a restore, and the other restored clusters that have written if they
   /// are at a revision}
-  private static List<Long> forerunners(Catalog listed, RestoreRecord restore, long revision)
-      throws IOException {
+  private static List<Long> forerunners(
+      Catalog listed, List<Plan> plans, RestoreRecord restore, long revision) throws IOException {
     return Stream.concat(
             listed.origins(restore).stream().flatMap(old -> old.findClusterId().stream()),
-            Successors.restoredLast(listed).stream()
+            Stream.concat(
+                    Successors.restoredLast(listed).stream(),
+                    Successors.restoredLately(listed, plans).stream()
+                        .filter(late -> !listed.hasBackupsOf(late.clusterId())))
                 .filter(another -> another.startRevision() < revision)
                 .map(RestoreRecord::clusterId))
         .toList();

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.Sighting;
+import io.fireweed.archive.capture.Spool;
 import io.fireweed.archive.catalog.Alarms;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Clocks;
@@ -139,6 +140,7 @@ public final class Readiness {
                     history));
       }
       attempt(Part.BACKUPS, () -> examineBackups(catalog.get(), history, scratch, progress));
+      examineSpools();
       attempt(Part.MACHINES, () -> examineMachines(catalog.get(), voters));
       if (!files.isEmpty()) {
         attempt(Part.FILES, () -> examineFiles(catalog.get(), history));
@@ -314,6 +316,19 @@ public final class Readiness {
               backups,
               new Patience(Duration.ZERO, this::passOnWarning))
           .requireContained();
+    }
+  }
+
+  private void examineSpools() {
+    try {
+      Spool.allAside(machine.workDir(), machine.cluster().name(), machine.id())
+          .forEach(aside -> add(Part.BACKUPS, State.WARNING, new Flaw(aside.text(), aside.hint())));
+    } catch (IOException unread) {
+      add(
+          Part.BACKUPS,
+          State.WARNING,
+          new Flaw(
+              "the spools were not checked: " + unread, "run this as root, as a recovery does"));
     }
   }
 

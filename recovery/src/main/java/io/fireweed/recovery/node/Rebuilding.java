@@ -79,10 +79,11 @@ final class Rebuilding {
           Optional.empty());
     }
     NewCluster cluster = plan.opening().clusterOf(verdict.voters());
-    requireAsSaved(cluster.id().value());
-    if (plan.has(Step.IN, seat) || old.hasRunIn(cluster.id().value(), verdict.startRevision())) {
-      requireOwnWrites(cluster.id().value());
-    }
+    OpenPlanCheck check = new OpenPlanCheck(node, cluster.id().value());
+    check.requireAsSaved();
+    boolean hasRun =
+        plan.has(Step.IN, seat) || old.hasRunIn(cluster.id().value(), verdict.startRevision());
+    boolean isClusterDown = hasRun && check.requireResumable();
     List<String> urls = member.get().peerUrls();
     Optional<Long> own =
         findOwn(
@@ -91,6 +92,10 @@ final class Rebuilding {
                 .filter(voter -> !voter.name().equals(seat))
                 .map(Peer::id)
                 .toList());
+    boolean isReviving = isClusterDown && own.isPresent() && !directories.isInUse();
+    if (isReviving) {
+      check.requireNoOldCopy();
+    }
     long id;
     if (own.isEmpty()
         && verdict.voters().contains(machine.name())
@@ -105,7 +110,7 @@ final class Rebuilding {
         takeFromKubelet();
       }
       id =
-          joining(cluster.id().value(), urls)
+          new Joining(node, waiting, cluster.id().value(), urls, check::requireJoinable)
               .carryOut(
                   own,
                   added -> {
@@ -137,7 +142,11 @@ final class Rebuilding {
       requireNotAlone(cluster.id().value());
     }
     requireAsBuilt(plan, verdict, agreement);
-    requireAsSaved(cluster.id().value());
+    if (isReviving) {
+      requireSoundOrStop(check);
+    } else {
+      check.requireAsSaved();
+    }
     Label _ =
         plan.write(
             Step.IN,
@@ -245,7 +254,7 @@ final class Rebuilding {
       directories.keep(new Directories.Note("", "", urls));
     }
     long id =
-        joining(cluster, urls)
+        new Joining(node, waiting, cluster, urls, Joining.Check.DONE)
             .carryOut(
                 own,
                 added ->
@@ -339,10 +348,6 @@ final class Rebuilding {
               + " running",
           "correct cluster.endpoints; if they are right, stop that member, and run the command again");
     }
-  }
-
-  private Joining joining(long cluster, List<String> urls) {
-    return new Joining(node, waiting, cluster, urls);
   }
 
   /// {@return the id of the member of that cluster that this machine has}
@@ -492,36 +497,16 @@ final class Rebuilding {
     }
   }
 
-  /// A plan may stay open for a day, in which a member that was in can be left behind by a forced
-  /// one.
-  private void requireOwnWrites(long cluster) throws IOException {
-    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
-      Optional<RollCall.Voice> serving = call.findServing(one -> one == cluster);
-      if (serving.isPresent()) {
-        new JoinCheck(node, serving.get()).require();
-      } else if (node.orders().directory() == Orders.Directory.ASK) {
-        new MovedAside(node)
-            .requireNoneNewer(
-                "Or run the command again with --directory use, which loses the writes that only that holds");
-      }
-    }
-  }
-
-  /// While a plan is open, its first members may be backed up, and put back from old copies.
-  private void requireAsSaved(long cluster) throws IOException {
-    if (!Descent.isSaved(node.backups().catalog(), cluster)
-        || node.orders().kin() == Orders.Kin.ANY) {
-      return;
-    }
-    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
-      Optional<RollCall.Voice> serving = call.findServing(one -> one == cluster);
-      if (serving.isPresent()
-          && node.descent().byCatalog(serving.get())
-              instanceof Descent.Finding.Breaks(String found, String hint)) {
-        throw new RefusedException(
-            "expected the cluster of the backups, found " + found,
-            "end the open plan: fireweed recover cancel REPO; " + hint);
-      }
+  /// Some clusters show only with a quorum that they lack writes. Clients must not reach them.
+  private void requireSoundOrStop(OpenPlanCheck check) throws IOException {
+    try {
+      check.requireAsSaved();
+      check.requireWhole();
+    } catch (RefusedException refusal) {
+      node.process().stop();
+      throw new RefusedException(
+          refusal.getMessage() + "; " + machine.name() + " was stopped again",
+          refusal.hint().orElse(""));
     }
   }
 

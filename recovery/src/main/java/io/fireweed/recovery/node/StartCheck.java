@@ -48,6 +48,19 @@ public final class StartCheck {
     this.node = Node.of(DISK, machine, orders, backups, patience, InstantSource.system());
   }
 
+  StartCheck(Node node) {
+    this.node = node;
+  }
+
+  /// The part for a stopped member whose cluster is down, and is known to be the right one.
+  void requireCurrent(long cluster) throws IOException {
+    List<Peer> voters = node.directories().findVoters(node.machine().place());
+    Catalog catalog = node.backups().catalog();
+    requireNotAlone(LoneVoter.find(cluster, voters, node.plans().all(), catalog));
+    requireNotAlone(LoneVoter.findUnseen(cluster, voters, catalog));
+    requireNotLeftBehind(cluster, voters);
+  }
+
   /// Refuses a directory that would overwrite its running cluster, or has writes that this lacks:
   /// the leader would overwrite them.
   public void requireContained() throws IOException {
@@ -240,10 +253,7 @@ public final class StartCheck {
         .requireNoneNewer(
             "To start this one all the same, and give up what only that has: fireweed node start --accept-other-history");
     requireNone(node.descent().findSpooled(cluster), cluster);
-    requireNotRemoved(cluster, voters);
-    new MovedMember(node).requireStartable(cluster, voters);
-    requireNoOldCopy(cluster);
-    requireNoQuorumOfItsOwn(cluster, voters);
+    requireNotLeftBehind(cluster, voters);
     Optional<ClusterCheck.Objection> beside = node.clusterCheck().findBeforeStart(cluster, voters);
     if (beside.isPresent()) {
       throw beside.get().flaw().refusal();
@@ -252,6 +262,13 @@ public final class StartCheck {
         && node.machine().cluster().client().endpoints().size() > 1) {
       requireNotAlone(LoneVoter.findRestoredApart(cluster, voters, catalog));
     }
+  }
+
+  private void requireNotLeftBehind(long cluster, List<Peer> voters) throws IOException {
+    requireNotRemoved(cluster, voters);
+    new MovedMember(node).requireStartable(cluster, voters);
+    requireNoOldCopy(cluster);
+    requireNoQuorumOfItsOwn(cluster, voters);
   }
 
   /// A member may be behind its cluster, but never behind itself. Old copies that hold an election

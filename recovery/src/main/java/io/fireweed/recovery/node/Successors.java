@@ -53,7 +53,7 @@ public record Successors(BackupView backups, Plans plans) {
   }
 
   /// @param own the cluster of this machine's disk
-  void requireNone(Optional<Long> own, Node node) throws IOException {
+  void requireNone(Optional<Long> own, Opening opening, Node node) throws IOException {
     Optional<String> history = node.orders().history();
     Instant now = node.now();
     Duration age = Duration.between(lastBackup(backups.catalog()), now);
@@ -67,6 +67,9 @@ public record Successors(BackupView backups, Plans plans) {
     if (sign.isEmpty()) {
       sign = findSavedElsewhere(node);
     }
+    if (sign.isEmpty()) {
+      sign = findRunning(own, opening, node.network());
+    }
     if (sign.isPresent()) {
       throw new Flaw(
               sign.get().message(),
@@ -77,6 +80,18 @@ public record Successors(BackupView backups, Plans plans) {
                       history.map(id -> " --history " + ShellWord.of(id)).orElse("")))
           .refusal();
     }
+  }
+
+  private Optional<Sign> findRunning(Optional<Long> own, Opening opening, Network network)
+      throws IOException {
+    return new UnsavedClusters(network, backups.catalog(), plans, backups.other())
+        .findLate(own.orElse(0L), opening.oldVoters())
+        .map(
+            found ->
+                new Sign(
+                    "expected no cluster in place of this one, found " + found.told(),
+                    "if that one counts, back it up and join it",
+                    "If it is a rehearsal"));
   }
 
   /// Clusters with the same flags have the same names, addresses and ids.
@@ -357,6 +372,20 @@ public record Successors(BackupView backups, Plans plans) {
             restore ->
                 restore.time().isAfter(saved)
                     || isAtTheEnd(restore.reached(), catalog.origins(restore)))
+        .toList();
+  }
+
+  /// {@return the restores by hand of the last day of backups that are not among [#restoredLast]}
+  ///
+  /// Most were trials. But directories for a move are made while the old cluster still writes.
+  static List<RestoreRecord> restoredLately(Catalog catalog, List<Plan> plans) throws IOException {
+    List<RestoreRecord> last = restoredLast(catalog);
+    Instant since = lastBackup(catalog).minus(Duration.ofDays(1));
+    return List.copyOf(catalog.restores().values()).reversed().stream()
+        .filter(restore -> restore.clusterId() != 0 && restore.time().isAfter(since))
+        .filter(restore -> !last.contains(restore))
+        .filter(restore -> plans.stream().noneMatch(plan -> isOf(plan, restore)))
+        .limit(SEEN_RESTORES)
         .toList();
   }
 

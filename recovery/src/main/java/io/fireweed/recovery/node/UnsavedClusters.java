@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,7 +24,15 @@ import java.util.Set;
 record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepository other) {
   /// @param maker in words
   /// @param peerUrls one for each member
-  private record Made(long cluster, String maker, Instant time, List<String> peerUrls) {}
+  private record Made(long cluster, String maker, Instant time, List<String> peerUrls) {
+    static Made of(RestoreRecord restore) {
+      return new Made(
+          restore.clusterId(),
+          "the restore of " + restore.time().truncatedTo(ChronoUnit.SECONDS),
+          restore.time(),
+          restore.peerUrls());
+    }
+  }
 
   /// @param made when it was, by its maker's clock
   record Found(String told, Instant made) {}
@@ -32,9 +42,27 @@ record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepos
   /// @param alive the ports that count
   Optional<Found> findBeside(long cluster, List<Peer> voters, Set<Network.Port> alive)
       throws IOException {
+    Optional<Found> found = findAmong(last(), cluster, voters, alive);
+    return found.isPresent() ? found : findLate(cluster, voters);
+  }
+
+  /// {@return one whose origin has saved writes since, and that runs all the same}
+  Optional<Found> findLate(long cluster, List<Peer> voters) throws IOException {
+    return findAmong(
+        other.listAfter(catalog, plans.all(), Successors::restoredLately).stream()
+            .map(Made::of)
+            .toList(),
+        cluster,
+        voters,
+        Set.of(Network.Port.OPEN));
+  }
+
+  private Optional<Found> findAmong(
+      List<Made> all, long cluster, List<Peer> voters, Set<Network.Port> alive) throws IOException {
+    Map<List<Address>, Collection<Network.Port>> probed = new HashMap<>();
     List<Address> own =
         Address.all(voters.stream().flatMap(voter -> voter.peerUrls().stream()).toList());
-    for (Made made : own.isEmpty() ? List.<Made>of() : all()) {
+    for (Made made : own.isEmpty() ? List.<Made>of() : all) {
       if (made.cluster() == cluster || catalog.hasBackupsOf(made.cluster())) {
         continue;
       }
@@ -43,8 +71,10 @@ record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepos
               .filter(address -> own.stream().noneMatch(one -> isSame(one, address)))
               .toList();
       int quorum = made.peerUrls().size() / 2 + 1;
-      Collection<Network.Port> ports =
-          apart.size() < quorum ? List.of() : network.probe(apart).values();
+      if (apart.size() >= quorum && !probed.containsKey(apart)) {
+        probed.put(apart, network.probe(apart).values());
+      }
+      Collection<Network.Port> ports = probed.getOrDefault(apart, List.of());
       if (ports.stream().filter(alive::contains).count() >= quorum) {
         return Optional.of(
             new Found(
@@ -69,17 +99,12 @@ record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepos
             || (network.isLocal(one) && network.isLocal(another)));
   }
 
-  private List<Made> all() throws IOException {
+  private List<Made> last() throws IOException {
     List<Made> all = new ArrayList<>();
     findOfLastPlan().ifPresent(all::add);
     for (RestoreRecord restore :
         other.listAfter(catalog, plans.all(), (listed, _) -> Successors.restoredLast(listed))) {
-      all.add(
-          new Made(
-              restore.clusterId(),
-              "the restore of " + restore.time().truncatedTo(ChronoUnit.SECONDS),
-              restore.time(),
-              restore.peerUrls()));
+      all.add(Made.of(restore));
     }
     return all;
   }
