@@ -1,15 +1,20 @@
 package io.fireweed.archive.capture;
 
+import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.HashKVRequest;
 import io.fireweed.api.rpc.HashKVResponse;
-import io.fireweed.api.rpc.Member;
+import io.fireweed.api.rpc.RangeRequest;
+import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MemberId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// A member without a quorum. It serves no reads, but all that it has applied was committed: a
 /// cluster with its id that lacks any of that was forced, or has started from old copies.
@@ -20,19 +25,17 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
   }
 
   /// {@return that it has writes which a serving member with its cluster id lacks}
-  ///
-  /// @param listed by the serving member. A listed one with other rows is damaged, and not apart.
-  public Optional<String> findLackOf(Calls serving, List<Member> listed) {
+  public Optional<String> findLackOf(Calls serving) {
     long revision = status.getHeader().getRevision();
     long id = status.getHeader().getMemberId();
     try {
       boolean lacks =
           serving.ask(Rpc.RANGE, AnsweringMember.SMALLEST_READ).getHeader().getRevision() < revision
-              || (listed.stream().noneMatch(member -> member.getID() == id)
+              || (revision > 1
                   && status.getDbSize() <= HeadCheck.SMALL_DB_BYTES
-                  && hashesDifferently(serving, revision));
+                  && hasOtherRows(serving, revision));
       return Optional.of(
-              "that member %s at %s has no quorum, and has writes up to revision %d that the serving members lack, as after --force-new-cluster"
+              "that member %s at %s has no quorum, and has writes up to revision %d that the serving members lack, as after --force-new-cluster or a start on old copies"
                   .formatted(new MemberId(id), endpoint, revision))
           .filter(_ -> lacks);
     } catch (Fault silentOrCompacted) {
@@ -40,11 +43,48 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
     }
   }
 
-  private boolean hashesDifferently(Calls serving, long revision) {
+  private boolean hasOtherRows(Calls serving, long revision) {
+    return findHashesDiffer(serving, revision)
+        .orElseGet(
+            () ->
+                serving.ask(Rpc.STATUS, StatusRequest.getDefaultInstance()).getDbSize()
+                        <= HeadCheck.SMALL_DB_BYTES
+                    && lacksOlderKeys(serving, revision));
+  }
+
+  /// {@return nothing if a compaction is in the way}
+  private Optional<Boolean> findHashesDiffer(Calls serving, long revision) {
     HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
-    HashKVResponse there = serving.ask(Rpc.HASH_KV, request);
-    HashKVResponse here = calls.ask(Rpc.HASH_KV, request);
-    return here.getCompactRevision() == there.getCompactRevision()
-        && here.getHash() != there.getHash();
+    try {
+      HashKVResponse there = serving.ask(Rpc.HASH_KV, request);
+      HashKVResponse here = calls.ask(Rpc.HASH_KV, request);
+      return Optional.of(here.getHash() != there.getHash())
+          .filter(_ -> here.getCompactRevision() == there.getCompactRevision())
+          // At a compacted revision, releases hash differently.
+          .filter(_ -> here.getCompactRevision() < revision);
+    } catch (Fault compacted) {
+      return Optional.empty();
+    }
+  }
+
+  /// In one cluster, a key that has not changed since a revision lived at that revision too.
+  private boolean lacksOlderKeys(Calls serving, long revision) {
+    ByteString all = ByteString.copyFrom(new byte[1]);
+    RangeRequest keys =
+        RangeRequest.newBuilder().setKey(all).setRangeEnd(all).setKeysOnly(true).build();
+    List<KeyValue> there =
+        serving.ask(Rpc.RANGE, keys.toBuilder().setMaxModRevision(revision).build()).getKvsList();
+    List<KeyValue> here =
+        calls
+            .ask(Rpc.RANGE, keys.toBuilder().setRevision(revision).setSerializable(true).build())
+            .getKvsList();
+    return !withoutLeases(here).containsAll(withoutLeases(there));
+  }
+
+  /// Not every release tells them without the values.
+  private static Set<KeyValue> withoutLeases(List<KeyValue> rows) {
+    return rows.stream()
+        .map(row -> row.toBuilder().clearLease().build())
+        .collect(Collectors.toSet());
   }
 }

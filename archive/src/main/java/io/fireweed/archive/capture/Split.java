@@ -186,8 +186,7 @@ final class Split {
 
   private void hearLeaderless(AnsweringMember other) {
     Optional<String> lack =
-        new LeaderlessMember(other.endpoint(), other.first(), other::call)
-            .findLackOf(own::call, cluster.listOf(own));
+        new LeaderlessMember(other.endpoint(), other.first(), other::call).findLackOf(own::call);
     if (lack.isPresent()) {
       apart.add(other.id());
       involved.add(other.endpoint());

@@ -217,6 +217,27 @@ class FounderIT extends Scenarios {
     assertThat(m1.findPid()).isEmpty();
   }
 
+  @Test
+  void anOpenPlanStartsNoCopyFromBeforeTheFirstStart() throws IOException {
+    loseAllButTheFirst();
+    site.awaitStaleBackup();
+    m1.launcher = "false";
+    m1.node("restore --lost m2,m3")
+        .says("starting m1")
+        .says("for a quorum of the cluster")
+        .abandon();
+    m1.launcher = "";
+    Path image = m1.image("image");
+    m1.start();
+    site.write("saved");
+    site.backup();
+    m1.putBack(image);
+
+    m1.node("restore").ends(4, "old copy");
+
+    assertThat(m1.findPid()).isEmpty();
+  }
+
   /// The plan stays open for `m3`, and only the stopped `m2` has the last writes.
   private void putTheFounderBack() throws IOException {
     Path image = foundAndCopy();

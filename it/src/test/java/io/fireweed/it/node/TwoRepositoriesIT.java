@@ -505,4 +505,23 @@ class TwoRepositoriesIT extends Scenarios {
     site.onEach(List.of(m1, m2, m3), "recover", 0);
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
+
+  @Test
+  void aRecoveryThatCouldNotSeeItsRivalDoesNotOutgrowIt() throws IOException {
+    begin();
+    m1.wipe();
+    site.awaitStaleBackup();
+    m1.node("recover --second-repository").ends(0);
+    m1.put("paid");
+    site.backup();
+    m1.wipe();
+    rollBack();
+    Optional<String> far = site.second;
+    site.second = Optional.empty();
+    m1.node("recover").ends(0);
+    site.write("more");
+    site.second = far;
+
+    m1.node("wait --all --timeout 1s").ends(6, "in the other repository");
+  }
 }

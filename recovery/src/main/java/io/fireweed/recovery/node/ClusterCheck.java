@@ -216,12 +216,12 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
     return Optional.empty();
   }
 
-  private static Optional<Objection> findLeaderless(RollCall call, RollCall.Voice serving) {
+  static Optional<Objection> findLeaderless(RollCall call, RollCall.Voice serving) {
     return call.voices().stream()
         .filter(
             voice -> voice.clusterId() == serving.clusterId() && voice.status().getLeader() == 0)
         .map(voice -> new LeaderlessMember(voice.endpoint(), voice.status(), voice::ask))
-        .flatMap(member -> member.findLackOf(serving::ask, serving.members()).stream())
+        .flatMap(member -> member.findLackOf(serving::ask).stream())
         .findFirst()
         .map(
             found ->

@@ -43,7 +43,7 @@ final class Gathering {
   private static final String BEFORE_TICKS = "before-ticks";
 
   /// The field of a report with the revision of the backups against which its disk was held.
-  private static final String SAVED = "saved";
+  static final String SAVED = "saved";
 
   private final Node node;
   private final Plan plan;

@@ -208,6 +208,14 @@ public final class MemberWait {
             && check.descent().refutes(serving.get())) {
           toRefuted.get().to(serving.get().clusterId(), objection.flaw());
         }
+        if (toRefuted.isPresent()
+            && ClusterCheck.findLeaderless(call, serving.get()).equals(Optional.of(objection))) {
+          toRefuted
+              .get()
+              .to(
+                  serving.get().clusterId(),
+                  new Flaw(objection.flaw().message(), OtherClusters.FOR_THOSE_WRITES));
+        }
         yield Optional.of(awaited(objection));
       }
     };

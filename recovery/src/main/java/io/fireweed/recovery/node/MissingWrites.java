@@ -354,9 +354,21 @@ final class MissingWrites {
         || (!seat.equals(verdict.source())
             && (!own.doubts().isEmpty()
                 || own.trace().traits().isForced()
-                || (adds && !own.trace().isComparable(source.trace(), own.committed().revision()))))
+                || (adds && !isComparable(own, source))))
         || mayBeForced(place)
         || mayBeOfEarlierLife(place, own.trace().cluster());
+  }
+
+  /// Disks that have parted may take the same writes again, so their last revisions show too
+  /// little.
+  private boolean isComparable(Report own, Report source) throws IOException {
+    long saved =
+        plan.find(Step.REPORT, seat)
+            .filter(label -> label.find(Gathering.SAVED).isPresent())
+            .map(label -> label.number(Gathering.SAVED))
+            .orElse(own.committed().last().to());
+    long last = own.committed().revision();
+    return own.trace().isComparable(source.trace(), Math.min(saved + 1, last), last);
   }
 
   /// A report does not compare what lies before a bump.

@@ -14,15 +14,13 @@ record OpenPlanCheck(Node node, long cluster) {
   private static final String END_THE_PLAN = "end the open plan: fireweed recover cancel REPO; ";
 
   /// Refuses a directory that has run in this cluster, and must not run again.
-  ///
-  /// @return whether the cluster is down
-  boolean requireResumable() throws IOException {
+  void requireResumable() throws IOException {
     try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
       Optional<RollCall.Voice> serving = call.findServing(one -> one == cluster);
       if (serving.isPresent()) {
         new JoinCheck(node, serving.get()).require();
         requireWhole(call, serving.get());
-        return false;
+        return;
       }
     }
     if (node.orders().directory() == Orders.Directory.ASK) {
@@ -30,7 +28,12 @@ record OpenPlanCheck(Node node, long cluster) {
           .requireNoneNewer(
               "Or run the command again with --directory use, which loses the writes that only that holds");
     }
-    return true;
+  }
+
+  boolean isDown() throws IOException {
+    try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
+      return call.findServing(one -> one == cluster).isEmpty();
+    }
   }
 
   /// Refuses to start a directory of this cluster that could serve without its later writes.
@@ -104,7 +107,7 @@ record OpenPlanCheck(Node node, long cluster) {
     }
   }
 
-  private boolean isSaved() {
+  boolean isSaved() {
     return isOfTheBackups() && Descent.isSaved(node.backups().catalog(), cluster);
   }
 

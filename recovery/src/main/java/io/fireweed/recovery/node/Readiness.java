@@ -254,6 +254,7 @@ public final class Readiness {
                       "run the command again"));
             }
           });
+      warnOfLeaderless(call, serving.clusterId(), voters);
       List<String> silent =
           Peer.names(
               voters.stream()
@@ -273,6 +274,27 @@ public final class Readiness {
       }
       attempt(Part.SETTINGS, () -> examineSettings(seen, catalog));
       return voters;
+    }
+  }
+
+  private void warnOfLeaderless(RollCall call, long cluster, List<Peer> voters) {
+    List<Peer> leaderless =
+        voters.stream()
+            .filter(
+                voter ->
+                    call.find(cluster, voter.id())
+                        .filter(voice -> voice.status().getLeader() == 0)
+                        .isPresent())
+            .toList();
+    if (!leaderless.isEmpty()) {
+      add(
+          Part.CLUSTER,
+          State.WARNING,
+          new Flaw(
+              "expected every voter to follow the leader, found "
+                  + Peer.names(leaderless)
+                  + " without a leader",
+              "check that they reach the peer URLs of the others, and see their logs"));
     }
   }
 

@@ -83,7 +83,9 @@ final class Rebuilding {
     check.requireAsSaved();
     boolean hasRun =
         plan.has(Step.IN, seat) || old.hasRunIn(cluster.id().value(), verdict.startRevision());
-    boolean isClusterDown = hasRun && check.requireResumable();
+    if (hasRun) {
+      check.requireResumable();
+    }
     List<String> urls = member.get().peerUrls();
     Optional<Long> own =
         findOwn(
@@ -92,7 +94,11 @@ final class Rebuilding {
                 .filter(voter -> !voter.name().equals(seat))
                 .map(Peer::id)
                 .toList());
-    boolean isReviving = isClusterDown && own.isPresent() && !directories.isInUse();
+    boolean isReviving =
+        own.isPresent()
+            && (hasRun || check.isSaved() || plan.having(Step.IN).size() > 1)
+            && !directories.isInUse()
+            && check.isDown();
     if (isReviving) {
       check.requireNoOldCopy();
     }

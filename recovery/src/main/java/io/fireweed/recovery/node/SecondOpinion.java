@@ -58,7 +58,11 @@ record SecondOpinion(
         new Lines(catalog)
             .current().stream()
                 .flatMap(line -> line.folders().stream())
-                .filter(folder -> folder.lastRevision() > revision)
+                .filter(
+                    folder ->
+                        folder.lastRevision() > revision
+                            || (restored.contains(id)
+                                && isOfSameBump(folder.lastRevision(), revision)))
                 .flatMap(folder -> folder.findClusterId().stream())
                 .filter(one -> one != id && !known.contains(one))
                 .findFirst();
@@ -109,6 +113,11 @@ record SecondOpinion(
                   + "; to go back to that, and lose what the running cluster has written, stop etcd on every machine, and run on each: fireweed node recover "
                   + other.switching());
     };
+  }
+
+  /// A restore that has seen another cluster's backups starts a whole bump beyond them.
+  private static boolean isOfSameBump(long there, long revision) {
+    return !DiskSalvage.isOfOneLife(1, there) && DiskSalvage.isOfOneLife(there, revision);
   }
 
   private static Optional<Descent.Finding> breaks(String found, String hint) {

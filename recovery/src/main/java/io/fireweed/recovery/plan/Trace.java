@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /// What tells the disk of one report from that of another.
 ///
@@ -56,9 +57,10 @@ public record Trace(long cluster, List<Peer> voters, Map<Long, String> digests, 
         .min(Comparator.naturalOrder());
   }
 
-  /// {@return whether both tell what a revision changed}
-  public boolean isComparable(Trace other, long revision) {
-    return digests.containsKey(revision) && other.digests.containsKey(revision);
+  /// {@return whether both tell what each revision from `first` to `last` changed}
+  public boolean isComparable(Trace other, long first, long last) {
+    return LongStream.rangeClosed(first, last)
+        .allMatch(revision -> digests.containsKey(revision) && other.digests.containsKey(revision));
   }
 
   /// {@return whether the two are known to have different changes at a revision}
