@@ -171,7 +171,8 @@ class SameAnswerIT extends Scenarios {
     Site.run("mv", m2.data, m2.data + ".left");
     m1.etcdctl("member add m2 --peer-urls " + m2.peerUrl).requireSuccess();
     m2.founding = Optional.of(List.of(m1, m2));
-    site.etcdFlags = "--initial-cluster-state existing";
+    // Its db must list both members by the time it is killed.
+    site.etcdFlags = "--initial-cluster-state existing --backend-batch-limit 1";
     m2.start();
     m2.noteCommitted();
     m2.kill();
