@@ -11,14 +11,14 @@ import io.fireweed.client.Endpoint;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MemberId;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /// A member without a quorum. It serves no reads, but all that it has applied was committed: a
 /// cluster with its id that lacks any of that was forced, or has started from old copies.
 public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls calls) {
+  /// Two sides differ from where they parted, so the newest keys tell most.
+  private static final int MAX_KEYS = 64;
+
   /// Calls to one member, which fail with a [Fault].
   public interface Calls {
     <Q, A> A ask(Rpc<Q, A> rpc, Q request);
@@ -70,21 +70,32 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
   /// In one cluster, a key that has not changed since a revision lived at that revision too.
   private boolean lacksOlderKeys(Calls serving, long revision) {
     ByteString all = ByteString.copyFrom(new byte[1]);
-    RangeRequest keys =
-        RangeRequest.newBuilder().setKey(all).setRangeEnd(all).setKeysOnly(true).build();
-    List<KeyValue> there =
-        serving.ask(Rpc.RANGE, keys.toBuilder().setMaxModRevision(revision).build()).getKvsList();
-    List<KeyValue> here =
-        calls
-            .ask(Rpc.RANGE, keys.toBuilder().setRevision(revision).setSerializable(true).build())
-            .getKvsList();
-    return !withoutLeases(here).containsAll(withoutLeases(there));
+    RangeRequest newest =
+        RangeRequest.newBuilder()
+            .setKey(all)
+            .setRangeEnd(all)
+            .setKeysOnly(true)
+            .setMaxModRevision(revision)
+            .setSortTarget(RangeRequest.SortTarget.MOD)
+            .setSortOrder(RangeRequest.SortOrder.DESCEND)
+            .setLimit(MAX_KEYS)
+            .build();
+    return !serving.ask(Rpc.RANGE, newest).getKvsList().stream()
+        .allMatch(row -> has(row, revision));
   }
 
-  /// Not every release tells them without the values.
-  private static Set<KeyValue> withoutLeases(List<KeyValue> rows) {
-    return rows.stream()
-        .map(row -> row.toBuilder().clearLease().build())
-        .collect(Collectors.toSet());
+  private boolean has(KeyValue row, long revision) {
+    RangeRequest key =
+        RangeRequest.newBuilder()
+            .setKey(row.getKey())
+            .setKeysOnly(true)
+            .setRevision(revision)
+            .setSerializable(true)
+            .build();
+    return calls.ask(Rpc.RANGE, key).getKvsList().stream()
+        .anyMatch(
+            own ->
+                own.getModRevision() == row.getModRevision()
+                    && own.getVersion() == row.getVersion());
   }
 }

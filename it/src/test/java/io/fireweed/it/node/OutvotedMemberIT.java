@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,6 +87,9 @@ class OutvotedMemberIT extends Scenarios {
   /// @param lost the keys that only it has
   private void cutTheFirstOff(String... lost) {
     site.begin();
+    // More than are compared, and before the others by name.
+    IntStream.range(0, 70).forEach(i -> m1.put("a-" + i));
+    List.of(m2, m3).forEach(Box::header);
     long first = m1.header().getMemberId();
     m1.kill();
     List<Path> own = copiesOfTheOthers();
