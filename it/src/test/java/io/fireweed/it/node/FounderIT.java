@@ -217,8 +217,9 @@ class FounderIT extends Scenarios {
     assertThat(m1.findPid()).isEmpty();
   }
 
-  @Test
-  void anOpenPlanStartsNoCopyFromBeforeTheFirstStart() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOpenPlanStartsNoCopyFromBeforeTheFirstStart(boolean isSaved) throws IOException {
     loseAllButTheFirst();
     site.awaitStaleBackup();
     m1.launcher = "false";
@@ -229,8 +230,13 @@ class FounderIT extends Scenarios {
     m1.launcher = "";
     Path image = m1.image("image");
     m1.start();
-    site.write("saved");
-    site.backup();
+    site.write("later");
+    if (isSaved) {
+      site.backup();
+    } else {
+      site.onEach(List.of(m2, m3), "join", 0);
+      site.all().forEach(Box::kill);
+    }
     m1.putBack(image);
 
     m1.node("restore").ends(4, "old copy");

@@ -49,7 +49,13 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
     /// Another serves with as good a claim.
     RIVAL,
     /// Members that it has left behind may have later writes. This is looked for last.
-    LEFT_BEHIND
+    LEFT_BEHIND,
+    /// One of those answers without a quorum, and shows that it has.
+    OUTVOTED;
+
+    boolean isLeftBehind() {
+      return this == LEFT_BEHIND || this == OUTVOTED;
+    }
   }
 
   Finding of(RollCall call, RollCall.Voice serving) throws IOException {
@@ -216,7 +222,7 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
     return Optional.empty();
   }
 
-  static Optional<Objection> findLeaderless(RollCall call, RollCall.Voice serving) {
+  private static Optional<Objection> findLeaderless(RollCall call, RollCall.Voice serving) {
     return call.voices().stream()
         .filter(
             voice -> voice.clusterId() == serving.clusterId() && voice.status().getLeader() == 0)
@@ -226,7 +232,7 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
         .map(
             found ->
                 new Objection(
-                    Kind.LEFT_BEHIND,
+                    Kind.OUTVOTED,
                     found,
                     "stop that member, and keep its data directory. On its machine, this then tells how to get those writes: fireweed node join"));
   }

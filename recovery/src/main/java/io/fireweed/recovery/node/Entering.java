@@ -107,7 +107,7 @@ record Entering(Node node) {
     } else {
       objection = node.clusterCheck().findSplit(call, serving.clusterId());
     }
-    if (objection.filter(found -> found.kind() != ClusterCheck.Kind.LEFT_BEHIND).isPresent()) {
+    if (objection.filter(found -> !found.kind().isLeftBehind()).isPresent()) {
       throw refusal(objection.orElseThrow());
     }
     // What was left behind may be this machine's member, of which its directory tells more.

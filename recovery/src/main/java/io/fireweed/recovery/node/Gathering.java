@@ -43,7 +43,7 @@ final class Gathering {
   private static final String BEFORE_TICKS = "before-ticks";
 
   /// The field of a report with the revision of the backups against which its disk was held.
-  static final String SAVED = "saved";
+  private static final String SAVED = "saved";
 
   private final Node node;
   private final Plan plan;
@@ -428,7 +428,7 @@ final class Gathering {
 
   /// A disk whose revision has passed that spool may hold other writes.
   private void requireCompared(Offer offer, String source, long saved) throws IOException {
-    Optional<Long> compared = findCompared(source).filter(then -> then < saved);
+    Optional<Long> compared = findCompared(plan, source).filter(then -> then < saved);
     if (compared.isEmpty()) {
       return;
     }
@@ -437,7 +437,7 @@ final class Gathering {
       if (List.of(one.getValue().whole().end(), one.getValue().committed().end())
               .contains(offer.end())
           && one.getValue().witness().isPresent()
-          && findCompared(one.getKey()).filter(then -> then >= saved).isPresent()) {
+          && findCompared(plan, one.getKey()).filter(then -> then >= saved).isPresent()) {
         return;
       }
     }
@@ -450,7 +450,8 @@ final class Gathering {
     }
   }
 
-  private Optional<Long> findCompared(String member) throws IOException {
+  /// {@return the revision of the backups against which a member's disk was held}
+  static Optional<Long> findCompared(Plan plan, String member) throws IOException {
     return plan.find(Step.REPORT, member)
         .filter(label -> label.find(SAVED).isPresent())
         .map(label -> label.number(SAVED));

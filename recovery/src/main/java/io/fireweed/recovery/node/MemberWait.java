@@ -208,8 +208,7 @@ public final class MemberWait {
             && check.descent().refutes(serving.get())) {
           toRefuted.get().to(serving.get().clusterId(), objection.flaw());
         }
-        if (toRefuted.isPresent()
-            && ClusterCheck.findLeaderless(call, serving.get()).equals(Optional.of(objection))) {
+        if (toRefuted.isPresent() && objection.kind() == ClusterCheck.Kind.OUTVOTED) {
           toRefuted
               .get()
               .to(

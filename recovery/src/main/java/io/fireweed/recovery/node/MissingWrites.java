@@ -362,11 +362,7 @@ final class MissingWrites {
   /// Disks that have parted may take the same writes again, so their last revisions show too
   /// little.
   private boolean isComparable(Report own, Report source) throws IOException {
-    long saved =
-        plan.find(Step.REPORT, seat)
-            .filter(label -> label.find(Gathering.SAVED).isPresent())
-            .map(label -> label.number(Gathering.SAVED))
-            .orElse(own.committed().last().to());
+    long saved = Gathering.findCompared(plan, seat).orElse(own.committed().last().to());
     long last = own.committed().revision();
     return own.trace().isComparable(source.trace(), Math.min(saved + 1, last), last);
   }

@@ -76,12 +76,12 @@ record OpenPlanCheck(Node node, long cluster) {
     }
   }
 
-  /// Refuses if the cluster serves, and has left some of its members behind.
-  void requireWhole() throws IOException {
+  /// Refuses if the cluster serves, and is not fit to be joined.
+  void requireJoinable() throws IOException {
     try (RollCall call = node.rollCall(List.of(), RollCall.Haste.QUICK)) {
       Optional<RollCall.Voice> serving = call.findServing(one -> one == cluster);
       if (serving.isPresent()) {
-        requireWhole(call, serving.get());
+        requireJoinable(call, serving.get());
       }
     }
   }

@@ -506,8 +506,7 @@ final class Rebuilding {
   /// Some clusters show only with a quorum that they lack writes. Clients must not reach them.
   private void requireSoundOrStop(OpenPlanCheck check) throws IOException {
     try {
-      check.requireAsSaved();
-      check.requireWhole();
+      check.requireJoinable();
     } catch (RefusedException refusal) {
       node.process().stop();
       throw new RefusedException(
