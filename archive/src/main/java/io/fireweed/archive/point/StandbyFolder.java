@@ -53,7 +53,7 @@ public final class StandbyFolder {
     this.path = dir.resolve(cluster);
   }
 
-  Path path() {
+  public Path path() {
     return path;
   }
 
@@ -172,7 +172,7 @@ public final class StandbyFolder {
   }
 
   StandbyPoint pointOf(Checkpoint marked) {
-    return new StandbyPoint(db().toAbsolutePath(), marked.history(), marked.end().revision());
+    return new StandbyPoint(db().toAbsolutePath(), marked.history(), marked.end());
   }
 
   Optional<Checkpoint> findMarked(Keys keys) throws IOException {

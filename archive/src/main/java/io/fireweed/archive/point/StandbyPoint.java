@@ -3,6 +3,7 @@ package io.fireweed.archive.point;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.object.Position;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.text.ShellWord;
@@ -13,7 +14,11 @@ import java.util.Optional;
 /// Where the db of a standby stands. It may be the only copy of what a repository has lost.
 ///
 /// @param history the id of the folder that it has followed
-public record StandbyPoint(Path db, String history, long revision) {
+public record StandbyPoint(Path db, String history, Position end) {
+  public long revision() {
+    return end.revision();
+  }
+
   /// {@return whether a repository lacks its revision, as far as names tell}
   ///
   /// After a restore of an earlier point, the old history still has it.
@@ -25,7 +30,7 @@ public record StandbyPoint(Path db, String history, long revision) {
       return catalog.folders().stream()
           .allMatch(
               folder ->
-                  folder.lastRevision() < revision
+                  folder.lastRevision() < revision()
                       && folder.record().stream()
                           .noneMatch(record -> record.contradicts().containsKey(history)));
     }
@@ -36,13 +41,13 @@ public record StandbyPoint(Path db, String history, long revision) {
               Optional.of(history),
               PointRequest.Shape.COMPACTED,
               PointRequest.Dissent.REFUSED);
-      return PointBuilder.locate(catalog, newest).revision() < revision;
+      return PointBuilder.locate(catalog, newest).revision() < revision();
     } catch (CorruptException | NotFoundException lost) {
       return true;
     }
   }
 
-  boolean hasHistoryIn(Catalog catalog) {
+  public boolean hasHistoryIn(Catalog catalog) {
     return catalog.folders().stream().anyMatch(folder -> folder.id().equals(history));
   }
 

@@ -136,6 +136,16 @@ public final class Tail implements AutoCloseable {
     return shared > 0 && hasKeysCreatedAfter(shared) ? Relation.CONTINUES : Relation.UNCOMPARED;
   }
 
+  /// {@return whether a db that is [Relation#UNCOMPARED] has no trace of some keys of the point}
+  public boolean lacksKeys() {
+    long shared = 0;
+    for (Cursor row = keys();
+        row.next() && RevisionKey.mainAt(row.key(), 0) <= point.revision(); ) {
+      shared = RevisionKey.mainAt(row.key(), 0);
+    }
+    return !hasKeysCreatedAfter(shared);
+  }
+
   /// A key that the point has gained since the last row that both have, and of which the db has no
   /// trace, was deleted since; or the db is an old copy that never had it.
   private boolean hasKeysCreatedAfter(long shared) {

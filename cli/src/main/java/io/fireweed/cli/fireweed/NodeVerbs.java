@@ -186,7 +186,8 @@ final class NodeVerbs {
         clusters.getFirst(),
         KubeadmSettings.requireManifest(settings).member().orElseThrow(() -> incomplete(call)),
         ThisMachine.workDir(settings),
-        call.terminal().environment());
+        call.terminal().environment(),
+        settings.agent().standby());
   }
 
   /// {@return this machine, if its member can be stopped and started}

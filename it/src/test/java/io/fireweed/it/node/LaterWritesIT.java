@@ -198,6 +198,52 @@ class LaterWritesIT extends Scenarios {
         .ends(0, "13");
   }
 
+  /// Takes the machine and the repository back to before a write, and not the standby.
+  private void rollBackAllButTheStandby() throws IOException {
+    begin();
+    m1.kill();
+    Path image = m1.image("image");
+    m1.start();
+    long paid = site.write("paid");
+    site.backup();
+    m1.settings = "capture: off\ndrill: off\nstandby: {dir: standby}";
+    try (RunningAgent spare = new RunningAgent(m1.configure(), Map.of())) {
+      spare.await(coverage -> coverage.standby().filter(at -> at.revision() == paid).isPresent());
+      m1.node("wait").ends(0);
+    }
+    m1.putBack(image);
+    Site.run("rm", "-r", m1.settings().workDir().orElseThrow());
+    rollBack();
+  }
+
+  @Test
+  void aClusterThatLacksWritesOfTheStandbyIsHeldBack() throws IOException {
+    rollBackAllButTheStandby();
+
+    m1.node("start").ends(4, "standby", "was stopped again");
+    m1.start();
+    IntStream.range(0, 8).forEach(i -> m1.put("other-" + i));
+    m1.node("wait --timeout 1s").ends(6, "standby", "--skip-hash-check");
+    m1.fireweed("doctor").ends(3, "standby");
+
+    m1.kill();
+    restorePoint(
+        m1.home.resolve("standby/prod/db") + " --skip-hash-check --bump 1000000000", List.of(m1));
+    m1.node("wait --accept-other-history").ends(0);
+    assertThat(m1.keys().keySet()).anyMatch(key -> key.contains("paid"));
+  }
+
+  @Test
+  void aRestoreThatDidNotSeeTheStandbyIsHeldBackUntilThatIsDeleted() throws IOException {
+    rollBackAllButTheStandby();
+    restore(m2, "@latest --format 3.4").ends(0);
+    m1.putBack(site.folder.resolve("out1/m1"));
+
+    m1.node("start").ends(4, "standby");
+    Site.run("rm", "-r", m1.home.resolve("standby/prod"));
+    m1.node("start").ends(0);
+  }
+
   @Test
   void soIsWhatItHadAtTheTimeOfTheCall() throws IOException {
     site.every = "40s";

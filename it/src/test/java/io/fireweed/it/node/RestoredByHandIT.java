@@ -1,12 +1,14 @@
 package io.fireweed.it.node;
 
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `fireweed restore` writes no plan, and sees only its own machine.
@@ -138,5 +140,63 @@ class RestoredByHandIT extends Scenarios {
     m1.node("recover").ends(0);
 
     site.requireRecovered();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void oneMemberOfALaterClusterHoldsTheOldOneBack(boolean isRecorded) throws IOException {
+    site.begin();
+    List<Path> old = copiesOfTheOthers();
+    site.lose(m1, m2, m3);
+    Path copy = site.folder.resolve("copy");
+    Site.run("cp", "-a", site.store(), copy);
+    restore(isRecorded ? "" : "file:" + copy, site.all());
+    site.write("paid");
+    m2.putBack(old.getFirst());
+    m3.putBack(old.getLast());
+    Eventually.within(
+        Site.PATIENCE,
+        () -> "no leader",
+        () -> m1.etcdctl("endpoint status").out().contains("no leader"));
+
+    m2.node("start --timeout 5s").ends(4, m1.clientUrl, "fireweed node recover");
+    List.of(m2, m3).forEach(Box::start);
+    m2.header();
+    m2.node("wait --timeout 1s").ends(6, m1.clientUrl);
+    m2.node("wait --accept-other-history").ends(0);
+
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    Call first = m1.node("recover --directory use").says("plan ");
+    site.finish(List.of(first, m2.node("recover"), m3.node("recover")), 0);
+    site.requireRecovered();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"keys, true", "keys, false", "users, true", "users, false"})
+  void aDirectoryThatIsUsedTellsWhatItLacksOfTheBackups(String what, boolean isRecorded)
+      throws IOException {
+    beginAlone();
+    Path copy = site.folder.resolve("copy");
+    Site.run("cp", "-a", site.store(), copy);
+    Path out = site.folder.resolve("out");
+    m1.fireweed(
+            "restore %s@rev:9 --format 3.4 --members m1=%s --output-dir %s"
+                .formatted(isRecorded ? "" : "file:" + copy, m1.peerUrl, out))
+        .ends(0);
+    if (what.equals("keys")) {
+      m1.put("paid");
+    } else {
+      m1.addUser("hired");
+    }
+    site.backup();
+    m1.putBack(out.resolve("m1"));
+    m1.start();
+    m1.put("since");
+    m1.kill();
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(4, "--directory use, which loses");
+    m1.node("recover --directory use").ends(3, "missing", "that the backups have");
   }
 }

@@ -169,6 +169,23 @@ class SurvivorsIT extends Scenarios {
   }
 
   @Test
+  void aSurvivorThatHasDeletedTheLastSavedKeyIsUsedWithAWarning() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.put("brief");
+    site.backup();
+    m1.etcdctl("del brief").requireSuccess();
+    site.write("later");
+    m1.compact();
+    m1.kill();
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(4, "lacks keys that the backups have");
+    m1.node("recover --directory use").ends(0, "warning: its directory lacks keys");
+    site.requireRecovered();
+  }
+
+  @Test
   void aSharedBeginningDoesNotJoinAnotherHistory() throws IOException {
     site.begin();
     Map<String, String> saved = Map.copyOf(site.acknowledged);

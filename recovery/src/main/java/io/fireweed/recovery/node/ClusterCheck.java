@@ -71,13 +71,32 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
       case Descent.Finding.Breaks(String found, String hint) ->
           new Objection(Kind.NOT_SAVED, found, hint);
       case Descent.Finding.Continues(Optional<String> doubt) -> {
-        Optional<Objection> other =
-            descent.catalog().folders().isEmpty() && descent.allHeads().isEmpty()
-                ? Optional.empty()
-                : findOther(call, serving);
+        Optional<Objection> other = findInStandby(serving);
+        if (other.isEmpty()
+            && !(descent.catalog().folders().isEmpty() && descent.allHeads().isEmpty())) {
+          other = findOther(call, serving);
+        }
         yield other.isPresent() ? other.get() : besideUnsaved(serving, doubt);
       }
     };
+  }
+
+  /// {@return whether no further backup and no `--history` would make it the one that counts}
+  boolean refutes(RollCall.Voice serving) throws IOException {
+    return descent.refutes(serving) || findInStandby(serving).isPresent();
+  }
+
+  private Optional<Objection> findInStandby(RollCall.Voice serving) throws IOException {
+    return new StandbyCheck(machine, descent)
+        .findLack(serving)
+        .map(lack -> new Objection(Kind.NOT_SAVED, lack.message(), lack.hint()));
+  }
+
+  /// {@return the part that is about a later cluster without a quorum}
+  Optional<Objection> findLater(RollCall call, long cluster, long revision) throws IOException {
+    return LaterCluster.by(descent)
+        .findBeyond(call, cluster, revision)
+        .map(ClusterCheck::leftBehind);
   }
 
   /// A restored cluster is taken for a rehearsal once this one was backed up, or planned, beside
@@ -179,6 +198,9 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
     Optional<Objection> other = findEqual(call, serving.clusterId());
     if (other.isEmpty()) {
       other = findBesideRestore(call, serving).map(ClusterCheck::leftBehind);
+    }
+    if (other.isEmpty()) {
+      other = findLater(call, serving.clusterId(), serving.status().getHeader().getRevision());
     }
     return other.isPresent() ? other : findLeftBehind(call, serving);
   }

@@ -726,7 +726,7 @@ record Descent(
   }
 
   /// A copy without its records may not tell its cluster.
-  private static boolean isOf(Line line, long cluster) {
+  static boolean isOf(Line line, long cluster) {
     List<Long> ids =
         line.folders().stream().flatMap(folder -> folder.findClusterId().stream()).toList();
     return ids.contains(cluster) || (ids.isEmpty() && !line.folders().isEmpty());

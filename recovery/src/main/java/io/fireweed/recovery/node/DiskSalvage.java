@@ -1,8 +1,10 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.Tail;
@@ -60,6 +62,9 @@ final class DiskSalvage {
   /// Revisions at each end of what a disk adds, by which other disks are compared with it.
   private static final int MAX_COMPARED = 5000;
 
+  private static final String LACKS_KEYS =
+      "lacks keys that the backups have, and shows no delete of them";
+
   private final Backups backups;
   private final Directories directories;
   private final Workshop workshop;
@@ -83,6 +88,7 @@ final class DiskSalvage {
   private long cluster;
   private long highestRevision;
   private long bumpRevision;
+  private boolean isLackTold;
   private List<Peer> voters = List.of();
   private Traits traits = Traits.NONE;
 
@@ -420,12 +426,49 @@ final class DiskSalvage {
               + point.revision()
               + (hasLeftEarly
                   ? "; expected their last writes in it, found it forced before the last backup, and compacted since"
-                  : "; expected their last writes in it, found those compacted"),
+                  : "; expected their last writes in it, found those compacted")
+              + (tail.lacksKeys() ? ", and it " + LACKS_KEYS : ""),
           "look at it: fireweed ls "
               + ShellWord.of(examined)
-              + ". If it is the cluster that you want, run the command again with --directory use; else with --directory ignore, which leaves its writes out");
+              + ". If it is the cluster that you want, run the command again with --directory use, which loses what only the backups have; else with --directory ignore, which leaves its writes out");
+    }
+    if (trust == Orders.Directory.USE && (isOpen || relation == Tail.Relation.CONTINUES)) {
+      noteLack(tail, isOpen);
     }
     return relation == Tail.Relation.UNCOMPARED ? Tail.Relation.CONTINUES : relation;
+  }
+
+  /// The operator has vouched for the cluster, and may not know how old a snapshot it came from.
+  /// Only in the cluster of the backups itself are keys that are gone likely to have been deleted.
+  private void noteLack(Tail tail, boolean isOpen) throws IOException {
+    boolean isRestored =
+        bumpOf(tail) > 0 || (cluster != 0 && !Descent.isOf(point.route().folder(), cluster));
+    Optional<RestoreRecord> origin =
+        Elsewhere.Restored.find(backups.catalog(), cluster)
+            .map(Elsewhere.Restored::record)
+            .filter(restore -> restore.startRevision() > point.revision());
+    Optional<String> lack = Optional.empty();
+    if (origin.filter(restore -> restore.revision() < point.revision()).isPresent()) {
+      lack =
+          Optional.of(
+              "was restored from revision %d, and lacks the later writes that the backups have"
+                  .formatted(origin.get().revision()));
+    } else if (origin.isEmpty() && isOpen && tail.lacksKeys()) {
+      lack = Optional.of(LACKS_KEYS);
+    } else if (isRestored && tail.lacksUsers()) {
+      lack = Optional.of("lacks changes of users or roles that the backups have");
+    }
+    if (lack.isPresent() && !isLackTold) {
+      isLackTold = true;
+      String text =
+          "its directory %s; they end at revision %d of history %s"
+              .formatted(lack.get(), point.revision(), point.line().id());
+      if (isRestored) {
+        doubts.add(text);
+      } else {
+        patience.say("warning: " + text);
+      }
+    }
   }
 
   /// What lies before a bump was left behind by a restore, on purpose.

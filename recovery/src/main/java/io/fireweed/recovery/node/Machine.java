@@ -14,14 +14,26 @@ import java.util.Optional;
 /// @param id as in the repository's folders
 /// @param workDir for the lock of a command, and the output of the member's start
 /// @param environment of the commands that start and stop the member
+/// @param standby the directory in which its agent keeps a db of each cluster
 public record Machine(
     String id,
     Settings.Cluster cluster,
     Settings.Member member,
     Path workDir,
-    Map<String, String> environment) {
+    Map<String, String> environment,
+    Optional<Path> standby) {
   public Machine {
     environment = Map.copyOf(environment);
+  }
+
+  /// One without a standby.
+  public Machine(
+      String id,
+      Settings.Cluster cluster,
+      Settings.Member member,
+      Path workDir,
+      Map<String, String> environment) {
+    this(id, cluster, member, workDir, environment, Optional.empty());
   }
 
   String name() {

@@ -205,7 +205,7 @@ public final class MemberWait {
       case ClusterCheck.Objection objection -> {
         if (toRefuted.isPresent()
             && objection.kind() == ClusterCheck.Kind.NOT_SAVED
-            && check.descent().refutes(serving.get())) {
+            && check.refutes(serving.get())) {
           toRefuted.get().to(serving.get().clusterId(), objection.flaw());
         }
         if (toRefuted.isPresent() && objection.kind() == ClusterCheck.Kind.OUTVOTED) {
@@ -250,7 +250,10 @@ public final class MemberWait {
         return Optional.of(forOne("also " + RollCall.toldOther(rival), RollCall.STOP_ONE));
       }
     }
-    return there.map(_ -> Agreement.FOR_QUORUM);
+    return new LaterCluster(recollection.replaced(), List.of())
+        .findBeyond(call, serving.clusterId(), serving.status().getHeader().getRevision())
+        .map(later -> forOne(later.message(), later.hint()))
+        .or(() -> there.map(_ -> Agreement.FOR_QUORUM));
   }
 
   /// {@return members to wait for that the cluster does not list}

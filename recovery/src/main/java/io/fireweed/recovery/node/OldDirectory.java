@@ -472,7 +472,7 @@ final class OldDirectory {
           (restore.isPresent()
                   ? "if that is the cluster that counts"
                   : "correct repository: if it names an old copy. If that cluster was restored from this data")
-              + ", run the command again with --directory use; else with --directory ignore, which leaves its writes out");
+              + ", run the command again with --directory use, which loses what only the backups have; else with --directory ignore, which leaves its writes out");
     }
   }
 

@@ -88,7 +88,19 @@ public final class StartCheck {
       } else if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
         requireFitToFound(own.get(), voters);
         requireNotRestoredAgain(call, voters);
+        requireNoneLater(call, own.get());
       }
+    }
+  }
+
+  private void requireNoneLater(RollCall call, long cluster) throws IOException {
+    long reached =
+        Math.max(
+            node.directories().findRoster().map(Roster::revision).orElse(1L),
+            Extent.savedOf(cluster, node.backups().catalog()).revision());
+    Optional<ClusterCheck.Objection> later = node.clusterCheck().findLater(call, cluster, reached);
+    if (later.isPresent()) {
+      throw later.get().flaw().refusal();
     }
   }
 

@@ -1,0 +1,56 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.format.schema.ClusterId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// A cluster that has taken over, and has lost its quorum before its first backup. One member of it
+/// is enough to tell, if that is at a higher revision.
+///
+/// @param known clusters that backups and plans have their own word on
+record LaterCluster(Set<Long> known, List<RestoreRecord> restores) {
+  static LaterCluster by(Descent descent) throws IOException {
+    OtherRepository other = descent.other();
+    return new LaterCluster(
+        Set.copyOf(
+            other.listAfter(
+                descent.catalog(),
+                descent.plans(),
+                (listed, plans) -> List.copyOf(Successors.clustersOf(listed, plans)))),
+        other.listAfter(
+            descent.catalog(),
+            descent.plans(),
+            (listed, _) -> List.copyOf(listed.restores().values())));
+  }
+
+  /// {@return a member of one that has written beyond a revision of another cluster}
+  Optional<Flaw> findBeyond(RollCall call, long cluster, long revision) {
+    return call.voices().stream()
+        .filter(voice -> voice.clusterId() != cluster && !known.contains(voice.clusterId()))
+        .filter(voice -> revisionOf(voice) > Math.max(revision, startOf(voice.clusterId())))
+        .filter(voice -> call.findServing(id -> id == voice.clusterId()).isEmpty())
+        .findFirst()
+        .map(
+            voice ->
+                new Flaw(
+                    "also cluster %s at %s, without a quorum and at the later revision %d; it may have writes that no backup has"
+                        .formatted(
+                            new ClusterId(voice.clusterId()), voice.endpoint(), revisionOf(voice)),
+                    OtherClusters.FOR_THOSE_WRITES));
+  }
+
+  private static long revisionOf(RollCall.Voice voice) {
+    return voice.status().getHeader().getRevision();
+  }
+
+  private long startOf(long cluster) {
+    return restores.stream()
+        .filter(restore -> restore.clusterId() == cluster)
+        .mapToLong(RestoreRecord::startRevision)
+        .min()
+        .orElse(1);
+  }
+}

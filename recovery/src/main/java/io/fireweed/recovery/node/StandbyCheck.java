@@ -1,0 +1,64 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.point.StandbyFolder;
+import io.fireweed.archive.point.StandbyPoint;
+import io.fireweed.format.schema.ClusterId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// Holds a cluster against this machine's standby. If members and repository were rolled back
+/// together, only that shows it.
+record StandbyCheck(Machine machine, Descent descent) {
+  Optional<Flaw> findLack(RollCall.Voice serving) throws IOException {
+    if (machine.standby().isEmpty() || descent.history().isPresent()) {
+      return Optional.empty();
+    }
+    StandbyFolder folder = new StandbyFolder(machine.standby().get(), machine.cluster().name());
+    Optional<StandbyPoint> point = folder.findPoint(descent.catalog().repository().keys());
+    if (point.isEmpty() || !lacks(serving, point.get())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Flaw(
+            "cluster %s at %s, which lacks writes that the standby of this machine has up to revision %d"
+                .formatted(
+                    new ClusterId(serving.clusterId()), serving.endpoint(), point.get().revision()),
+            "stop the agent. To go on, and lose them, delete %s. For those writes, stop etcd on every machine, and run: %s"
+                .formatted(folder.path(), point.get().howToRestore())));
+  }
+
+  private boolean lacks(RollCall.Voice serving, StandbyPoint point) throws IOException {
+    Catalog catalog = descent.catalog();
+    long cluster = serving.clusterId();
+    if (descent.restoresByHand(cluster).stream()
+        .anyMatch(
+            restore ->
+                restore.lacks(point.revision())
+                    && point.revision() < restore.startRevision()
+                    && isAhead(point, restore))) {
+      return true;
+    }
+    boolean isOfCluster =
+        point.hasHistoryIn(catalog)
+            ? new Lines(catalog)
+                .current().stream()
+                    .anyMatch(line -> point.isOf(line) && Descent.isOf(line, cluster))
+            : point.isAheadOf(catalog);
+    // Asked after the standby was read, which may be following.
+    return isOfCluster
+        && (serving.findRevision().filter(revision -> revision < point.revision()).isPresent()
+            || !serving.line().hasRowsOf(point.end(), catalog.repository().keys()).orElse(true));
+  }
+
+  /// What the repository has too is for [Descent] to judge.
+  private boolean isAhead(StandbyPoint point, RestoreRecord restore) {
+    List<Folder> origins = descent.catalog().origins(restore);
+    return origins.stream().anyMatch(folder -> folder.id().equals(point.history()))
+        && origins.stream().allMatch(folder -> folder.lastRevision() < point.revision());
+  }
+}
