@@ -5,6 +5,7 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Surroundings;
+import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.checksum.Sha256Trailer;
@@ -15,7 +16,10 @@ import io.fireweed.format.disk.LockMode;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.KeyValue;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
@@ -27,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -169,6 +174,27 @@ public final class StandbyFolder {
   /// {@return where its db stands; nothing if it has none, or that cannot be read}
   public Optional<StandbyPoint> findPoint(Keys keys) throws IOException {
     return findMarked(keys).map(this::pointOf);
+  }
+
+  /// {@return the newest puts in its db; none if that cannot be read}
+  public List<KeyValue> newestRows(int count) throws IOException {
+    try (DiskFile _ = lock(LockMode.SHARED);
+        DbFile file = DbFile.open(disk, db());
+        ReadTx tx = file.read()) {
+      List<KeyValue> rows = new ArrayList<>();
+      Cursor row = tx.requireBucket(EtcdBucket.KEY.bytes()).cursor();
+      for (boolean found = row.last(); found && rows.size() < count; found = row.previous()) {
+        KeyValue put = KeyValue.decode(row.value(), new Origin(db().toString(), 0));
+        if (put.version() > 0) {
+          rows.add(put);
+        }
+      }
+      return rows;
+    } catch (InterruptedIOException | ClosedByInterruptException interrupted) {
+      throw interrupted;
+    } catch (Fault | IOException unread) {
+      return List.of();
+    }
   }
 
   StandbyPoint pointOf(Checkpoint marked) {

@@ -149,4 +149,29 @@ class HintsIT extends Scenarios {
     m1.follow(refused, "recover cancel").ends(0);
     return refused;
   }
+
+  @Test
+  void aStartAfterAFailedJoinLeadsBackToTheJoin() {
+    site.begin();
+    m3.wipe();
+    m3.launcher = "false";
+    m3.node("join").ends(6);
+    m3.launcher = "";
+
+    Call started = m3.node("start").says("this member is a learner");
+    started.abandon();
+    m3.follow(started, "node join").ends(0);
+    site.requireOneCluster(site.all());
+  }
+
+  @Test
+  void aSurvivorThatWasLeftOutIsToldOfBeforeClientsComeIn() throws IOException {
+    loseAllButTheFirst();
+    site.awaitStaleBackup();
+    m2.fireweed("recover --lost m1 --members m2=%s,m3=%s".formatted(m2.peerUrl, m3.peerUrl))
+        .ends(0);
+
+    assertThat(site.onEach(List.of(m2, m3), "recover", 0)).contains("[m1] were not read");
+    m2.node("wait --all").ends(0, "an old member still answers at " + m1.clientUrl);
+  }
 }

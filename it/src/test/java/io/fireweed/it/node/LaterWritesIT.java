@@ -222,7 +222,7 @@ class LaterWritesIT extends Scenarios {
 
     m1.node("start").ends(4, "standby", "was stopped again");
     m1.start();
-    IntStream.range(0, 8).forEach(i -> m1.put("other-" + i));
+    List.of("other", "more").forEach(site::write);
     m1.node("wait --timeout 1s").ends(6, "standby", "--skip-hash-check");
     m1.fireweed("doctor").ends(3, "standby");
 

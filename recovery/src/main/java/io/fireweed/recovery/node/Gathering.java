@@ -169,6 +169,20 @@ final class Gathering {
                         && !reports.containsKey(name))
             .toList();
     long logs = reports.values().stream().filter(report -> report.witness().isPresent()).count();
+    List<String> unread =
+        Peer.names(voters).stream()
+            .filter(name -> plan.isLost(name) && !plan.has(Step.WITHOUT, name))
+            .filter(
+                name ->
+                    !reports.containsKey(name) && !reports.containsKey(Opening.formerSeat(name)))
+            .toList();
+    if (!unread.isEmpty() && logs <= voters.size() / 2 && plan.opening().at().isEmpty()) {
+      node.patience()
+          .say(
+              "warning: the disks of "
+                  + unread
+                  + " were not read, because of --lost; if one has survived, it may hold later writes");
+    }
     if (!leftOut.isEmpty() && logs <= voters.size() / 2) {
       node.patience()
           .say(

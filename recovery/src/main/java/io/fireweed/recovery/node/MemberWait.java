@@ -354,16 +354,26 @@ public final class MemberWait {
       LoneVoter.findDoubt(call, cluster, endpoints()).ifPresent(this::warn);
       warnOfDirectory(call, agreed);
       if (wish.scope() == Scope.ALL) {
-        plans.ifPresent(all -> warnOfLosses(all, cluster, now));
+        plans.ifPresent(all -> warnOfLosses(all, call, cluster, now));
       } else {
         warnOfOther(call, cluster, machine, patience);
       }
     }
+    if (look instanceof Agreement.Look.Pending(String what) && isLearner(call, cluster)) {
+      return new Agreement.Look.Pending(
+          what + "; this member is a learner. Unless its join still runs: fireweed node join");
+    }
     return look;
   }
 
+  private boolean isLearner(RollCall call, long cluster) {
+    return call.findServing(id -> id == cluster).stream()
+        .flatMap(serving -> serving.members().stream())
+        .anyMatch(member -> member.getIsLearner() && member.getName().equals(machine.name()));
+  }
+
   /// Whoever lets the clients in may not have seen how the recovery ended.
-  private void warnOfLosses(Plans plans, long cluster, Instant now) {
+  private void warnOfLosses(Plans plans, RollCall call, long cluster, Instant now) {
     try {
       Optional<Plan> recent =
           plans
@@ -374,8 +384,23 @@ public final class MemberWait {
             .flatMap(step -> step.all("loss").stream())
             .forEach(loss -> warn("left out of this cluster: " + loss));
       }
+      if (recent.filter(plan -> plan.opening().at().isEmpty()).isPresent()) {
+        warnOfOldMembers(recent.get(), call);
+      }
     } catch (Fault | IOException unread) {
       warn("what its recovery has left out could not be read: " + unread.getMessage());
+    }
+  }
+
+  private void warnOfOldMembers(Plan plan, RollCall call) throws IOException {
+    long point = plan.findVerdict().map(fixed -> fixed.offer().revision()).orElse(Long.MAX_VALUE);
+    for (RollCall.Voice voice : call.voices()) {
+      long revision = voice.status().getHeader().getRevision();
+      if (plan.opening().oldClusters().contains(voice.clusterId()) && revision > point) {
+        warn(
+            "left out of this cluster: an old member still answers at %s, at revision %d, and the point was %d. On its machine, this tells how to get those writes: fireweed node join"
+                .formatted(voice.endpoint(), revision, point));
+      }
     }
   }
 

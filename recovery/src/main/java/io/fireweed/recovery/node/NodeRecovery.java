@@ -203,7 +203,7 @@ public final class NodeRecovery {
               + founder
                   .map(name -> "this is " + machine.name() + " and the founder is " + name)
                   .orElse("the open plan starts all members together"),
-          "run here: fireweed node join; for another founder set member.founder, after fireweed recover cancel REPO if a plan is open");
+          "run here: fireweed node join. For another founder, set member.founder, and end any open plan: fireweed recover cancel REPO");
     }
   }
 

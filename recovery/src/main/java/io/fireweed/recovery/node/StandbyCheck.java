@@ -1,12 +1,16 @@
 package io.fireweed.recovery.node;
 
+import com.google.protobuf.ByteString;
+import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.StandbyFolder;
 import io.fireweed.archive.point.StandbyPoint;
+import io.fireweed.client.Rpc;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.KeyValue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -14,13 +18,16 @@ import java.util.Optional;
 /// Holds a cluster against this machine's standby. If members and repository were rolled back
 /// together, only that shows it.
 record StandbyCheck(Machine machine, Descent descent) {
+  /// Two sides may end with the same write, such as the delete of a lock.
+  private static final int MAX_KEYS = 16;
+
   Optional<Flaw> findLack(RollCall.Voice serving) throws IOException {
     if (machine.standby().isEmpty() || descent.history().isPresent()) {
       return Optional.empty();
     }
     StandbyFolder folder = new StandbyFolder(machine.standby().get(), machine.cluster().name());
     Optional<StandbyPoint> point = folder.findPoint(descent.catalog().repository().keys());
-    if (point.isEmpty() || !lacks(serving, point.get())) {
+    if (point.isEmpty() || !lacks(serving, folder, point.get())) {
       return Optional.empty();
     }
     return Optional.of(
@@ -32,7 +39,8 @@ record StandbyCheck(Machine machine, Descent descent) {
                 .formatted(folder.path(), point.get().howToRestore())));
   }
 
-  private boolean lacks(RollCall.Voice serving, StandbyPoint point) throws IOException {
+  private boolean lacks(RollCall.Voice serving, StandbyFolder folder, StandbyPoint point)
+      throws IOException {
     Catalog catalog = descent.catalog();
     long cluster = serving.clusterId();
     if (descent.restoresByHand(cluster).stream()
@@ -52,7 +60,21 @@ record StandbyCheck(Machine machine, Descent descent) {
     // Asked after the standby was read, which may be following.
     return isOfCluster
         && (serving.findRevision().filter(revision -> revision < point.revision()).isPresent()
-            || !serving.line().hasRowsOf(point.end(), catalog.repository().keys()).orElse(true));
+            || !serving.line().hasRowsOf(point.end(), catalog.repository().keys()).orElse(true)
+            || folder.newestRows(MAX_KEYS).stream().anyMatch(row -> lacks(serving, row)));
+  }
+
+  /// A revision that is compacted shows nothing.
+  private static boolean lacks(RollCall.Voice serving, KeyValue row) {
+    RangeRequest then =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFrom(row.key().toArray()))
+            .setRevision(row.modRevision())
+            .build();
+    ByteString value = ByteString.copyFrom(row.value().toArray());
+    return RollCall.tried(() -> serving.ask(Rpc.RANGE, then).getKvsList())
+        .filter(found -> found.stream().noneMatch(own -> own.getValue().equals(value)))
+        .isPresent();
   }
 
   /// What the repository has too is for [Descent] to judge.
