@@ -70,10 +70,14 @@ class LaterWritesIT extends Scenarios {
   }
 
   @Test
-  void theStoppedMemberOfThisMachineIsAWarningIfItHasLaterWrites() throws IOException {
+  void theMemberOfThisMachineIsAWarningIfItHasLaterWrites() throws IOException {
     begin();
-    site.write("paid");
     assertThat(restore(m1, "@latest --plan").ends(0).text()).doesNotContain(m1.data.toString());
+    site.write("paid");
+    Eventually.within(
+        Site.PATIENCE,
+        () -> "a warning of the running member",
+        () -> restore(m1, "@latest --plan").ends(0).text().contains("runs at revision 13"));
     m1.kill();
 
     restore(m1, "@latest --plan").ends(0, "warning: " + m1.data + " has revision 13", "salvage");

@@ -436,4 +436,21 @@ class MovedAsideIT extends Scenarios {
 
     m1.node("recover").ends(3, "member/old", "fireweed salvage");
   }
+
+  @Test
+  void aRenamedLogFileIsNotTakenForAWipedDisk() throws IOException {
+    site.size = 1;
+    site.begin();
+    site.write("paid");
+    m1.kill();
+    Files.delete(m1.db());
+    Path log = m1.walDir().resolve("0000000000000000-0000000000000000.wal");
+    Path renamed = Files.move(log, Path.of(log + ".broken"));
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(4, renamed.toString());
+    Files.move(renamed, log);
+    m1.node("recover").ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
 }

@@ -86,6 +86,11 @@ interface Directories {
   /// @param former where the member has run, which counts however far away it is
   List<MemberDir> neighbours(List<MemberDir> former) throws IOException;
 
+  /// {@return a file of the log that was renamed, or moved up within the data directory}
+  default Optional<Path> findStrayLog() throws IOException {
+    return Optional.empty();
+  }
+
   /// {@return the furthest db in or beside the data directory that no member would open}
   default Optional<StrayDb> findStray(List<Peer> voters) throws IOException {
     return Optional.empty();

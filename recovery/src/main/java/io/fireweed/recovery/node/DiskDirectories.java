@@ -189,6 +189,20 @@ final class DiskDirectories implements Directories {
   }
 
   @Override
+  public Optional<Path> findStrayLog() throws IOException {
+    for (Path folder : List.of(place.walDir(), place.memberDir(), place.dataDir())) {
+      for (Path file : Files.isDirectory(folder) ? disk.list(folder) : List.<Path>of()) {
+        if (String.valueOf(file.getFileName()).matches(".*\\p{XDigit}{16}-\\p{XDigit}{16}.*")
+            && !file.toString().endsWith(".snap")
+            && !segments(disk, place).contains(file)) {
+          return Optional.of(file);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  @Override
   public Optional<RecoveryMark> findMark() throws IOException {
     return RecoveryMark.find(disk, place);
   }

@@ -20,8 +20,12 @@ record MovedMember(Node node) {
   void requireHere(Opening opening) throws IOException {
     Optional<Peer> own = opening.findVoter(node.machine().name());
     if (own.isPresent() && !node.orders().decisions().callsLost(own.get())) {
+      Optional<String> machine = find(opening.oldClusters(), own.get(), opening.oldVoters());
+      if (machine.isEmpty() && node.orders().history().isEmpty()) {
+        machine = Custody.of(node).findHeir(own.get(), opening.oldClusters());
+      }
       require(
-          find(opening.oldClusters(), own.get(), opening.oldVoters()),
+          machine,
           "If that machine is gone for good, and to lose the writes that only it has: fireweed node recover --lost "
               + ShellWord.of(own.get().name()));
     }

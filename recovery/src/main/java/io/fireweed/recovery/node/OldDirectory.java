@@ -14,6 +14,7 @@ import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -235,6 +236,20 @@ final class OldDirectory {
         }
       }
     }
+    Optional<Path> log =
+        isWanted() && node.orders().directory() == Orders.Directory.ASK && find().isEmpty()
+            ? node.directories().findStrayLog()
+            : Optional.empty();
+    if (log.isPresent()) {
+      throw misplacedLog(log.get());
+    }
+  }
+
+  private RefusedException misplacedLog(Path found) {
+    return new RefusedException(
+        "%s: expected the log of %s, found none, and one in %s"
+            .formatted(node.machine().place().walDir(), seat, found),
+        "move it back, and run the command again; or add --directory use, which loses the writes that only it holds");
   }
 
   private void requireNotFurther(MemberDir other, long reached) throws IOException {
@@ -242,10 +257,7 @@ final class OldDirectory {
       return;
     }
     if (Neighbours.isLoneLog(other) && node.isRecent(other) && findCluster(find()).isEmpty()) {
-      throw new RefusedException(
-          "%s: expected the log of %s, found none, and one in %s"
-              .formatted(node.machine().place().walDir(), seat, other.walDir()),
-          "move it back, and run the command again; or add --directory use, which loses the writes that only it holds");
+      throw misplacedLog(other.walDir());
     }
     long revision = findRevision(other).orElse(0L);
     if (revision > reached) {

@@ -41,7 +41,7 @@ record PlanRole(String name, Optional<Peer> voter) {
         opening.moved().contains(name)
             ? ofMoved(node, named.orElseThrow(), opening.findMember(name).orElseThrow(), held)
             : new PlanRole(name, named);
-    if (!plan.has(Step.POINT, "") && !plan.isLost(name)) {
+    if (seat.voter().isPresent() && !plan.has(Step.POINT, "") && !plan.isLost(name)) {
       new MovedMember(node).requireHere(opening);
     }
     seat.requireOwn(new Selfcheck(node), plan, held);
@@ -50,13 +50,14 @@ record PlanRole(String name, Optional<Peer> voter) {
   }
 
   /// A name with a new address may be on two machines. The new one cannot speak for the old.
-  private static PlanRole ofMoved(Node node, Peer old, Peer fresh, Optional<Peer> held) {
+  private static PlanRole ofMoved(Node node, Peer old, Peer fresh, Optional<Peer> held)
+      throws IOException {
     Selfcheck check = new Selfcheck(node);
-    boolean wasHere =
-        held.equals(Optional.of(old))
-            || node.backups().catalog().folders().stream()
-                .anyMatch(folder -> folder.machine().equals(node.machine().id()));
-    if (check.isHere(fresh) || (!wasHere && !check.isHere(old))) {
+    Custody custody = Custody.of(node);
+    boolean hasDisk = held.equals(Optional.of(old));
+    // A disk from another machine may be a copy, whose original runs on.
+    boolean wasHere = custody.wasHere(old) || (hasDisk && !custody.wasElsewhere(old));
+    if (check.isHere(fresh) || (!wasHere && !hasDisk && !check.isHere(old))) {
       return new PlanRole(fresh.name(), Optional.of(old).filter(_ -> wasHere));
     }
     if (check.isHere(old)) {

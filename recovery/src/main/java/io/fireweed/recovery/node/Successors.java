@@ -177,7 +177,7 @@ public record Successors(BackupView backups, Plans plans) {
         return Optional.of(
             new Sign(
                 noOther
-                    + "%s was restored at %s, after the last write that was backed up, and may run elsewhere"
+                    + "%s was restored at %s, after the last saved write of its source, and may run elsewhere"
                         .formatted(
                             new ClusterId(restore.clusterId()),
                             restore.time().truncatedTo(ChronoUnit.SECONDS)),

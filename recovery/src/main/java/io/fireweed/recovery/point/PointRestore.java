@@ -4,11 +4,14 @@ import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.datadir.InUse;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.NewCluster;
+import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.directory.RevisionCeiling;
 import io.fireweed.recovery.restore.Bump;
@@ -104,7 +107,7 @@ public final class PointRestore implements AutoCloseable {
     }
   }
 
-  /// Tells if a stopped member has later writes than the point of a repository. Nobody has named it
+  /// Tells if a member has later writes than the point of a repository. Nobody has named it
   /// as evidence, so that changes nothing.
   public void compareWith(Settings.Member member, LaterWrites.Search search) {
     RepositoryPoint point = saved.orElseThrow();
@@ -115,9 +118,12 @@ public final class PointRestore implements AutoCloseable {
             .orElse(MemberDir.of(member.dataDir()));
     PointListener listener = opener.listener();
     try {
-      if (search.concerns(point.built().line())
-          && Files.isReadable(place.db())
-          && !(place.inUse(opener.disk()) instanceof InUse.Held)) {
+      if (!search.concerns(point.built().line()) || !Files.isReadable(place.db())) {
+        return;
+      }
+      if (place.inUse(opener.disk()) instanceof InUse.Held) {
+        compareWithRunning(place, point.built().revision());
+      } else {
         RestoreSource.Evidence own =
             new RestoreSource.Evidence(
                 Optional.of(List.of(place.dataDir())),
@@ -129,6 +135,22 @@ public final class PointRestore implements AutoCloseable {
     } catch (Fault | IOException unread) {
       listener.hear(
           new PointRemark.UncomparedEvidence(place.dataDir(), String.valueOf(unread.getMessage())));
+    }
+  }
+
+  /// It may have lost its quorum, so that no backup reads from it.
+  private void compareWithRunning(MemberDir place, long restored) throws IOException {
+    try (DbFile db = DbFile.open(opener.disk(), place.db());
+        ReadTx tx = db.read()) {
+      long revision = HashKv.currentRevision(tx);
+      if (revision > restored) {
+        opener
+            .listener()
+            .hear(
+                new PointRemark.LaterOnDisk(
+                    "the member on %s runs at revision %d, and this point is %d. If its quorum is lost, this keeps those writes, on each machine: fireweed node recover"
+                        .formatted(place.dataDir(), revision, restored)));
+      }
     }
   }
 
