@@ -13,8 +13,9 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MemberId;
 import java.util.Optional;
 
-/// A member without a quorum. It serves no reads, but all that it has applied was committed: a
-/// cluster with its id that lacks any of that was forced, or has started from old copies.
+/// A member without a quorum, or a learner, which never forgets its leader. It serves no reads, but
+/// all that it has applied was committed: a cluster with its id that lacks any of that was forced,
+/// or has started from old copies.
 public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls calls) {
   /// Two sides differ from where they parted, so the newest keys tell most.
   private static final int MAX_KEYS = 64;
@@ -35,8 +36,12 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
                   && status.getDbSize() <= HeadCheck.SMALL_DB_BYTES
                   && hasOtherRows(serving, revision));
       return Optional.of(
-              "that member %s at %s has no quorum, and has writes up to revision %d that the serving members lack, as after --force-new-cluster or a start on old copies"
-                  .formatted(new MemberId(id), endpoint, revision))
+              "that member %s at %s %s, and has writes up to revision %d that the serving members lack, as after --force-new-cluster or a start on old copies"
+                  .formatted(
+                      new MemberId(id),
+                      endpoint,
+                      status.getIsLearner() ? "is a learner" : "has no quorum",
+                      revision))
           .filter(_ -> lacks);
     } catch (Fault silentOrCompacted) {
       return Optional.empty();
@@ -52,8 +57,11 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
                     && lacksOlderKeys(serving, revision));
   }
 
-  /// {@return nothing if a compaction is in the way}
+  /// {@return nothing if a compaction is in the way} A learner gives no hash.
   private Optional<Boolean> findHashesDiffer(Calls serving, long revision) {
+    if (status.getIsLearner()) {
+      return Optional.empty();
+    }
     HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
     try {
       HashKVResponse there = serving.ask(Rpc.HASH_KV, request);

@@ -78,7 +78,7 @@ final class LaterSources {
         standby.isPresent()
             ? new StandbyFolder(standby.get(), cluster).findPoint(catalog.repository().keys())
             : Optional.empty(),
-        OtherPlace.read(call, settings, name.location(), catalog.repository().keys(), cluster));
+        OtherPlace.read(call, settings, name.location(), catalog, cluster));
   }
 
   private static List<KeptHead> keptHeads(

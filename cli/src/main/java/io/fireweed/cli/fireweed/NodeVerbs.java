@@ -235,7 +235,10 @@ final class NodeVerbs {
                 copy,
                 Optional.of(settings),
                 RepositoryFlags.patient(call, Persistence.Scope.DOWNLOADS));
-        OtherRepository other = OtherPlace.of(call, settings, access, machine.cluster().name());
+        OtherRepository other =
+            copy.isPresent() && role == Orders.Role.JOIN
+                ? OtherPlace.behindCopy(call, settings, access, machine.cluster().name())
+                : OtherPlace.of(call, settings, access, machine.cluster().name());
         Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       if (role != Orders.Role.JOIN) {

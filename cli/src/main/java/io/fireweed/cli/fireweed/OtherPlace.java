@@ -1,5 +1,7 @@
 package io.fireweed.cli.fireweed;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
@@ -13,6 +15,8 @@ import io.fireweed.recovery.point.LaterWrites;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -62,36 +66,85 @@ final class OtherPlace {
 
   /// {@return what it has of a cluster} If it is silent, a warning says so.
   static Optional<LaterWrites.Other> read(
-      Invocation call, Settings settings, Optional<String> location, Keys keys, String cluster)
+      Invocation call,
+      Settings settings,
+      Optional<String> location,
+      Catalog catalog,
+      String cluster)
       throws IOException {
-    Optional<Settings> using =
-        findUsing(settings, location).filter(one -> one.second().isPresent());
-    if (using.isEmpty()) {
-      return readAround(call, settings, location, keys, cluster);
+    Optional<Settings> using = findUsing(settings, location);
+    if (using.isEmpty() && !cluster.isEmpty()) {
+      return readAround(call, settings, location.orElseThrow(), catalog, cluster);
     }
+    if (using.flatMap(Settings::second).isEmpty()) {
+      return Optional.empty();
+    }
+    Keys keys = catalog.repository().keys();
     try (OtherRepository other =
         of(using.get(), keys, cluster, switching(call), call.terminal().err()::println)) {
       return other.findWrites(using.get().second().orElseThrow());
     }
   }
 
-  /// {@return what a configured repository has, if the location is only a folder in that}
+  /// {@return what the furthest configured repository has, if the location is a folder or a copy of
+  /// one}
   private static Optional<LaterWrites.Other> readAround(
-      Invocation call, Settings settings, Optional<String> location, Keys keys, String cluster)
+      Invocation call, Settings settings, String location, Catalog catalog, String cluster)
       throws IOException {
+    List<LaterWrites.Other> all = new ArrayList<>();
     for (String whole : settings.repositories()) {
-      if (!cluster.isEmpty() && location.filter(part -> Stores.isWithin(part, whole)).isPresent()) {
-        try (OtherRepository other =
-            new OtherRepository(
-                () -> new Repository(Stores.open(whole, settings.environment()), keys),
-                cluster,
-                "with " + ShellWord.of(whole) + " as REPO",
-                call.terminal().err()::println)) {
-          return other.findWrites(whole).map(LaterWrites.Other::around);
-        }
+      try (OtherRepository other =
+          at(
+              whole,
+              settings,
+              catalog.repository().keys(),
+              cluster,
+              "with " + ShellWord.of(whole) + " as REPO",
+              call.terminal().err()::println)) {
+        other.findWrites(whole).ifPresent(all::add);
       }
     }
-    return Optional.empty();
+    List<String> histories = catalog.folders().stream().map(Folder::history).toList();
+    boolean isRelated =
+        settings.repositories().stream().anyMatch(whole -> Stores.isWithin(location, whole))
+            || all.stream()
+                .flatMap(one -> one.folders().stream())
+                .map(Folder::history)
+                .anyMatch(histories::contains);
+    return all.stream()
+        .filter(_ -> isRelated)
+        .max(
+            Comparator.comparingLong(
+                one -> one.folders().stream().mapToLong(Folder::lastRevision).max().orElse(0)))
+        .map(LaterWrites.Other::around);
+  }
+
+  /// {@return a configured repository, for a call that reads a copy} That may be an old one.
+  static OtherRepository behindCopy(
+      Invocation call, Settings settings, OpenRepository copy, String cluster) {
+    return settings.second().isPresent()
+        ? of(call, settings, copy, cluster)
+        : at(
+            settings.repository(),
+            settings,
+            copy.repository().keys(),
+            cluster,
+            "without --from",
+            call.terminal().err()::println);
+  }
+
+  private static OtherRepository at(
+      String location,
+      Settings settings,
+      Keys keys,
+      String cluster,
+      String switching,
+      Consumer<String> warnings) {
+    return new OtherRepository(
+        () -> new Repository(Stores.open(location, settings.environment()), keys),
+        cluster,
+        switching,
+        warnings);
   }
 
   private static String switching(Invocation call) {
@@ -102,13 +155,7 @@ final class OtherPlace {
       Settings settings, Keys keys, String cluster, String switching, Consumer<String> warnings) {
     return settings
         .second()
-        .map(
-            location ->
-                new OtherRepository(
-                    () -> new Repository(Stores.open(location, settings.environment()), keys),
-                    cluster,
-                    switching,
-                    warnings))
+        .map(location -> at(location, settings, keys, cluster, switching, warnings))
         .orElse(OtherRepository.NONE);
   }
 

@@ -511,8 +511,10 @@ class LaterWritesIT extends Scenarios {
 
     restore(m3, own + " --plan").ends(3, "up to 13", site.repository + "@latest");
     restore(m3, site.repository + "/prod/" + m2.id + "@latest --plan").ends(0);
-    restore(m3, "file:" + site.folder.resolve("copy/prod/" + m1.id) + "@latest --plan")
-        .ends(0, "warning", "other machines");
+    String copied = "file:" + site.folder.resolve("copy/prod/" + m1.id) + "@latest --plan";
+    restore(m3, copied).ends(3, "up to 13");
+    Site.run("rm", "-r", site.store());
+    restore(m3, copied).ends(0, "warning", "other machines");
   }
 
   /// Another machine saves an old copy that has passed what this one had saved elsewhere.
@@ -564,5 +566,26 @@ class LaterWritesIT extends Scenarios {
     site.backup();
 
     restore(m1, "@latest --plan --identity " + kit).ends(0);
+  }
+
+  @Test
+  void aCopyIsHeldAgainstTheConfiguredRepository() {
+    begin();
+    String copy = "file:" + site.folder.resolve("copy") + "@latest --plan";
+    restore(m2, copy).ends(0);
+    site.write("paid");
+    site.backup();
+
+    restore(m2, copy).ends(3, "has up to 13", site.repository);
+  }
+
+  @Test
+  void aFolderOfOneRepositoryIsHeldAgainstTheOther() {
+    beginWithTwo();
+    site.write("paid");
+    site.backup();
+    rollBack();
+
+    restore(m2, site.repository + "/prod@latest --plan").ends(3, "has up to 13");
   }
 }

@@ -325,4 +325,86 @@ class SameAnswerIT extends Scenarios {
     m1.fireweed("backup").ends(0);
     m1.fireweed("ls @latest").ends(0);
   }
+
+  /// {@return a copy of the only member, which runs on}
+  private Path imageOfTheFirst() {
+    m1.kill();
+    Path image = m1.image("image");
+    m1.start();
+    m1.header();
+    return image;
+  }
+
+  @Test
+  void aLearnerShowsThatTheVoterIsAnOldCopy() {
+    site.size = 1;
+    site.begin();
+    m1.etcdctl("member add m2 --learner --peer-urls " + m2.peerUrl).requireSuccess();
+    m2.founding = Optional.of(List.of(m1, m2));
+    m1.listed = m2.founding;
+    site.etcdFlags = "--initial-cluster-state existing";
+    m2.start();
+    m2.ask(client -> client.status(m2.endpoint()));
+    Path image = imageOfTheFirst();
+    long paid = site.write("paid", List.of(m1));
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () -> m2.ask(client -> client.status(m2.endpoint())).getHeader().getRevision() >= paid);
+    m1.node("wait --all").ends(0);
+    m1.putBack(image);
+
+    m1.node("start").ends(4, "is a learner", "was stopped again");
+  }
+
+  @Test
+  void anImageFromBeforeAChangeOfTheNameIsHeldAgainstTheNewName() throws IOException {
+    site.size = 1;
+    site.begin();
+    Path image = imageOfTheFirst();
+    m1.cluster = "renamed";
+    site.write("paid");
+    site.backup();
+    m1.cluster = "prod";
+    Site.run("rm", "-r", m1.settings().workDir().orElseThrow());
+    m1.node("wait").ends(0);
+    m1.putBack(image);
+
+    m1.node("start").ends(4, "go on as renamed", "was stopped again");
+    m1.start();
+    m1.header();
+    m1.fireweed("doctor").ends(3, "go on as renamed");
+    site.backup();
+    m1.node("wait").ends(0);
+  }
+
+  @Test
+  void aJoinFromAnOldCopyAsksTheConfiguredRepositoryToo() throws IOException {
+    site.begin();
+    Path copy = site.folder.resolve("copy");
+    Site.run("cp", "-a", site.store(), copy);
+    List<Path> images = copiesOfTheOthers();
+    site.write("paid");
+    site.backup();
+    startOldCopies(images);
+    m1.wipe();
+    Site.run("rm", "-r", m1.settings().workDir().orElseThrow());
+
+    m1.node("join --from " + copy).ends(4, "they reach revision 13");
+  }
+
+  @Test
+  void aNamedHistoryThatAnotherMayContinueIsAWarning() throws IOException {
+    site.size = 1;
+    site.begin();
+    String first = site.catalog().folders().getFirst().id();
+    Path image = imageOfTheFirst();
+    List.of("base", "segment").forEach(site::write);
+    m1.compact();
+    m2.listed = Optional.of(List.of(m1));
+    site.backup(m2);
+    m1.putBack(image);
+
+    m1.node("start --history " + first).ends(0, "warning", "up to revision 17");
+  }
 }

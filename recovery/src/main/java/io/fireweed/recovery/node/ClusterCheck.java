@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /// Whether a cluster that serves is the one that counts. `node start`, `wait`, `join`, `recover`
 /// and `doctor` all ask here, so that none takes or advises what another refuses.
-record ClusterCheck(Machine machine, Network network, Plans plans, Descent descent, Instant now) {
+record ClusterCheck(
+    Machine machine, Network network, Plans plans, Descent descent, OtherNames names, Instant now) {
   /// What a look has found.
   sealed interface Finding {}
 
@@ -71,7 +72,7 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
       case Descent.Finding.Breaks(String found, String hint) ->
           new Objection(Kind.NOT_SAVED, found, hint);
       case Descent.Finding.Continues(Optional<String> doubt) -> {
-        Optional<Objection> other = findInStandby(serving);
+        Optional<Objection> other = findSavedElsewhere(serving);
         if (other.isEmpty()
             && !(descent.catalog().folders().isEmpty() && descent.allHeads().isEmpty())) {
           other = findOther(call, serving);
@@ -83,13 +84,16 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
 
   /// {@return whether no further backup and no `--history` would make it the one that counts}
   boolean refutes(RollCall.Voice serving) throws IOException {
-    return descent.refutes(serving) || findInStandby(serving).isPresent();
+    return descent.refutes(serving) || findSavedElsewhere(serving).isPresent();
   }
 
-  private Optional<Objection> findInStandby(RollCall.Voice serving) throws IOException {
-    return new StandbyCheck(machine, descent)
-        .findLack(serving)
-        .map(lack -> new Objection(Kind.NOT_SAVED, lack.message(), lack.hint()));
+  private Optional<Objection> findSavedElsewhere(RollCall.Voice serving) throws IOException {
+    if (descent.history().isPresent()) {
+      return Optional.empty();
+    }
+    Optional<Flaw> lack = new StandbyCheck(machine, descent).findLack(serving);
+    return (lack.isPresent() ? lack : names.findLack(serving, descent.catalog()))
+        .map(found -> new Objection(Kind.NOT_SAVED, found.message(), found.hint()));
   }
 
   /// {@return the part that is about a later cluster without a quorum}
@@ -246,8 +250,8 @@ record ClusterCheck(Machine machine, Network network, Plans plans, Descent desce
 
   private static Optional<Objection> findLeaderless(RollCall call, RollCall.Voice serving) {
     return call.voices().stream()
-        .filter(
-            voice -> voice.clusterId() == serving.clusterId() && voice.status().getLeader() == 0)
+        .filter(voice -> voice.clusterId() == serving.clusterId())
+        .filter(voice -> voice.status().getLeader() == 0 || voice.status().getIsLearner())
         .map(voice -> new LeaderlessMember(voice.endpoint(), voice.status(), voice::ask))
         .flatMap(member -> member.findLackOf(serving::ask).stream())
         .findFirst()

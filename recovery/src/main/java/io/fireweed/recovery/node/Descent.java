@@ -278,10 +278,25 @@ record Descent(
               .or(() -> findUnshown(serving, lines));
       return why.isPresent()
           ? breaks(serving, revision.get(), why.get())
-          : new Finding.Continues(findDoubt(serving, lines).or(() -> passed));
+          : new Finding.Continues(
+              findDoubt(serving, lines)
+                  .or(() -> passed)
+                  .or(() -> findUnnamed(serving.clusterId(), revision.get(), lines)));
     } catch (UnavailableException silent) {
       return new Finding.Unknown();
     }
+  }
+
+  /// {@return what `--history` leaves out, although nothing contradicts it}
+  private Optional<String> findUnnamed(long cluster, long revision, List<Line> lines) {
+    return lines.stream()
+        .filter(_ -> history.isPresent() && lines.size() == 1)
+        .filter(line -> isOf(line, cluster) && line.lastRevision() > revision)
+        .findFirst()
+        .map(
+            line ->
+                "another history goes up to revision %d, and may be of this cluster, which is at %d; unless that is a clone's, this is an old copy"
+                    .formatted(line.lastRevision(), revision));
   }
 
   /// {@return the histories between which a restore would ask the operator to choose}

@@ -43,6 +43,7 @@ public final class MemberWait {
   private final Patience patience;
   private final Set<String> warnings = new HashSet<>();
   private Optional<Reaction> toRefuted = Optional.empty();
+  private Optional<OtherNames> names = Optional.empty();
 
   /// The last list of the backups, and when it was read.
   private Optional<Map.Entry<Duration, Catalog>> listed = Optional.empty();
@@ -173,11 +174,13 @@ public final class MemberWait {
   }
 
   private ClusterCheck check(Plans plans, OtherRepository second, Instant now) throws IOException {
+    names = names.or(() -> Optional.of(new OtherNames(() -> Catalog.read(plans.repository(), ""))));
     return new ClusterCheck(
         machine,
         network,
         plans,
         new Descent(catalog(plans), plans.all(), wish.history(), recollection.saved(), second),
+        names.orElseThrow(),
         now);
   }
 

@@ -81,7 +81,8 @@ record Node(
   }
 
   ClusterCheck clusterCheck() {
-    return new ClusterCheck(machine, network, plans, descent(), now());
+    return new ClusterCheck(
+        machine, network, plans, descent(), new OtherNames(backups::whole), now());
   }
 
   /// Lets the guard know what the plans say now, for a start without the store.

@@ -309,7 +309,8 @@ public final class Readiness {
             history,
             new WorkFiles.OnDisk(new LocalDisk(), machine).findLastHead(),
             other);
-    switch (new ClusterCheck(machine, network, plans, descent, now).of(call, serving)) {
+    OtherNames names = new OtherNames(() -> Catalog.read(repository, ""));
+    switch (new ClusterCheck(machine, network, plans, descent, names, now).of(call, serving)) {
       case ClusterCheck.Objection objection -> add(Part.CLUSTER, State.FAILED, objection.flaw());
       case ClusterCheck.Counts(Optional<String> doubt) ->
           doubt.ifPresent(

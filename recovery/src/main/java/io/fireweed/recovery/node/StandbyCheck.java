@@ -22,7 +22,7 @@ record StandbyCheck(Machine machine, Descent descent) {
   private static final int MAX_KEYS = 16;
 
   Optional<Flaw> findLack(RollCall.Voice serving) throws IOException {
-    if (machine.standby().isEmpty() || descent.history().isPresent()) {
+    if (machine.standby().isEmpty()) {
       return Optional.empty();
     }
     StandbyFolder folder = new StandbyFolder(machine.standby().get(), machine.cluster().name());

@@ -351,7 +351,7 @@ public record LaterWrites(
   }
 
   /// The `cluster.name` under which a line goes on, and what tells that.
-  public record Renamed(String name, String sign) {}
+  public record Renamed(String name, long revision, String sign) {}
 
   /// {@return what tells that a line goes on under another `cluster.name`}
   ///
@@ -388,6 +388,7 @@ public record LaterWrites(
         return Optional.of(
             new Renamed(
                 folder.cluster(),
+                folder.lastRevision(),
                 "the backups of %s end at %s, and its cluster seems to go on as %s, up to revision %d"
                     .formatted(
                         name,

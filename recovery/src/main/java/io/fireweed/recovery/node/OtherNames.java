@@ -1,0 +1,60 @@
+package io.fireweed.recovery.node;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.point.LaterWrites;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.util.Optional;
+
+/// The backups under other `cluster.name`s. An old image of a machine has the old name too.
+final class OtherNames {
+  private final Listing listing;
+  private Optional<Catalog> whole = Optional.empty();
+
+  /// Lists the whole repository, which is too dear to do twice.
+  interface Listing {
+    Catalog read() throws IOException;
+  }
+
+  OtherNames(Listing listing) {
+    this.listing = listing;
+  }
+
+  /// {@return that the backups of a cluster go on under another name, beyond its revision}
+  Optional<Flaw> findLack(RollCall.Voice serving, Catalog own) throws IOException {
+    for (Line line : new Lines(own).current()) {
+      Optional<LaterWrites.Renamed> renamed =
+          Descent.isOf(line, serving.clusterId())
+              ? LaterWrites.findUnderOtherName(whole(own), line)
+              : Optional.empty();
+      if (renamed.isPresent()
+          && serving.findRevision().filter(at -> at < renamed.get().revision()).isPresent()) {
+        return Optional.of(
+            new Flaw(
+                "cluster %s at %s, although %s"
+                    .formatted(
+                        new ClusterId(serving.clusterId()),
+                        serving.endpoint(),
+                        renamed.get().sign()),
+                "set cluster.name to that on every machine, and run the command again. If that is a clone, back this one up while it runs: fireweed backup"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// A machine may be allowed to list its own cluster only.
+  private Catalog whole(Catalog own) throws IOException {
+    if (whole.isEmpty()) {
+      try {
+        whole = Optional.of(listing.read());
+      } catch (Fault | AccessDeniedException closed) {
+        whole = Optional.of(own);
+      }
+    }
+    return whole.orElseThrow();
+  }
+}
