@@ -453,4 +453,34 @@ class MovedAsideIT extends Scenarios {
     m1.node("recover").ends(0);
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"at", "ignored", "moved", "restored"})
+  void membersThatOnlyAnUnusedDirectoryListsAreAsked(String how) throws IOException {
+    site.size = 1;
+    site.etcdFlags = "--backend-batch-limit 1";
+    site.begin();
+    growFromOne();
+    m1.kill();
+    m2.header();
+    site.awaitStaleBackup();
+    if (how.equals("at")) {
+      m1.fireweed("recover --at rev:5").ends(0);
+    } else if (how.equals("moved")) {
+      Site.run("mv", m1.data, m1.data + ".lost");
+    } else if (how.equals("restored")) {
+      Path old = m1.image("old");
+      restoreDirectories("@latest", List.of(m1));
+      Site.run("mv", old, m1.data + ".old");
+    }
+
+    m1.node(
+            switch (how) {
+              case "restored" -> "start";
+              case "ignored" -> "recover --directory ignore";
+              default -> "recover";
+            })
+        .ends(4, "lists a member");
+    assertThat(m1.findPid()).isEmpty();
+  }
 }

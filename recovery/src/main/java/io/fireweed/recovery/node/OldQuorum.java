@@ -32,7 +32,7 @@ record OldQuorum(Node node, RollCall call) {
   private static final Duration FALSE_START = Duration.ofSeconds(30);
 
   private static final Duration PORT_PAUSE = Duration.ofMillis(500);
-  private static final String HEAL =
+  static final String HEAL =
       "heal the cluster instead: start the members that are down, or replace one on its machine: fireweed node join. If you want it gone (you go back in time), stop etcd on every machine first";
 
   /// What may be done.

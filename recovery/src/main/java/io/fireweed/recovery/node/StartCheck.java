@@ -270,6 +270,14 @@ public final class StartCheck {
     if (beside.isPresent()) {
       throw beside.get().flaw().refusal();
     }
+    Optional<String> old =
+        catalog.hasBackupsOf(cluster)
+            ? Optional.empty()
+            : new DiskMembers(node).findServing(catalog::hasBackupsOf, List.of());
+    if (old.isPresent()) {
+      Flaw also = OtherClusters.also(old.get());
+      throw new Flaw("expected one cluster, found " + also.message(), also.hint()).refusal();
+    }
     if (node.plans().findMaker(cluster).isEmpty()
         && node.machine().cluster().client().endpoints().size() > 1) {
       requireNotAlone(LoneVoter.findRestoredApart(cluster, voters, catalog));

@@ -61,8 +61,20 @@ final class Vigil {
     try (RollCall call = census.call(Census.Subject.of(plan))) {
       Opening before = plan.opening();
       census.tell(plan, call);
-      return before.equals(plan.opening()) && isGone(look(call, down::count, List.of()), seat);
+      if (!before.equals(plan.opening()) || !isGone(look(call, down::count, List.of()), seat)) {
+        return false;
+      }
     }
+    Optional<String> unlisted =
+        new DiskMembers(node)
+            .findServing(plan.opening().oldClusters()::contains, plan.opening().oldVoters());
+    if (unlisted.isPresent()) {
+      throw retreat(
+          seat,
+          "expected no quorum, found " + unlisted.get(),
+          "add its members to cluster.endpoints, and " + OldQuorum.HEAL);
+    }
+    return true;
   }
 
   /// {@return whether the point may be fixed, which only reports allow} If not, a moment has
