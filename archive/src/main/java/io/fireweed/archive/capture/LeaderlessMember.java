@@ -12,6 +12,7 @@ import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MemberId;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// A member without a quorum, or a learner, which never forgets its leader. It serves no reads, but
 /// all that it has applied was committed: a cluster with its id that lacks any of that was forced,
@@ -26,9 +27,12 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
   }
 
   /// {@return that it has writes which a serving member with its cluster id lacks}
-  public Optional<String> findLackOf(Calls serving) {
+  ///
+  /// @param unchecked is told if a call fails
+  public Optional<String> findLackOf(Calls serving, Consumer<String> unchecked) {
     long revision = status.getHeader().getRevision();
     long id = status.getHeader().getMemberId();
+    String state = status.getIsLearner() ? "is a learner" : "has no quorum";
     try {
       boolean lacks =
           serving.ask(Rpc.RANGE, AnsweringMember.SMALLEST_READ).getHeader().getRevision() < revision
@@ -37,13 +41,12 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
                   && hasOtherRows(serving, revision));
       return Optional.of(
               "that member %s at %s %s, and has writes up to revision %d that the serving members lack, as after --force-new-cluster or a start on old copies"
-                  .formatted(
-                      new MemberId(id),
-                      endpoint,
-                      status.getIsLearner() ? "is a learner" : "has no quorum",
-                      revision))
+                  .formatted(new MemberId(id), endpoint, state, revision))
           .filter(_ -> lacks);
-    } catch (Fault silentOrCompacted) {
+    } catch (Fault failure) {
+      unchecked.accept(
+          "member %s at %s %s, and its keys were not compared with the cluster: %s"
+              .formatted(new MemberId(id), endpoint, state, failure.getMessage()));
       return Optional.empty();
     }
   }

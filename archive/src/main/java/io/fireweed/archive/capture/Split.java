@@ -47,6 +47,7 @@ final class Split {
   private final LiveCluster cluster;
   private final AnsweringMember own;
   private final List<String> findings = new ArrayList<>();
+  private final List<String> unchecked = new ArrayList<>();
   private final Set<Endpoint> involved = new LinkedHashSet<>();
   private final Set<Endpoint> denying = new HashSet<>();
   private final Set<Long> agreeing = new HashSet<>();
@@ -117,6 +118,7 @@ final class Split {
       split.recall(same.get(), run.writer().head());
     }
     split.problems().forEach(run::problem);
+    split.unchecked.forEach(run::note);
     run.writer()
         .change(
             head ->
@@ -178,7 +180,7 @@ final class Split {
     for (AnsweringMember other : answering) {
       if (!other.endpoint().equals(own.endpoint()) && other.follows()) {
         compare(other);
-      } else if (other.id() != own.id() && other.first().getLeader() == 0) {
+      } else if (other.id() != own.id() && !other.follows()) {
         hearLeaderless(other);
       }
     }
@@ -186,7 +188,8 @@ final class Split {
 
   private void hearLeaderless(AnsweringMember other) {
     Optional<String> lack =
-        new LeaderlessMember(other.endpoint(), other.first(), other::call).findLackOf(own::call);
+        new LeaderlessMember(other.endpoint(), other.first(), other::call)
+            .findLackOf(own::call, unchecked::add);
     if (lack.isPresent()) {
       apart.add(other.id());
       involved.add(other.endpoint());

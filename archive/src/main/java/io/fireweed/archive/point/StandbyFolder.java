@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// The files in which a [Standby] keeps one cluster; `docs/standby.md` describes them.
 ///
@@ -172,12 +173,20 @@ public final class StandbyFolder {
   }
 
   /// {@return where its db stands; nothing if it has none, or that cannot be read}
-  public Optional<StandbyPoint> findPoint(Keys keys) throws IOException {
-    return findMarked(keys).map(this::pointOf);
+  public Optional<StandbyPoint> findPoint(Keys keys, Consumer<String> warnings) throws IOException {
+    Optional<StandbyPoint> point = findMarked(keys).map(this::pointOf);
+    if (point.isEmpty() && !Files.notExists(db())) {
+      warnings.accept(toldUnread());
+    }
+    return point;
+  }
+
+  private String toldUnread() {
+    return "the standby in " + path + " cannot be read, so later writes in it would not show";
   }
 
   /// {@return the newest puts in its db; none if that cannot be read}
-  public List<KeyValue> newestRows(int count) throws IOException {
+  public List<KeyValue> newestRows(int count, Consumer<String> warnings) throws IOException {
     try (DiskFile _ = lock(LockMode.SHARED);
         DbFile file = DbFile.open(disk, db());
         ReadTx tx = file.read()) {
@@ -193,6 +202,7 @@ public final class StandbyFolder {
     } catch (InterruptedIOException | ClosedByInterruptException interrupted) {
       throw interrupted;
     } catch (Fault | IOException unread) {
+      warnings.accept(toldUnread());
       return List.of();
     }
   }

@@ -96,6 +96,9 @@ final class ExpireVerb {
         changes.add(
             keep.isPresent() ? expiry.plan(folder, keep.get()) : expiry.planRemoval(folder));
       }
+      if (keep.isEmpty()) {
+        warnOfNewest(call, catalog, folders);
+      }
       if (call.isOn("now")) {
         changes.replaceAll(Expiry.Change::atOnce);
       }
@@ -115,6 +118,35 @@ final class ExpireVerb {
       RemarkPrinter.note(call, "a dry run: nothing was changed; to do it, add --confirm");
     }
     return ExitCode.DONE;
+  }
+
+  private static void warnOfNewest(Invocation call, Catalog catalog, List<Folder> removed) {
+    for (String cluster : catalog.clusters()) {
+      long gone = lastRevision(removed.stream(), cluster);
+      long left =
+          lastRevision(
+              catalog.folders().stream().filter(folder -> !removed.contains(folder)), cluster);
+      if (gone > left) {
+        call.terminal()
+            .err()
+            .println(
+                "warning: this removes the furthest backups of %s, up to revision %d; %s"
+                    .formatted(
+                        PointsPrinter.shown(cluster),
+                        gone,
+                        left == 0
+                            ? "no others remain"
+                            : "@latest then ends at " + left + " at most"));
+      }
+    }
+  }
+
+  private static long lastRevision(Stream<Folder> folders, String cluster) {
+    return folders
+        .filter(folder -> folder.cluster().equals(cluster))
+        .mapToLong(Folder::lastRevision)
+        .max()
+        .orElse(0);
   }
 
   private static Optional<Keep> keep(Invocation call) {

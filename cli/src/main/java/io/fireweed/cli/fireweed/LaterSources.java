@@ -65,20 +65,27 @@ final class LaterSources {
   private static LaterWrites withinReach(
       Invocation call, PointName.InRepository name, Settings settings, Catalog catalog)
       throws IOException {
-    // A copy of less than a cluster's folder has no name.
+    String cluster = clusterOf(call, settings, catalog);
+    Optional<Path> standby = settings.agent().standby();
+    return new LaterWrites(
+        keptHeads(call, settings, cluster, catalog),
+        standby.isPresent()
+            ? new StandbyFolder(standby.get(), cluster)
+                .findPoint(
+                    catalog.repository().keys(),
+                    text -> call.terminal().err().println("warning: " + text))
+            : Optional.empty(),
+        OtherPlace.read(call, settings, name.location(), catalog, cluster));
+  }
+
+  /// A copy of less than a cluster's folder has no name.
+  static String clusterOf(Invocation call, Settings settings, Catalog catalog) {
     String listed = catalog.clusters().getFirst();
     String configured =
         settings.clusters().size() == 1
             ? settings.clusters().getFirst().name()
             : call.text(RepositoryFlags.CLUSTER);
-    String cluster = listed.isEmpty() ? configured : listed;
-    Optional<Path> standby = settings.agent().standby();
-    return new LaterWrites(
-        keptHeads(call, settings, cluster, catalog),
-        standby.isPresent()
-            ? new StandbyFolder(standby.get(), cluster).findPoint(catalog.repository().keys())
-            : Optional.empty(),
-        OtherPlace.read(call, settings, name.location(), catalog, cluster));
+    return listed.isEmpty() ? configured : listed;
   }
 
   private static List<KeptHead> keptHeads(

@@ -252,7 +252,7 @@ final class NodeVerbs {
                 new Backups.Standby(
                     Shortcut.fromStandby(dir, patience::say),
                     new StandbyFolder(dir, machine.cluster().name())
-                        .findPoint(access.repository().keys())));
+                        .findPoint(access.repository().keys(), patience::warn)));
       }
       outcome =
           new NodeRecovery(

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.cli.command.Invocation;
@@ -117,6 +118,31 @@ final class OtherPlace {
             Comparator.comparingLong(
                 one -> one.folders().stream().mapToLong(Folder::lastRevision).max().orElse(0)))
         .map(LaterWrites.Other::around);
+  }
+
+  /// Tells the configured repositories of a restore from a copy, so that no recovery makes a second
+  /// cluster beside it.
+  static void recordBehindCopy(
+      Invocation call, Optional<String> location, Catalog copy, RestoreRecord restore)
+      throws IOException {
+    Optional<Settings> settings = RepositoryFlags.findSettings(call, location);
+    if (settings.isEmpty() || findUsing(settings.get(), location).isPresent()) {
+      return;
+    }
+    String cluster = LaterSources.clusterOf(call, settings.get(), copy);
+    for (String whole : cluster.isEmpty() ? List.<String>of() : settings.get().repositories()) {
+      try (OtherRepository other =
+          at(whole, settings.get(), copy.repository().keys(), cluster, "", _ -> {})) {
+        if (!other.record(restore)) {
+          call.terminal()
+              .err()
+              .println(
+                  "warning: the restore could not be recorded in "
+                      + ShellWord.of(whole)
+                      + "; until the new cluster is backed up there, a recovery may make a second beside it");
+        }
+      }
+    }
   }
 
   /// {@return a configured repository, for a call that reads a copy} That may be an old one.

@@ -118,7 +118,14 @@ final class RestoreVerb implements Action {
         warning.tell(preview.keyspace(), call.terminal().err());
         return PointWorth.exitCode(restore.built(), code(preview.remarks()));
       }
-      RestoreReport report = restore.execute();
+      RestoreReport report =
+          restore.execute(
+              (source, made) ->
+                  OtherPlace.recordBehindCopy(
+                      call,
+                      PointFlags.findInRepository(call, 0).orElseThrow().location(),
+                      source,
+                      made));
       warning.tell(report.keyspace(), call.terminal().err());
       printer.print(report);
       return PointWorth.exitCode(restore.built(), code(report.remarks()));

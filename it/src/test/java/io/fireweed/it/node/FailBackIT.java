@@ -47,7 +47,7 @@ class FailBackIT extends Scenarios {
     m1.kill();
     site.awaitStaleBackup();
     m2.fireweed("recover --lost m1 --members m1=" + m2.peerUrl).ends(0);
-    m2.node("recover --peer-urls " + m2.peerUrl).ends(0);
+    m2.node("recover --peer-urls " + m2.peerUrl).ends(0, "were not read, because of --lost");
     if (isSaved) {
       site.backup(m2);
     }

@@ -480,7 +480,7 @@ class MovedAsideIT extends Scenarios {
               case "ignored" -> "recover --directory ignore";
               default -> "recover";
             })
-        .ends(4, "lists a member");
+        .ends(4, how.equals("restored") ? "lists a member" : "expected no quorum");
     assertThat(m1.findPid()).isEmpty();
   }
 }

@@ -355,6 +355,11 @@ class SameAnswerIT extends Scenarios {
     m1.putBack(image);
 
     m1.node("start").ends(4, "is a learner", "was stopped again");
+    m1.start();
+    m1.header();
+    m1.fireweed("backup").ends(3, "is a learner");
+    m3.listed = m1.listed;
+    m3.node("join --peer-urls " + m3.peerUrl).ends(4, "is a learner");
   }
 
   @Test

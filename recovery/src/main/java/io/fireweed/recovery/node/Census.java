@@ -52,9 +52,11 @@ final class Census {
 
   /// Adds the members that have come since the backups of a plan.
   void learn(Opening opening) throws IOException {
-    new LaterMembers(node)
-        .urls(opening)
-        .forEach(url -> known.add(new KnownEndpoint(url, Optional.empty())));
+    learn(new LaterMembers(node).urls(opening));
+  }
+
+  void learn(List<String> clientUrls) {
+    clientUrls.forEach(url -> known.add(new KnownEndpoint(url, Optional.empty())));
   }
 
   /// What is asked about: a plan as it was opened and as it is, and what other machines have told.

@@ -18,13 +18,22 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Whether a cluster that serves is the one that counts. `node start`, `wait`, `join`, `recover`
 /// and `doctor` all ask here, so that none takes or advises what another refuses.
+///
+/// @param unchecked is told of each comparison that could not be made
 record ClusterCheck(
-    Machine machine, Network network, Plans plans, Descent descent, OtherNames names, Instant now) {
+    Machine machine,
+    Network network,
+    Plans plans,
+    Descent descent,
+    OtherNames names,
+    Instant now,
+    Consumer<String> unchecked) {
   /// What a look has found.
   sealed interface Finding {}
 
@@ -82,7 +91,7 @@ record ClusterCheck(
     };
   }
 
-  /// {@return whether no further backup and no `--history` would make it the one that counts}
+  /// {@return whether it lacks saved writes, so that waiting will not make it the one that counts}
   boolean refutes(RollCall.Voice serving) throws IOException {
     return descent.refutes(serving) || findSavedElsewhere(serving).isPresent();
   }
@@ -91,13 +100,16 @@ record ClusterCheck(
     if (descent.history().isPresent()) {
       return Optional.empty();
     }
-    Optional<Flaw> lack = new StandbyCheck(machine, descent).findLack(serving);
-    return (lack.isPresent() ? lack : names.findLack(serving, descent.catalog()))
+    Optional<Flaw> lack = new StandbyCheck(machine, descent, unchecked).findLack(serving);
+    return (lack.isPresent() ? lack : names.findLack(serving, descent.catalog(), unchecked))
         .map(found -> new Objection(Kind.NOT_SAVED, found.message(), found.hint()));
   }
 
   /// {@return the part that is about a later cluster without a quorum}
   Optional<Objection> findLater(RollCall call, long cluster, long revision) throws IOException {
+    if (call.voices().stream().allMatch(voice -> voice.clusterId() == cluster)) {
+      return Optional.empty();
+    }
     return LaterCluster.by(descent)
         .findBeyond(call, cluster, revision)
         .map(ClusterCheck::leftBehind);
@@ -248,12 +260,12 @@ record ClusterCheck(
     return Optional.empty();
   }
 
-  private static Optional<Objection> findLeaderless(RollCall call, RollCall.Voice serving) {
+  private Optional<Objection> findLeaderless(RollCall call, RollCall.Voice serving) {
     return call.voices().stream()
         .filter(voice -> voice.clusterId() == serving.clusterId())
         .filter(voice -> voice.status().getLeader() == 0 || voice.status().getIsLearner())
         .map(voice -> new LeaderlessMember(voice.endpoint(), voice.status(), voice::ask))
-        .flatMap(member -> member.findLackOf(serving::ask).stream())
+        .flatMap(member -> member.findLackOf(serving::ask, unchecked).stream())
         .findFirst()
         .map(
             found ->

@@ -3,6 +3,7 @@ package io.fireweed.recovery.node;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
@@ -29,7 +30,6 @@ record Custody(Node node, List<Stay> stays) {
   }
 
   static Custody of(Node node) throws IOException {
-    String name = node.machine().name();
     Set<Long> givenUp = Plans.abandoned(node.plans().all()).keySet();
     return new Custody(
         node,
@@ -39,15 +39,15 @@ record Custody(Node node, List<Stay> stays) {
             .listAfter(
                 node.backups().catalog(),
                 node.plans().all(),
-                (listed, plans) -> stays(name, listed, plans))
+                (listed, plans) -> stays(node, listed, plans))
             .stream()
             .filter(stay -> !givenUp.contains(stay.cluster()))
             .sorted(Comparator.comparingLong(Stay::revision).thenComparingLong(Stay::index))
             .toList());
   }
 
-  private static List<Stay> stays(String name, Catalog catalog, List<Plan> plans)
-      throws IOException {
+  private static List<Stay> stays(Node node, Catalog catalog, List<Plan> plans) throws IOException {
+    String name = node.machine().name();
     List<Stay> stays = new ArrayList<>();
     for (Folder folder : catalog.folders()) {
       Optional<Whereabouts> seen =
@@ -64,7 +64,14 @@ record Custody(Node node, List<Stay> stays) {
       }
     }
     for (Plan plan : plans) {
-      findPlanned(name, plan).ifPresent(stays::add);
+      try {
+        findPlanned(name, plan).ifPresent(stays::add);
+      } catch (CorruptException damaged) {
+        node.patience()
+            .warn(
+                "plan %s does not tell on which machine it has put %s: %s"
+                    .formatted(plan.id(), name, damaged.getMessage()));
+      }
     }
     return stays;
   }

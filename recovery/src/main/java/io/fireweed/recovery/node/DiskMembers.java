@@ -5,17 +5,53 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /// Members that only a directory on this machine knows, whether its data is wanted or not.
-///
-/// A db may list members that are long gone, so only an answer with its cluster id counts.
 record DiskMembers(Node node) {
-  /// {@return that one of them shows a quorum}
+  /// {@return the voters of each directory that a plan does not read, and that is beyond the
+  /// backups}
+  ///
+  /// The report tells those of the directory that it does read.
+  List<List<Peer>> unreported(Plan plan) throws IOException {
+    List<MemberDir> places = new ArrayList<>(node.neighbours());
+    if (!new OldDirectory(node, plan, node.machine().name()).isWanted()) {
+      places.add(node.machine().place());
+    }
+    List<List<Peer>> all = new ArrayList<>();
+    for (MemberDir place : places) {
+      if (isBeyondBackups(place, plan)) {
+        // A db may list members that are long gone, and never shows its own removal.
+        List<Long> voting = node.workshop().findVoting(place);
+        all.add(
+            node.directories().findVoters(place).stream()
+                .filter(voter -> voting.isEmpty() || voting.contains(voter.id()))
+                .toList());
+      }
+    }
+    return all;
+  }
+
+  private boolean isBeyondBackups(MemberDir place, Plan plan) throws IOException {
+    Optional<Long> cluster =
+        node.directories()
+            .findIdentity(place)
+            .map(WalMetadata::clusterId)
+            .filter(plan.opening().oldClusters()::contains);
+    if (cluster.isEmpty() || node.plans().replaced().containsKey(cluster.get())) {
+      return false;
+    }
+    long end = node.directories().logEnd(place);
+    return node.descent().heads(cluster.get()).stream().allMatch(head -> head.appliedIndex() < end);
+  }
+
+  /// {@return that one of them shows a quorum, however old the directory is}
   ///
   /// @param known members that are asked anyway
   Optional<String> findServing(LongPredicate clusters, List<Peer> known) throws IOException {
@@ -45,8 +81,8 @@ record DiskMembers(Node node) {
                       .formatted(new ClusterId(cluster), voice.endpoint(), place.dataDir()));
     } catch (RefusedException login) {
       node.patience()
-          .say(
-              "warning: the members that %s lists were not asked: %s"
+          .warn(
+              "the members that %s lists were not asked: %s"
                   .formatted(place.dataDir(), login.getMessage()));
       return Optional.empty();
     }

@@ -133,6 +133,18 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   }
 
   @Override
+  public List<Long> findVoting(MemberDir place) throws IOException {
+    try {
+      Inquest inquest = DiskSalvage.salvage(backups).inquest(List.of(place), Optional.empty());
+      return inquest.survivors().getFirst().isWitness()
+          ? inquest.evidence().electorate().voters()
+          : List.of();
+    } catch (Fault unreadable) {
+      return List.of();
+    }
+  }
+
+  @Override
   public Optional<String> findMisfit(MemberDir place) throws IOException {
     try {
       return Survivor.look(disk, 0, place).dbs().getFirst() instanceof DbEvidence.Foreign foreign

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -169,12 +170,11 @@ final class Gathering {
                         && !reports.containsKey(name))
             .toList();
     long logs = reports.values().stream().filter(report -> report.witness().isPresent()).count();
+    Set<String> stopped = plan.stoppedBy(Step.REPORT, voters);
     List<String> unread =
         Peer.names(voters).stream()
             .filter(name -> plan.isLost(name) && !plan.has(Step.WITHOUT, name))
-            .filter(
-                name ->
-                    !reports.containsKey(name) && !reports.containsKey(Opening.formerSeat(name)))
+            .filter(name -> !stopped.contains(name))
             .toList();
     if (!unread.isEmpty() && logs <= voters.size() / 2 && plan.opening().at().isEmpty()) {
       node.patience()

@@ -22,11 +22,9 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
@@ -41,12 +39,12 @@ public final class MemberWait {
   private final Recollection recollection;
   private final Wish wish;
   private final Patience patience;
-  private final Set<String> warnings = new HashSet<>();
-  private Optional<Reaction> toRefuted = Optional.empty();
-  private Optional<OtherNames> names = Optional.empty();
 
-  /// The last list of the backups, and when it was read.
-  private Optional<Map.Entry<Duration, Catalog>> listed = Optional.empty();
+  private Optional<Reaction> toRefuted = Optional.empty();
+  private Optional<Listed> listed = Optional.empty();
+
+  /// The last lists of the backups, and when they were read.
+  private record Listed(Duration at, Catalog own, OtherNames others) {}
 
   /// Who must be in.
   public enum Scope {
@@ -174,14 +172,15 @@ public final class MemberWait {
   }
 
   private ClusterCheck check(Plans plans, OtherRepository second, Instant now) throws IOException {
-    names = names.or(() -> Optional.of(new OtherNames(() -> Catalog.read(plans.repository(), ""))));
+    Listed lists = lists(plans);
     return new ClusterCheck(
         machine,
         network,
         plans,
-        new Descent(catalog(plans), plans.all(), wish.history(), recollection.saved(), second),
-        names.orElseThrow(),
-        now);
+        new Descent(lists.own(), plans.all(), wish.history(), recollection.saved(), second),
+        lists.others(),
+        now,
+        patience::warn);
   }
 
   private static boolean hasBackups(ClusterCheck check) {
@@ -192,7 +191,7 @@ public final class MemberWait {
   private Optional<String> findByBackups(
       ClusterCheck check, RollCall call, Optional<RollCall.Voice> serving) throws IOException {
     if (!hasBackups(check)) {
-      warn(
+      patience.warn(
           "%s has no backups of %s, so only what this machine remembers tells the right cluster from one that started empty; check repository and cluster.name"
               .formatted(check.plans().repository().store().location(), machine.cluster().name()));
     }
@@ -202,7 +201,7 @@ public final class MemberWait {
     return switch (check.of(call, serving.get())) {
       case ClusterCheck.Unknown _ -> Optional.of(Agreement.FOR_QUORUM);
       case ClusterCheck.Counts(Optional<String> doubt) -> {
-        doubt.ifPresent(this::warn);
+        doubt.ifPresent(patience::warn);
         yield Optional.empty();
       }
       case ClusterCheck.Objection objection -> {
@@ -354,7 +353,7 @@ public final class MemberWait {
             ? Agreement.lookForClients(call, id -> id == cluster, demand, endpoints())
             : Agreement.look(call, id -> id == cluster, demand);
     if (look instanceof Agreement.Look.Agreed(Agreement agreed)) {
-      LoneVoter.findDoubt(call, cluster, endpoints()).ifPresent(this::warn);
+      LoneVoter.findDoubt(call, cluster, endpoints()).ifPresent(patience::warn);
       warnOfDirectory(call, agreed);
       if (wish.scope() == Scope.ALL) {
         plans.ifPresent(all -> warnOfLosses(all, call, cluster, now));
@@ -385,13 +384,13 @@ public final class MemberWait {
       for (String name : recent.map(plan -> plan.having(Step.IN)).orElse(List.of())) {
         recent.orElseThrow().find(Step.IN, name).stream()
             .flatMap(step -> step.all("loss").stream())
-            .forEach(loss -> warn("left out of this cluster: " + loss));
+            .forEach(loss -> patience.warn("left out of this cluster: " + loss));
       }
       if (recent.filter(plan -> plan.opening().at().isEmpty()).isPresent()) {
         warnOfOldMembers(recent.get(), call);
       }
     } catch (Fault | IOException unread) {
-      warn("what its recovery has left out could not be read: " + unread.getMessage());
+      patience.warn("what its recovery has left out could not be read: " + unread.getMessage());
     }
   }
 
@@ -400,16 +399,10 @@ public final class MemberWait {
     for (RollCall.Voice voice : call.voices()) {
       long revision = voice.status().getHeader().getRevision();
       if (plan.opening().oldClusters().contains(voice.clusterId()) && revision > point) {
-        warn(
+        patience.warn(
             "left out of this cluster: an old member still answers at %s, at revision %d, and the point was %d. On its machine, this tells how to get those writes: fireweed node join"
                 .formatted(voice.endpoint(), revision, point));
       }
-    }
-  }
-
-  private void warn(String text) {
-    if (warnings.add(text)) {
-      patience.say("warning: " + text);
     }
   }
 
@@ -512,17 +505,18 @@ public final class MemberWait {
         + hint;
   }
 
-  private Catalog catalog(Plans plans) throws IOException {
+  private Listed lists(Plans plans) throws IOException {
     if (listed
-        .filter(last -> patience.elapsed().minus(last.getKey()).compareTo(LIST_LIFE) < 0)
+        .filter(last -> patience.elapsed().minus(last.at()).compareTo(LIST_LIFE) < 0)
         .isEmpty()) {
       listed =
           Optional.of(
-              Map.entry(
+              new Listed(
                   patience.elapsed(),
-                  Catalog.read(plans.repository(), machine.cluster().name() + "/")));
+                  Catalog.read(plans.repository(), machine.cluster().name() + "/"),
+                  new OtherNames(() -> Catalog.read(plans.repository(), ""))));
     }
-    return listed.orElseThrow().getValue();
+    return listed.orElseThrow();
   }
 
   /// The user of a client's unit may not look into the data directory.

@@ -82,7 +82,7 @@ record Node(
 
   ClusterCheck clusterCheck() {
     return new ClusterCheck(
-        machine, network, plans, descent(), new OtherNames(backups::whole), now());
+        machine, network, plans, descent(), new OtherNames(backups::whole), now(), patience::warn);
   }
 
   /// Lets the guard know what the plans say now, for a start without the store.

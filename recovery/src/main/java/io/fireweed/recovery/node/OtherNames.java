@@ -9,6 +9,7 @@ import io.fireweed.recovery.point.LaterWrites;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The backups under other `cluster.name`s. An old image of a machine has the old name too.
 final class OtherNames {
@@ -25,11 +26,12 @@ final class OtherNames {
   }
 
   /// {@return that the backups of a cluster go on under another name, beyond its revision}
-  Optional<Flaw> findLack(RollCall.Voice serving, Catalog own) throws IOException {
+  Optional<Flaw> findLack(RollCall.Voice serving, Catalog own, Consumer<String> unchecked)
+      throws IOException {
     for (Line line : new Lines(own).current()) {
       Optional<LaterWrites.Renamed> renamed =
           Descent.isOf(line, serving.clusterId())
-              ? LaterWrites.findUnderOtherName(whole(own), line)
+              ? LaterWrites.findUnderOtherName(whole(own, unchecked), line)
               : Optional.empty();
       if (renamed.isPresent()
           && serving.findRevision().filter(at -> at < renamed.get().revision()).isPresent()) {
@@ -47,11 +49,13 @@ final class OtherNames {
   }
 
   /// A machine may be allowed to list its own cluster only.
-  private Catalog whole(Catalog own) throws IOException {
+  private Catalog whole(Catalog own, Consumer<String> unchecked) throws IOException {
     if (whole.isEmpty()) {
       try {
         whole = Optional.of(listing.read());
       } catch (Fault | AccessDeniedException closed) {
+        unchecked.accept(
+            "later backups under another cluster.name would not show: " + closed.getMessage());
         whole = Optional.of(own);
       }
     }

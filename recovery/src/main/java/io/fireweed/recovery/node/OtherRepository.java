@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
+import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.CorruptException;
@@ -162,6 +163,30 @@ public final class OtherRepository implements Closeable {
     return listed.isEmpty()
         ? Optional.empty()
         : ask(LIST_LIMIT, _ -> LaterWrites.Other.of(location, listed.get(), read));
+  }
+
+  /// Records a restore from a copy of it, if it has that history. {@return false if it is silent}
+  public boolean record(RestoreRecord restore) throws IOException {
+    Optional<Catalog> listed = findCatalog();
+    return listed.isPresent() && ask(LIST_LIMIT, _ -> record(listed.get(), restore)).isPresent();
+  }
+
+  private static Optional<ObjectName> record(Catalog listed, RestoreRecord restore)
+      throws IOException {
+    Optional<Folder> origin =
+        listed.folders().stream()
+            .filter(folder -> folder.id().equals(restore.history()))
+            .findFirst();
+    // The copy may be another way to the same files.
+    boolean isKnown =
+        listed.restores().values().stream()
+            .anyMatch(one -> one.time().toEpochMilli() == restore.time().toEpochMilli());
+    return origin.isEmpty() || isKnown
+        ? Optional.empty()
+        : Optional.of(
+            listed
+                .repository()
+                .put(origin.get().path(), restore.label(listed.nextRestoreSerial())));
   }
 
   boolean hasBackupsOf(long clusterId) throws IOException {

@@ -4,6 +4,8 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /// Waits for other machines, and says what for. The longer it has waited, the less often it looks.
@@ -15,6 +17,7 @@ public final class Patience {
   private final Consumer<String> say;
   private final Time time;
   private final long beganNanos;
+  private final Set<String> warnings = ConcurrentHashMap.newKeySet();
   private String awaited = "";
   private long awaitedNanos;
 
@@ -62,6 +65,13 @@ public final class Patience {
 
   public void say(String line) {
     say.accept(line);
+  }
+
+  /// Says a warning, unless it has been said.
+  public void warn(String text) {
+    if (warnings.add(text)) {
+      say("warning: " + text);
+    }
   }
 
   boolean isOver() {

@@ -40,8 +40,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
@@ -310,7 +312,17 @@ public final class Readiness {
             new WorkFiles.OnDisk(new LocalDisk(), machine).findLastHead(),
             other);
     OtherNames names = new OtherNames(() -> Catalog.read(repository, ""));
-    switch (new ClusterCheck(machine, network, plans, descent, names, now).of(call, serving)) {
+    Set<String> unchecked = new LinkedHashSet<>();
+    ClusterCheck.Finding finding =
+        new ClusterCheck(machine, network, plans, descent, names, now, unchecked::add)
+            .of(call, serving);
+    unchecked.forEach(
+        text ->
+            add(
+                Part.CLUSTER,
+                State.WARNING,
+                new Flaw(text, "remove the cause, and run the command again")));
+    switch (finding) {
       case ClusterCheck.Objection objection -> add(Part.CLUSTER, State.FAILED, objection.flaw());
       case ClusterCheck.Counts(Optional<String> doubt) ->
           doubt.ifPresent(

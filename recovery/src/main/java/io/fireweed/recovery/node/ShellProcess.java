@@ -44,7 +44,9 @@ final class ShellProcess implements MemberProcess {
     Retry retry = Retry.every(Duration.ofMillis(20)).within(STOP_LIMIT);
     while (command.isAlive() || directories.isInUse()) {
       if (retry.isOver()
-          || (!command.isAlive() && command.exitValue() != 0 && directories.isInUse())) {
+          || (!command.isAlive()
+              && (command.exitValue() != 0 || patience.isOver())
+              && directories.isInUse())) {
         command.destroy();
         throw new RefusedException(
             "member.stop expected to stop the member on "

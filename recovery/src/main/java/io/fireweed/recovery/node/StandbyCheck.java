@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import com.google.protobuf.ByteString;
+import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
@@ -8,16 +9,19 @@ import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.StandbyFolder;
 import io.fireweed.archive.point.StandbyPoint;
+import io.fireweed.client.CallWords;
 import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.KeyValue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Holds a cluster against this machine's standby. If members and repository were rolled back
 /// together, only that shows it.
-record StandbyCheck(Machine machine, Descent descent) {
+record StandbyCheck(Machine machine, Descent descent, Consumer<String> unchecked) {
   /// Two sides may end with the same write, such as the delete of a lock.
   private static final int MAX_KEYS = 16;
 
@@ -26,7 +30,8 @@ record StandbyCheck(Machine machine, Descent descent) {
       return Optional.empty();
     }
     StandbyFolder folder = new StandbyFolder(machine.standby().get(), machine.cluster().name());
-    Optional<StandbyPoint> point = folder.findPoint(descent.catalog().repository().keys());
+    Optional<StandbyPoint> point =
+        folder.findPoint(descent.catalog().repository().keys(), unchecked);
     if (point.isEmpty() || !lacks(serving, folder, point.get())) {
       return Optional.empty();
     }
@@ -61,20 +66,28 @@ record StandbyCheck(Machine machine, Descent descent) {
     return isOfCluster
         && (serving.findRevision().filter(revision -> revision < point.revision()).isPresent()
             || !serving.line().hasRowsOf(point.end(), catalog.repository().keys()).orElse(true)
-            || folder.newestRows(MAX_KEYS).stream().anyMatch(row -> lacks(serving, row)));
+            || folder.newestRows(MAX_KEYS, unchecked).stream()
+                .anyMatch(row -> lacks(serving, row)));
   }
 
   /// A revision that is compacted shows nothing.
-  private static boolean lacks(RollCall.Voice serving, KeyValue row) {
+  private boolean lacks(RollCall.Voice serving, KeyValue row) {
     RangeRequest then =
         RangeRequest.newBuilder()
             .setKey(ByteString.copyFrom(row.key().toArray()))
             .setRevision(row.modRevision())
             .build();
     ByteString value = ByteString.copyFrom(row.value().toArray());
-    return RollCall.tried(() -> serving.ask(Rpc.RANGE, then).getKvsList())
-        .filter(found -> found.stream().noneMatch(own -> own.getValue().equals(value)))
-        .isPresent();
+    try {
+      return serving.ask(Rpc.RANGE, then).getKvsList().stream()
+          .noneMatch(own -> own.getValue().equals(value));
+    } catch (Fault failure) {
+      RollCall.requireRights(failure);
+      if (!CallWords.isAbout(failure, EtcdError.COMPACTED)) {
+        unchecked.accept("the cluster was not compared with the standby: " + failure.getMessage());
+      }
+      return false;
+    }
   }
 
   /// What the repository has too is for [Descent] to judge.

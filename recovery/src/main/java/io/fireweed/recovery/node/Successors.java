@@ -11,6 +11,8 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
@@ -68,6 +70,9 @@ public record Successors(BackupView backups, Plans plans) {
       sign = findSavedElsewhere(node);
     }
     if (sign.isEmpty()) {
+      sign = findOtherOwner(node, opening);
+    }
+    if (sign.isEmpty()) {
       sign = findRunning(own, opening, node.network());
     }
     if (sign.isPresent()) {
@@ -92,6 +97,47 @@ public record Successors(BackupView backups, Plans plans) {
                     "expected no cluster in place of this one, found " + found.told(),
                     "if that one counts, back it up and join it",
                     "If it is a rehearsal"));
+  }
+
+  /// The clusters of one host may have the same member names, and differ only by their ports.
+  private Optional<Sign> findOtherOwner(Node node, Opening opening) throws IOException {
+    List<Address> endpoints =
+        node.machine().cluster().client().endpoints().stream()
+            .flatMap(endpoint -> Address.find(endpoint).stream())
+            .toList();
+    if (findSavedAt(endpoints, backups.catalog()).isPresent()
+        || endpoints.stream()
+            .anyMatch(
+                at ->
+                    opening.oldVoters().stream()
+                        .anyMatch(voter -> Census.belongs(node.network(), at, voter)))) {
+      return Optional.empty();
+    }
+    return findSavedAt(endpoints, backups.whole())
+        .map(
+            name ->
+                new Sign(
+                    "cluster.endpoints expected an address of %s, found %s, and that %s was backed up there"
+                        .formatted(plans.cluster(), endpoints, Bytes.ofUtf8(name)),
+                    "correct cluster.name or cluster.endpoints",
+                    "If these are the right backups"));
+  }
+
+  /// {@return the name of a cluster whose backups know one of some addresses}
+  private static Optional<String> findSavedAt(List<Address> addresses, Catalog catalog) {
+    return catalog.folders().stream()
+        .filter(
+            folder ->
+                folder.head().stream()
+                    .flatMap(
+                        head ->
+                            Stream.concat(
+                                head.listedAddresses().stream(),
+                                KnownEndpoint.all(head).stream().map(KnownEndpoint::url)))
+                    .flatMap(url -> Address.find(url).stream())
+                    .anyMatch(addresses::contains))
+        .map(Folder::cluster)
+        .findFirst();
   }
 
   /// Clusters with the same flags have the same names, addresses and ids.

@@ -30,6 +30,9 @@ final class Vigil {
   private final BackupReads pulse;
   private final Duration began;
 
+  /// The voters by this machine's unused directories, which are read once.
+  private Optional<List<List<Peer>>> onDisks = Optional.empty();
+
   Vigil(Node node, Plan plan, Census census, DownSteps down) {
     this.node = node;
     this.plan = plan;
@@ -58,10 +61,17 @@ final class Vigil {
 
   /// {@return whether this machine may stop its member} If not, a moment has passed.
   boolean mayStop(String seat) throws IOException {
+    if (onDisks.isEmpty()) {
+      onDisks = Optional.of(new DiskMembers(node).unreported(plan));
+      onDisks.get().stream()
+          .flatMap(voters -> plan.opening().unknown(voters).stream())
+          .forEach(added -> census.learn(added.clientUrls()));
+    }
     try (RollCall call = census.call(Census.Subject.of(plan))) {
       Opening before = plan.opening();
       census.tell(plan, call);
-      if (!before.equals(plan.opening()) || !isGone(look(call, down::count, List.of()), seat)) {
+      if (!before.equals(plan.opening())
+          || !isGone(look(call, down::count, shrunk(onDisks.get().stream())), seat)) {
         return false;
       }
     }
@@ -80,16 +90,7 @@ final class Vigil {
   /// {@return whether the point may be fixed, which only reports allow} If not, a moment has
   /// passed.
   boolean mayFix(String seat) throws IOException {
-    // Members that were removed since the last backup leave a smaller quorum behind.
-    List<List<Peer>> fewer =
-        plan
-            .findDiskVoters(0)
-            .filter(
-                voters ->
-                    voters.size() < plan.opening().oldVoters().size()
-                        && plan.opening().unknown(voters).isEmpty())
-            .stream()
-            .toList();
+    List<List<Peer>> fewer = shrunk(plan.findDiskVoters(0).stream());
     try (RollCall call = census.call(Census.Subject.of(plan))) {
       return isGone(
           look(
@@ -99,6 +100,16 @@ final class Vigil {
               fewer),
           seat);
     }
+  }
+
+  /// Members that were removed since the last backup leave a smaller quorum behind.
+  private List<List<Peer>> shrunk(Stream<List<Peer>> lists) {
+    return lists
+        .filter(
+            voters ->
+                voters.size() < plan.opening().oldVoters().size()
+                    && plan.opening().unknown(voters).isEmpty())
+        .toList();
   }
 
   private interface Count {

@@ -15,6 +15,7 @@ import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /// The work on dbs and logs that the decisions of a recovery ask for.
@@ -51,6 +52,11 @@ interface Workshop {
   /// {@return whether a directory has a sound db and all of its log}
   default boolean isWhole(MemberDir place) throws IOException {
     return true;
+  }
+
+  /// {@return the ids that vote at the end of a directory's log; none unless that is whole}
+  default List<Long> findVoting(MemberDir place) throws IOException {
+    return List.of();
   }
 
   /// {@return what shows that the log of a directory has not led to its db}

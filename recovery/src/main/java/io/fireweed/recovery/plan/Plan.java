@@ -8,6 +8,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -406,9 +407,16 @@ public final class Plan {
   /// {@return the id of the new cluster, once a member of it was built}
   public Optional<Long> findClusterId() throws IOException {
     List<String> built = having(Step.BUILT);
-    return built.isEmpty()
-        ? Optional.empty()
-        : find(Step.BUILT, built.getFirst()).map(label -> label.number("cluster-id"));
+    for (String name : built) {
+      try {
+        return find(Step.BUILT, name).map(label -> label.number("cluster-id"));
+      } catch (CorruptException damaged) {
+        if (name.equals(built.getLast())) {
+          throw damaged;
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /// {@return what stands before the names of the objects that surviving disks add}

@@ -1,5 +1,7 @@
 package io.fireweed.recovery.point;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointRequest;
@@ -174,13 +176,24 @@ public final class PointRestore implements AutoCloseable {
   /// @throws io.fireweed.format.fault.CorruptException if the point lacks the proof of the plan;
   ///     nothing is left behind
   public RestoreReport execute() throws IOException {
+    return execute((_, _) -> {});
+  }
+
+  /// Records a restore in the repositories that its own may be a copy of.
+  public interface Originals {
+    /// @param source of the point
+    void record(Catalog source, RestoreRecord restore) throws IOException;
+  }
+
+  /// As [#execute()], and records them in other repositories too.
+  public RestoreReport execute(Originals originals) throws IOException {
     RestoreReport report =
         switch (buildMembers()) {
           case RestoreOutcome.Restored(RestoreReport done) -> done;
           case RestoreOutcome.DigestMissing missing -> throw missing.refusal(plan.source());
           case RestoreOutcome.DigestMismatch mismatch -> throw mismatch.refusal(plan.source());
         };
-    saved.ifPresent(point -> record(point, report));
+    saved.ifPresent(point -> record(point, report, originals));
     return report;
   }
 
@@ -196,10 +209,16 @@ public final class PointRestore implements AutoCloseable {
   }
 
   /// The members stand, so a store that can only be read fails nothing.
-  private void record(RepositoryPoint point, RestoreReport report) {
+  private void record(RepositoryPoint point, RestoreReport report, Originals originals) {
     try {
       NewCluster made = report.plan().cluster();
-      restoreOf(point).record(made.id(), made.members(), report.revision(), 0, Instant.now());
+      RestoreRecord record =
+          restoreOf(point).describe(made.id(), made.members(), report.revision(), 0, Instant.now());
+      try {
+        restoreOf(point).record(record);
+      } finally {
+        originals.record(point.catalog(), record);
+      }
     } catch (Fault | IOException failure) {
       opener.listener().hear(new PointRemark.NotRecorded(failure));
     }

@@ -131,36 +131,40 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
       throws IOException {
     if (catalog.restores().values().stream()
         .noneMatch(record -> record.clusterId() == cluster.value())) {
-      record(cluster, List.of(), startRevision, undoneUpTo, now);
+      record(describe(cluster, List.of(), startRevision, undoneUpTo, now));
     }
   }
 
   /// Writes down which cluster was made from the point, so that its backups continue this history.
-  void record(
+  void record(RestoreRecord record) throws IOException {
+    ObjectName _ =
+        catalog
+            .repository()
+            .put(point.route().folder().path(), record.label(catalog.nextRestoreSerial()));
+  }
+
+  RestoreRecord describe(
       ClusterId cluster, List<NewMember> members, long startRevision, long undoneUpTo, Instant now)
       throws IOException {
     Folder folder = point.route().folder();
-    RestoreRecord record =
-        new RestoreRecord(
-            folder.history(),
-            point.revision(),
-            Math.max(point.revision(), startRevision),
-            cluster.value(),
-            now,
-            catalog.folders().stream().map(Folder::id).distinct().toList(),
-            catalog.folders().stream()
-                .collect(Collectors.toMap(Folder::id, Folder::lastRevision, Math::max)),
-            Math.max(undoneUpTo, Math.max(point.revision(), point.line().lastRevision())),
-            reachedAuth(),
-            catalog.kin(folder).stream()
-                .flatMap(one -> one.head().stream())
-                .map(Head::accountsSeen)
-                .distinct()
-                .toList(),
-            last(),
-            members.stream().map(member -> member.peerUrls().getFirst().text()).toList());
-    ObjectName _ =
-        catalog.repository().put(folder.path(), record.label(catalog.nextRestoreSerial()));
+    return new RestoreRecord(
+        folder.history(),
+        point.revision(),
+        Math.max(point.revision(), startRevision),
+        cluster.value(),
+        now,
+        catalog.folders().stream().map(Folder::id).distinct().toList(),
+        catalog.folders().stream()
+            .collect(Collectors.toMap(Folder::id, Folder::lastRevision, Math::max)),
+        Math.max(undoneUpTo, Math.max(point.revision(), point.line().lastRevision())),
+        reachedAuth(),
+        catalog.kin(folder).stream()
+            .flatMap(one -> one.head().stream())
+            .map(Head::accountsSeen)
+            .distinct()
+            .toList(),
+        last(),
+        members.stream().map(member -> member.peerUrls().getFirst().text()).toList());
   }
 
   /// A disk may have given the point more changes of users than the backups know of.

@@ -1,0 +1,163 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.Slow;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Directories, plans and backups that a command does not build on, and that still tell something.
+@Slow
+class UnreadEvidenceIT extends Scenarios {
+  @ParameterizedTest
+  @EnumSource(names = {"POINT", "BUILT"})
+  void aDamagedStepOfAnOldPlanKeepsNoMemberDown(Step step) throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    site.recover();
+    m1.node("wait --all").ends(0);
+    site.write("later");
+    site.backup();
+    Files.writeString(
+        site.store().resolve(site.plan().path(step, step == Step.POINT ? "" : "m1")), "damaged");
+    m1.kill();
+
+    m1.node("start").ends(0);
+    site.all().forEach(Box::wipe);
+    site.awaitStaleBackup();
+    site.recover();
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"at", "ignored", "moved"})
+  void silentMembersThatOnlyAnUnusedDirectoryListsCountAsAlive(String how) throws IOException {
+    site.size = 1;
+    site.etcdFlags = "--backend-batch-limit 1";
+    site.begin();
+    growFromOne();
+    List.of(m1, m2, m3).forEach(Box::kill);
+    site.awaitStaleBackup();
+    if (how.equals("at")) {
+      m1.fireweed("recover --at rev:5").ends(0);
+    } else if (how.equals("moved")) {
+      Site.run("mv", m1.data, m1.data + ".lost");
+    }
+    String recover = how.equals("ignored") ? "recover --directory ignore" : "recover";
+
+    m1.node(recover + " --timeout 10s").ends(4, "silent, which counts as alive");
+    String lost = how.equals("at") ? "m2,m3 --without m2,m3" : m2.clientUrl + "," + m3.clientUrl;
+    m1.node(recover + " --lost " + lost).ends(0);
+  }
+
+  @Test
+  void aPlanThatGoesBackLearnsOfRemovedMembers() throws IOException {
+    site.begin();
+    for (Box box : List.of(m3, m2)) {
+      m1.removeMember(box.header().getMemberId());
+    }
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    m2.fireweed("recover --at rev:5").ends(0);
+    Call third = m3.node("recover --without m1");
+
+    m2.node("recover --without m1 --timeout 20s").ends(4, "[m1] silent");
+    m2.node("recover --without m1 --lost m1").ends(0);
+    third.ends(0);
+  }
+
+  @Test
+  void aRebuiltHostDoesNotRestoreItsOtherCluster() throws IOException {
+    site.size = 1;
+    site.begin();
+    m2.cluster = "events";
+    m2.founding = Optional.of(List.of(m2));
+    m2.listed = m2.founding;
+    m2.start();
+    m2.put("event");
+    site.backup(m2);
+    List.of(m1, m2).forEach(Box::wipe);
+    Site.run("rm", "-r", m1.settings().workDir().orElseThrow());
+    m1.id = "rebuilt";
+    m1.cluster = "events";
+    m1.configuredName = "m2";
+    site.awaitStaleBackup();
+
+    m1.node("recover --lost m2," + m1.clientUrl).ends(4, "that prod was backed up there");
+    m1.cluster = "prod";
+    m1.configuredName = "m1";
+    m1.node("recover").ends(0);
+    assertThat(m1.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
+  void aRestoreFromACopyIsRecordedInTheConfiguredRepositoryToo() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.kill();
+    Path copy = site.folder.resolve("copy");
+    Site.run("cp", "-a", site.store(), copy);
+    m2.listed = Optional.of(List.of(m2));
+    restore("file:" + copy, List.of(m2));
+    m2.put("paid");
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(4, "expected no cluster in place of this one");
+    site.backup(m2);
+    m2.fireweed("ls @latest").ends(0, "paid");
+  }
+
+  @Test
+  void aRestoreFromAFolderOfTheRepositoryIsRecordedOnce() throws IOException {
+    site.size = 1;
+    site.begin();
+
+    restoreDirectories(site.repository + "/prod@latest", List.of(m2));
+
+    assertThat(site.catalog().restores()).hasSize(1);
+  }
+
+  @Test
+  void aStandbyThatCannotBeReadIsAWarning() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.settings = "standby: {dir: standby}";
+    assertThat(m1.node("wait").ends(0).text()).doesNotContain("standby");
+    Files.writeString(Files.createDirectories(m1.home.resolve("standby/prod")).resolve("db"), "x");
+
+    m1.node("wait").ends(0, "warning", "standby", "cannot be read");
+    m1.fireweed("doctor").ends(0, "standby", "cannot be read");
+  }
+
+  @Test
+  void otherNamesThatCannotBeListedAreAWarning() throws IOException {
+    site.begin();
+    site.backup(m2);
+    Path mixed = Files.createDirectories(site.store().resolve("other/m1/0123456789abcdef"));
+    Site.run("sh", "-c", "cp '%s'/prod/*/*/history* '%s'".formatted(site.store(), mixed));
+
+    m1.node("wait").ends(0, "warning", "another cluster.name");
+  }
+
+  @Test
+  void removingTheFurthestHistoryIsAWarning() throws IOException {
+    site.begin();
+    String first = site.catalog().folders().getFirst().id();
+    m1.fireweed("expire --history " + first).ends(0, "warning", "no others remain");
+    site.backup(m2);
+    assertThat(m1.fireweed("expire --history " + first).ends(0).text()).doesNotContain("warning");
+    site.write("paid");
+    site.backup(m1);
+
+    m1.fireweed("expire --history " + first).ends(0, "revision 13; @latest then ends at 9");
+  }
+}
