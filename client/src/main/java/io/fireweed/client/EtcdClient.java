@@ -1,5 +1,7 @@
 package io.fireweed.client;
 
+import com.google.protobuf.ByteString;
+import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.AlarmMember;
 import io.fireweed.api.rpc.AlarmRequest;
 import io.fireweed.api.rpc.ClusterGrpc;
@@ -21,12 +23,15 @@ import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RangeResponse;
+import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.api.rpc.TxnResponse;
 import io.fireweed.api.rpc.WatchCreateRequest;
+import io.fireweed.api.rpc.WatchResponse;
 import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
 import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
@@ -312,6 +317,27 @@ public final class EtcdClient implements AutoCloseable {
             limited(MaintenanceGrpc.newBlockingStub(channel))
                 .alarm(AlarmRequest.getDefaultInstance())
                 .getAlarmsList());
+  }
+
+  /// {@return the ids and the revision of a member, if it has no leader}
+  ///
+  /// Such a member takes no login, and may give its status to nobody else. But it refuses a watch
+  /// with the usual header.
+  public Optional<ResponseHeader> findHeaderWithoutLeader(Endpoint endpoint) {
+    WatchCreateRequest any =
+        WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build();
+    try (MemberWatch watch = watchAt(endpoint, any)) {
+      Optional<WatchResponse> _ = watch.next(options.callLimit());
+      return Optional.empty();
+    } catch (Fault failure) {
+      if (!CallWords.isAbout(failure, EtcdError.NO_LEADER)) {
+        return Optional.empty();
+      }
+    }
+    try (MemberWatch watch =
+        calls.at(endpoint, "watch", channel -> new MemberWatch(channel, endpoint, any))) {
+      return watch.next(options.callLimit()).map(WatchResponse::getHeader);
+    }
   }
 
   /// {@return how one member is}

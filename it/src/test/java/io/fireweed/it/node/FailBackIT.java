@@ -104,4 +104,36 @@ class FailBackIT extends Scenarios {
     Call refused = m1.node("recover").ends(4, "on the machine replacement");
     m1.follow(refused, "node recover --lost").ends(0);
   }
+
+  private void planAMoveBeforeTheFirstBackup(String at) throws IOException {
+    m1.kill();
+    site.awaitStaleBackup();
+    m1.node("recover").ends(0);
+    m2.fireweed("recover --at " + at + " --members m1=" + m2.peerUrl).ends(0);
+    site.write("saved", List.of(m1));
+    site.backup(m1);
+    m1.kill();
+    site.awaitStaleBackup();
+  }
+
+  @Test
+  void aPlanDoesNotPassOverTheFirstBackupsOfItsOldCluster() throws IOException {
+    planAMoveBeforeTheFirstBackup("latest");
+    String recover = "recover --lost m1 --peer-urls " + m2.peerUrl;
+
+    m2.follow(m2.node(recover).ends(4, "has been backed up since"), "recover cancel").ends(0);
+    m2.fireweed("recover --members m1=" + m2.peerUrl).ends(0);
+    m2.node(recover).ends(0);
+    assertThat(m2.keys()).isEqualTo(site.acknowledged);
+  }
+
+  @Test
+  void aMoveThatGoesBackToAnEarlierHistoryCountsAfterwards() throws IOException {
+    planAMoveBeforeTheFirstBackup("rev:5");
+    String plan = "recover --peer-urls ";
+    site.finish(List.of(m1.node(plan + m1.peerUrl), m2.node(plan + m2.peerUrl)), 0);
+
+    m1.fireweed("recover --plan").ends(0, m2.peerUrl);
+    m1.node("recover").ends(4, "expected no quorum");
+  }
 }

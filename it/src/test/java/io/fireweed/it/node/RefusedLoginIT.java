@@ -1,5 +1,6 @@
 package io.fireweed.it.node;
 
+import io.fireweed.client.MemberMetrics;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// A member that refuses the login is not down: it has other users, so it is of another cluster.
 @Slow
@@ -161,5 +163,70 @@ class RefusedLoginIT extends Scenarios {
     m1.fireweed("backup").ends(3, m3.endpoint() + " refuses the TLS");
     m3.kill();
     m1.fireweed("backup").ends(0);
+  }
+
+  @Test
+  void aRestoredClusterIsNotTakenBesideAnOriginWithOtherCertificates() throws IOException {
+    site.size = 1;
+    site.scheme = "https";
+    site.etcdFlags = newCertificates("old");
+    site.begin();
+    site.etcdFlags = newCertificates("new");
+    m2.listed = Optional.of(List.of(m2));
+    restore(site.repository, List.of(m2));
+    m2.header();
+
+    m2.node("wait --all --timeout 2s").ends(6, "TLS", m1.endpoint().toString());
+    m2.fireweed("backup").ends(3, "TLS");
+    m2.kill();
+    m2.node("start").ends(4, "TLS");
+    m1.kill();
+    m2.node("start").ends(0);
+  }
+
+  @Test
+  void aClusterIsNotStartedBesideAMemberWithOtherCertificates() throws IOException {
+    site.scheme = "https";
+    String trusted = newCertificates("old");
+    String trust = site.clusterSettings;
+    site.etcdFlags = trusted;
+    site.begin();
+    site.all().forEach(Box::kill);
+    m1.peerListen = Optional.of("http://127.0.0.1:" + FreePorts.one());
+    site.etcdFlags = newCertificates("new") + " --force-new-cluster";
+    m1.start();
+    m1.put("paid");
+    site.etcdFlags = trusted;
+    site.clusterSettings = trust;
+
+    m2.node("start --timeout 5s").ends(4, "TLS", m1.endpoint().toString());
+    m3.node("join --timeout 1s").ends(6, "warning", "cluster.tls");
+    site.onEach(List.of(m2, m3), "start --accept-other-history", 0);
+    m2.node("wait").ends(0, "warning", "cluster.tls");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aMemberWithoutAQuorumTakesNoPasswordButTellsItsRevision(Kind kind) {
+    site.all().forEach(box -> box.kind = kind);
+    beginWithUsers();
+    enableAuth();
+    site.backup(m1);
+    m3.put("paid");
+    site.lose(m1, m2);
+    Eventually.within(
+        Site.PATIENCE,
+        m3::log,
+        () ->
+            new MemberMetrics(m3.endpoint(), m3.settings().clusters().getFirst().client().tls())
+                .findFollower()
+                .isEmpty());
+    m1.listed = Optional.of(List.of(m1));
+    restoreDirectories("@latest", List.of(m1));
+
+    m1.node("start").ends(4, "although the restore has its writes only up to");
+    m1.start();
+    m1.header();
+    m1.fireweed("backup").ends(3, "although the restore has its writes only up to");
   }
 }

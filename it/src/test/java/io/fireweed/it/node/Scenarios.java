@@ -132,7 +132,9 @@ abstract class Scenarios {
   void restoreDirectories(String point, List<Box> boxes) {
     Path out = site.folder.resolve("out-" + boxes.getFirst().name);
     String members =
-        boxes.stream().map(box -> box.name + "=" + box.peerUrl).collect(Collectors.joining(","));
+        boxes.stream()
+            .map(box -> box.name + "=" + site.url(box.peerUrl))
+            .collect(Collectors.joining(","));
     boxes
         .getFirst()
         .fireweed(

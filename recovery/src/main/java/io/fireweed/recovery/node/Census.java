@@ -60,16 +60,52 @@ final class Census {
   }
 
   /// What is asked about: a plan as it was opened and as it is, and what other machines have told.
-  record Subject(Opening first, Opening opening, List<String> urls) {
+  ///
+  /// @param unheard new members that may have joined the old cluster already
+  record Subject(Opening first, Opening opening, List<String> urls, List<Peer> unheard) {
+    Subject(Opening first, Opening opening) {
+      this(first, opening, List.of(), List.of());
+    }
+
     static Subject of(Plan plan) throws IOException {
-      return new Subject(plan.first(), plan.opening(), plan.addresses());
+      return new Subject(plan.first(), plan.opening(), plan.addresses(), unheard(plan));
+    }
+
+    /// One that is left out tells nothing of itself. It takes two for a quorum.
+    private static List<Peer> unheard(Plan plan) throws IOException {
+      Opening opening = plan.opening();
+      List<Peer> leftOut =
+          opening.unknown(opening.members()).stream()
+              .filter(one -> plan.has(Step.WITHOUT, one.name()))
+              .filter(one -> !plan.has(Step.REPORT, one.name()) && !plan.has(Step.LOST, one.name()))
+              .toList();
+      if (leftOut.size() != 1) {
+        return leftOut;
+      }
+      Set<String> stopped = plan.stoppedBy(Step.REPORT, opening.oldVoters());
+      boolean hasCompany =
+          plan.having(Step.WITHOUT).stream()
+              .map(Opening::memberOf)
+              .anyMatch(
+                  name ->
+                      !name.equals(leftOut.getFirst().name())
+                          && !stopped.contains(name)
+                          && !plan.isLost(name));
+      return hasCompany ? leftOut : List.of();
     }
 
     List<Peer> peers() {
       return Stream.of(opening.oldVoters(), opening.members(), first.oldVoters())
           .flatMap(List::stream)
+          .filter(peer -> !unheard.contains(peer))
           .distinct()
           .toList();
+    }
+
+    /// A name that only the new cluster has may have joined the old one elsewhere.
+    boolean hadMember(String name) {
+      return Stream.of(opening, first)
+          .anyMatch(one -> one.findVoter(name).isPresent() || one.oldLearners().contains(name));
     }
 
     boolean has(String name) {
@@ -96,7 +132,7 @@ final class Census {
             Stream.concat(
                     subject.first().learnerUrls().stream(),
                     known.stream()
-                        .filter(one -> one.member().filter(subject::has).isPresent())
+                        .filter(one -> one.member().filter(subject::hadMember).isPresent())
                         .map(KnownEndpoint::url))
                 .toList());
     return Stream.concat(known.stream().map(KnownEndpoint::url), subject.urls().stream())
@@ -163,6 +199,27 @@ final class Census {
     }
   }
 
+  /// Amends a plan that was left open while its cluster ran on. {@return whether it has changed}
+  boolean tellSaved(Plan plan, BackupView.Saved saved) throws IOException {
+    Opening before = plan.opening();
+    Optional<Head> later =
+        node.backups().catalog().folders().stream()
+            .filter(folder -> before.at().isEmpty() && folder.id().equals(saved.history()))
+            .flatMap(folder -> folder.head().stream())
+            .filter(head -> head.reached().isAfter(before.time()))
+            .findFirst();
+    if (later.isPresent()) {
+      tell(
+          plan,
+          new Roster(
+              later.get().clusterId(),
+              saved.revision(),
+              later.get().appliedIndex(),
+              DiskDirectories.votersOf(saved.members())));
+    }
+    return !before.equals(plan.opening());
+  }
+
   /// Amends the plan, if that member knows better.
   void tell(Plan plan, Roster roster) throws IOException {
     if (isNews(plan.opening(), roster)
@@ -218,6 +275,11 @@ final class Census {
             .allMatch(
                 voter ->
                     voter.name().equals(node.machine().name())
+                        || subject
+                            .opening()
+                            .findMember(voter.name())
+                            .filter(planned -> planned.peerUrls().equals(voter.peerUrls()))
+                            .isPresent()
                         || decisions.lost().contains(voter.name())
                         || decisions.without().contains(voter.name())
                         || strangers.stream()
@@ -233,6 +295,7 @@ final class Census {
     return !roster.voters().isEmpty()
         && opening.oldClusters().contains(roster.cluster())
         && !node.plans().replaced().containsKey(roster.cluster())
+        && !node.plans().knewBetter(opening, roster)
         && node.backups().catalog().folders().stream()
             .filter(folder -> folder.id().equals(opening.history()))
             .allMatch(

@@ -119,13 +119,11 @@ public record Decisions(List<String> lost, List<String> without, UncommittedTail
       }
       plan.note(Step.DROP, "");
     }
+    // An address stays one: its name may turn out to have moved since the last backup.
     for (String word : lost) {
       plan.note(
           Step.LOST,
           names(plan).contains(word) ? word : Address.find(word).orElseThrow().toString());
-    }
-    for (Peer voter : plan.opening().oldVoters().stream().filter(this::callsLost).toList()) {
-      plan.note(Step.LOST, voter.name());
     }
     for (String name : without) {
       plan.note(Step.WITHOUT, name);

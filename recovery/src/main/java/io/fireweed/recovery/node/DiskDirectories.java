@@ -131,7 +131,11 @@ final class DiskDirectories implements Directories {
   }
 
   static List<Peer> votersOf(ReadTx tx) {
-    return Surroundings.of(tx).members().stream()
+    return votersOf(Surroundings.of(tx).members());
+  }
+
+  static List<Peer> votersOf(List<MemberRow> members) {
+    return members.stream()
         .filter(row -> row.role() == MemberRow.Role.VOTER && !row.name().isEmpty())
         .map(Peer::of)
         .toList();

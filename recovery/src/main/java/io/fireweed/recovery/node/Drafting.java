@@ -122,7 +122,8 @@ public record Drafting(BackupView backups, Plans plans) {
     boolean isReplaced = new Successors(backups, plans).findHeir(history).isPresent();
     boolean isPassed = false;
     for (Plan earlier : plans.all()) {
-      boolean isOfThisLine = newest.line().contains(earlier.opening().history());
+      boolean isOfThisLine =
+          newest.line().contains(earlier.opening().history()) || isToReplace(earlier, newest);
       isPassed |= isReplaced && isOfThisLine;
       if (earlier.hasReplaced()) {
         boolean knowsBetter =
@@ -139,11 +140,26 @@ public record Drafting(BackupView backups, Plans plans) {
     return electors;
   }
 
+  /// {@return whether a plan is to replace a restored cluster} It may go back to a history before
+  /// that.
+  private boolean isToReplace(Plan plan, BackupView.Saved saved) {
+    return findFolder(saved)
+        .flatMap(Folder::record)
+        .filter(
+            record ->
+                record.restore().isPresent()
+                    && plan.opening().oldClusters().contains(record.clusterId()))
+        .isPresent();
+  }
+
+  private Optional<Folder> findFolder(BackupView.Saved saved) {
+    return backups.catalog().folders().stream()
+        .filter(one -> one.id().equals(saved.history()))
+        .findFirst();
+  }
+
   private void requireNotAbandoned(BackupView.Saved newest) throws IOException {
-    Optional<Folder> folder =
-        backups.catalog().folders().stream()
-            .filter(one -> one.id().equals(newest.history()))
-            .findFirst();
+    Optional<Folder> folder = findFolder(newest);
     Optional<Long> cluster = folder.flatMap(Folder::findClusterId);
     Optional<Plan> here = plans.findAbandoned(cluster);
     Optional<Plan> plan =

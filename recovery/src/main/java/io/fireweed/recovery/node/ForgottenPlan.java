@@ -7,7 +7,7 @@ import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wire.Bytes;
-import io.fireweed.recovery.plan.Address;
+import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
@@ -33,6 +33,7 @@ record ForgottenPlan(Node node, Plan plan) {
       return;
     }
     requireNoLaterHistory();
+    requireNoFirstBackup();
     if (plan.having(Step.REPORT).isEmpty()) {
       if (plan.opening().at().isPresent()) {
         requireRecent(plan.opening().at().get());
@@ -96,13 +97,51 @@ record ForgottenPlan(Node node, Plan plan) {
           isBackedUpAfter(folder, LONG)
               && !(folder.reached().isAfter(node.now().plus(LAST_RUN)) && lines.isReplaced(folder));
       if (!isOwn && (isBeyond || isLate)) {
-        throw new RefusedException(
-            "plan %s expected to be of this outage, found that another cluster has been backed up since, in history %s up to revision %d"
-                .formatted(plan.id(), Bytes.ofUtf8(folder.id()), folder.lastRevision()),
-            "to choose anew, first: fireweed recover cancel REPO. To go on, and lose that cluster's writes, add --plan "
-                + plan.id());
+        throw overtakenBy(folder);
       }
     }
+  }
+
+  /// Refuses a plan that was written before the first backup of the cluster that it replaces. It
+  /// names the history before that.
+  void requireNoFirstBackup() throws IOException {
+    Opening opening = plan.opening();
+    if (node.orders().plan().isPresent()
+        || node.orders().history().isPresent()
+        || opening.at().isPresent()) {
+      return;
+    }
+    for (long cluster : opening.oldClusters()) {
+      List<Folder> saved =
+          folders().stream()
+              .filter(folder -> Descent.isOf(folder, cluster) && folder.findNewest().isPresent())
+              .toList();
+      if (!saved.isEmpty()
+          && node.plans()
+              .findMaker(cluster)
+              .filter(maker -> !maker.has(Step.ABANDONED, ""))
+              .isPresent()
+          && saved.stream()
+              .allMatch(
+                  folder ->
+                      !opening.history().startsWith(folder.id())
+                          && folder
+                              .record()
+                              .filter(
+                                  record -> record.time().plus(LAST_RUN).isAfter(opening.time()))
+                              .isPresent())
+          && saved.getFirst().lastRevision() > node.lineOf(plan).lastRevision()) {
+        throw overtakenBy(saved.getFirst());
+      }
+    }
+  }
+
+  private RefusedException overtakenBy(Folder folder) {
+    return new RefusedException(
+        "plan %s expected to be of this outage, found that another cluster has been backed up since, in history %s up to revision %d"
+            .formatted(plan.id(), Bytes.ofUtf8(folder.id()), folder.lastRevision()),
+        "to choose anew, first: fireweed recover cancel REPO. To go on, and lose that cluster's writes, add --plan "
+            + plan.id());
   }
 
   /// [Successors] tell of a restore that is recorded.
@@ -136,10 +175,10 @@ record ForgottenPlan(Node node, Plan plan) {
     List<String> leftOut =
         Stream.concat(
                 plan.having(Step.WITHOUT).stream().filter(name -> !now.without().contains(name)),
-                plan.having(Step.LOST).stream()
-                    .filter(name -> !now.lost().contains(name))
+                plan.opening().names().stream()
+                    .filter(name -> plan.isLost(name) && !now.lost().contains(name))
                     .filter(
-                        name -> Address.find(name).filter(now.lostAddresses()::contains).isEmpty()))
+                        name -> plan.opening().findVoter(name).filter(now::callsLost).isEmpty()))
             .distinct()
             .toList();
     boolean isAhead = plan.opening().time().isAfter(node.now().plus(LAST_RUN));

@@ -4,10 +4,12 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.client.ClientOptions;
+import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.recovery.plan.Address;
+import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,6 +71,34 @@ record FormerAddresses(Network network, ClientOptions client, List<Head> seen) {
       }
     }
     return serving;
+  }
+
+  /// {@return an earlier cluster whose quorum may run behind other certificates}
+  ///
+  /// @param voters of the restored cluster, which may have taken its addresses over
+  Optional<String> findDistrusted(RollCall call, RestoreRecord restore, List<Peer> voters) {
+    for (Head head : seen) {
+      List<Address> listed = Address.all(head.listedAddresses());
+      List<Endpoint> running =
+          call.distrusted().stream()
+              .filter(
+                  one ->
+                      Address.find(one)
+                          .filter(listed::contains)
+                          .filter(
+                              at ->
+                                  voters.stream()
+                                      .noneMatch(voter -> Census.belongs(network, at, voter)))
+                          .isPresent())
+              .toList();
+      if (head.clusterId() != restore.clusterId()
+          && running.size() > head.notes(Checkup.VOTERS).size() / 2) {
+        return Optional.of(
+            "servers at %s, where the backups saw cluster %s, and whose TLS handshake fails; that cluster may still take writes"
+                .formatted(running, new ClusterId(head.clusterId())));
+      }
+    }
+    return Optional.empty();
   }
 
   /// {@return whether a quorum of its members may run, although they have not answered}

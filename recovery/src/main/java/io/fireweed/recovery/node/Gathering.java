@@ -14,7 +14,6 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Rewind;
 import io.fireweed.recovery.plan.RivalLogs;
-import io.fireweed.recovery.plan.Roster;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.UncommittedTail;
@@ -276,6 +275,9 @@ final class Gathering {
     node.backups().refresh();
     census.learn(plan.opening());
     BackupView.Saved saved = node.backups().read(plan.opening());
+    if (census.tellSaved(plan, saved) && !awaitNoQuorum()) {
+      return;
+    }
     node.workshop().requireRoom(saved.dbBytes());
     Optional<Unsaved.Found> unsaved = findUnsaved(saved);
     OldDirectory old = new OldDirectory(node, plan, seat().name());
@@ -316,13 +318,7 @@ final class Gathering {
             : Optional.empty();
     // Others may fix the point as soon as the report is there.
     node.orders().decisions().record(plan);
-    census.tell(
-        plan,
-        new Roster(
-            report.trace().cluster(),
-            report.committed().revision(),
-            report.committed().end().index(),
-            report.trace().voters()));
+    census.tell(plan, report.roster());
     Label _ =
         plan.write(
             Step.REPORT,
@@ -420,6 +416,7 @@ final class Gathering {
             plan.has(Step.DROP, "") ? UncommittedTail.DROP : UncommittedTail.KEEP);
     node.backups().refresh();
     new Successors(node).requireNotOvertaken(plan, node.now());
+    new ForgottenPlan(node, plan).requireNoFirstBackup();
     requireNotUndone(verdict.offer());
     requireAllSaved(verdict.offer(), verdict.source());
     requireTicksOfTheLogs(verdict.offer());

@@ -138,7 +138,8 @@ public final class MemberWait {
         id -> open.isEmpty() ? !replaced.containsKey(id) : made.equals(Optional.of(id));
     Agreement.Demand demand = demand(plans, open);
     try (RollCall call =
-        new RollCall(network, machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)) {
+        new RollCall(network, machine.cluster().client(), List.of(), RollCall.Haste.THOROUGH)
+            .warning(patience::warn)) {
       boolean isChecked = wish.kin() == Orders.Kin.OF_THE_BACKUPS && !call.voices().isEmpty();
       Optional<ClusterCheck> check =
           isChecked && plans.isPresent()

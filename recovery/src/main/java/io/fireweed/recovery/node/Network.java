@@ -69,6 +69,11 @@ interface Network {
     /// {@return those that answer, each once for every address}
     List<RollCall.Voice> greet(List<Endpoint> endpoints, RollCall.Haste haste) throws IOException;
 
+    /// {@return where something has answered with a TLS that one side does not take, and why not}
+    default Map<Endpoint, String> distrusted() {
+      return Map.of();
+    }
+
     @Override
     void close();
   }

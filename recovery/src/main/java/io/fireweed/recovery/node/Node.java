@@ -179,7 +179,8 @@ record Node(
 
   /// @param urls beside the configured endpoints
   RollCall rollCall(List<String> urls, RollCall.Haste haste) throws IOException {
-    return new RollCall(network, machine.cluster().clientKnowing(learnedUrls()), urls, haste);
+    return new RollCall(network, machine.cluster().clientKnowing(learnedUrls()), urls, haste)
+        .warning(patience::warn);
   }
 
   /// {@return where the members were at the last backup, and where the last plan has put them}

@@ -210,14 +210,14 @@ public final class NodeRecovery {
   /// A command that will be refused leaves no plan behind.
   private void requireWorthOpening(Opening first) throws IOException {
     Census census = new Census(node, first);
-    Census.Subject drafted = new Census.Subject(first, first, List.of());
+    Census.Subject drafted = new Census.Subject(first, first);
     try (RollCall call = census.call(drafted)) {
       Opening opening =
           census
               .findRoster(drafted, call)
               .map(roster -> first.withVoters(roster.voters()))
               .orElse(first);
-      Census.Subject subject = new Census.Subject(first, opening, List.of());
+      Census.Subject subject = new Census.Subject(first, opening);
       if (!census.mayBeNew(opening, census.silent(subject, call))) {
         Gathering.requirePlace(node, subject);
       }

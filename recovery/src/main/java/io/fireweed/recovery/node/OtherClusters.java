@@ -75,7 +75,10 @@ public final class OtherClusters {
         former.askAll(
             urls -> {
               try (RollCall call = former.call(urls)) {
-                Optional<String> running = former.findRunning(call, restore, now);
+                Optional<String> running =
+                    former
+                        .findRunning(call, restore, now)
+                        .or(() -> former.findDistrusted(call, restore, voters));
                 return running.isPresent()
                     ? running.map(OtherClusters::also)
                     : findAhead(call, restore);

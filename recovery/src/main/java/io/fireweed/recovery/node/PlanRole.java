@@ -79,6 +79,9 @@ record PlanRole(String name, Optional<Peer> voter) {
     Optional<Peer> member = opening.findMember(name);
     if (member.isPresent()) {
       check.requireNoOther(member.get(), opening.members());
+      if (voter.isEmpty()) {
+        check.requireAsPlanned(member.get(), plan);
+      }
     }
     if (voter.isPresent()
         && !opening.moved().contains(Opening.memberOf(name))

@@ -15,6 +15,7 @@ import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -198,12 +200,32 @@ final class RollCall implements AutoCloseable {
     if (CallWords.isDenied(failure)) {
       throw new RefusedException(
           String.valueOf(failure.getMessage()),
-          "name a user with the role root as cluster.user, and run the command again. If other members take this login, they are another cluster");
+          "name a user with the role root as cluster.user, and run the command again; a restored cluster has the passwords of its point. If other members take this login, they are another cluster");
     }
   }
 
   boolean hasAsked(List<String> urls) {
     return endpoints(urls.stream()).allMatch(asked::contains);
+  }
+
+  /// {@return where something runs that cannot be asked, since the TLS handshake fails}
+  List<Endpoint> distrusted() {
+    List<Optional<Address>> heard =
+        answers.stream().map(voice -> Address.find(voice.endpoint())).toList();
+    return session.distrusted().keySet().stream()
+        .filter(one -> !heard.contains(Address.find(one)))
+        .sorted(Comparator.comparing(Endpoint::toString))
+        .toList();
+  }
+
+  /// {@return this, after a warning of each of those}
+  RollCall warning(Consumer<String> warnings) {
+    for (Endpoint one : distrusted()) {
+      warnings.accept(
+          "%s runs, but cannot be compared; check cluster.tls and its certificates: %s"
+              .formatted(one, session.distrusted().get(one)));
+    }
+    return this;
   }
 
   List<Voice> voices() {

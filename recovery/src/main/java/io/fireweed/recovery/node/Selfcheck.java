@@ -3,6 +3,8 @@ package io.fireweed.recovery.node;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -17,6 +19,9 @@ record Selfcheck(Node node) {
   private static final int LOOKS = 4;
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private static final String FOR_OTHER_ADDRESS =
+      "correct member.name or --peer-urls. If the member is to move here, end an open plan: fireweed recover cancel REPO; then join a cluster that runs, or write a plan with the new address: fireweed recover REPO --members members.yaml";
 
   /// Refuses settings with which its member would not come up again.
   void requireRestartable() throws IOException {
@@ -61,6 +66,29 @@ record Selfcheck(Node node) {
     }
   }
 
+  /// Refuses a machine that is known not to be the one on which a plan would put a member. One that
+  /// only lacks the address may be behind NAT.
+  void requireAsPlanned(Peer planned, Plan plan) throws IOException {
+    if (isHere(planned)) {
+      return;
+    }
+    List<String> told = node.orders().peerUrls();
+    if (!told.isEmpty()) {
+      throw new Flaw(
+              "--peer-urls expected those that the open plan has for %s, %s, found %s"
+                  .formatted(planned.name(), planned.peerUrls(), told),
+              FOR_OTHER_ADDRESS)
+          .refusal();
+    }
+    Optional<String> builder =
+        plan.find(Step.BUILT, planned.name())
+            .flatMap(step -> step.find("machine"))
+            .filter(id -> !id.equals(node.machine().id()));
+    if (builder.isPresent()) {
+      throw elsewhere(planned, "that the machine " + builder.get() + " has built that member");
+    }
+  }
+
   /// Refuses a machine unless something shows that it is that member's. On an empty disk a name
   /// alone shows nothing: configurations are copied.
   void requireOwn(Peer own, List<Peer> members) throws IOException {
@@ -71,7 +99,7 @@ record Selfcheck(Node node) {
         throw new Flaw(
                 "--peer-urls expected those of %s, %s, found %s; a machine at another address cannot tell that this member is stopped"
                     .formatted(own.name(), own.peerUrls(), told),
-                "correct member.name or --peer-urls. If the member is to move here, end an open plan: fireweed recover cancel REPO; then join a cluster that runs, or write a plan with the new address: fireweed recover REPO --members members.yaml")
+                FOR_OTHER_ADDRESS)
             .refusal();
       }
       return;

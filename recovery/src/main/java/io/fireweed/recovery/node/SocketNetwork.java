@@ -10,6 +10,7 @@ import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Position;
+import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
@@ -18,6 +19,8 @@ import io.fireweed.client.Rpc;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Waiting;
 import io.fireweed.host.verify.Examination;
@@ -41,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -59,12 +63,23 @@ final class SocketNetwork implements Network {
 
   private final SnapshotCheck bySnapshot = new SnapshotCheck();
 
+  /// @param isGuest whether the configured login is left out, so that a denial says nothing of it
   private record ClientLine(
-      EtcdClient client, Endpoint endpoint, StatusResponse status, SnapshotCheck bySnapshot)
+      EtcdClient client,
+      Endpoint endpoint,
+      StatusResponse status,
+      SnapshotCheck bySnapshot,
+      boolean isGuest)
       implements Line {
     @Override
     public <Q, A> A ask(Rpc<Q, A> rpc, Q request, Duration limit) {
-      return client.askOnce(endpoint, rpc, request, limit);
+      try {
+        return client.askOnce(endpoint, rpc, request, limit);
+      } catch (Fault failure) {
+        throw isGuest && CallWords.isDenied(failure)
+            ? new UnavailableException("it takes no login in that state")
+            : failure;
+      }
     }
 
     @Override
@@ -109,10 +124,19 @@ final class SocketNetwork implements Network {
 
   private final class Clients implements Session {
     private final List<EtcdClient> clients = new ArrayList<>();
+    private final Map<Endpoint, String> distrusted = new ConcurrentHashMap<>();
+    private final Optional<EtcdClient> withoutLogin;
     private boolean hasAnswer;
 
     Clients(ClientOptions options) {
       clients.add(EtcdClient.open(options));
+      withoutLogin = options.login().map(_ -> EtcdClient.open(options.withoutLogin()));
+      withoutLogin.ifPresent(clients::add);
+    }
+
+    @Override
+    public Map<Endpoint, String> distrusted() {
+      return Map.copyOf(distrusted);
     }
 
     @Override
@@ -124,16 +148,9 @@ final class SocketNetwork implements Network {
         // A client each: a token of one cluster is worth nothing in another.
         EtcdClient client = clients.getFirst().to(List.of(endpoint));
         clients.add(client);
-        Future<?> _ =
-            calls.submit(
-                () ->
-                    RollCall.tried(() -> client.status(endpoint))
-                        .map(
-                            status ->
-                                new RollCall.Voice(
-                                    new ClientLine(client, endpoint, status, bySnapshot),
-                                    endpoint,
-                                    status)));
+        Optional<EtcdClient> guest = withoutLogin.map(all -> all.to(List.of(endpoint)));
+        guest.ifPresent(clients::add);
+        Future<?> _ = calls.submit(() -> greet(endpoint, client, guest));
       }
       List<RollCall.Voice> voices = new ArrayList<>();
       try {
@@ -153,6 +170,43 @@ final class SocketNetwork implements Network {
         throw new InterruptedIOException("interrupted while asking the members");
       }
       return voices;
+    }
+
+    private Optional<RollCall.Voice> greet(
+        Endpoint endpoint, EtcdClient client, Optional<EtcdClient> guest) {
+      try {
+        Optional<StatusResponse> leaderless = guest.flatMap(one -> findLeaderless(endpoint, one));
+        StatusResponse status = leaderless.orElseGet(() -> client.status(endpoint));
+        boolean isGuest = leaderless.isPresent();
+        return Optional.of(
+            new RollCall.Voice(
+                new ClientLine(
+                    isGuest ? guest.orElseThrow() : client, endpoint, status, bySnapshot, isGuest),
+                endpoint,
+                status));
+      } catch (Fault failure) {
+        RollCall.requireRights(failure);
+        if (CallWords.isDistrusted(failure)) {
+          distrusted.put(endpoint, String.valueOf(failure.getMessage()));
+        }
+        return Optional.empty();
+      }
+    }
+
+    /// A login takes a quorum, and learners take none. Older releases give their status without
+    /// one.
+    private static Optional<StatusResponse> findLeaderless(Endpoint endpoint, EtcdClient guest) {
+      try {
+        return Optional.of(guest.status(endpoint))
+            .filter(status -> status.getLeader() == 0 || status.getIsLearner());
+      } catch (Fault failure) {
+        if (CallWords.isOutOfReach(failure)) {
+          throw failure;
+        }
+        return guest
+            .findHeaderWithoutLeader(endpoint)
+            .map(header -> StatusResponse.newBuilder().setHeader(header).build());
+      }
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.Head;
+import io.fireweed.client.Endpoint;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
@@ -89,7 +90,24 @@ public final class StartCheck {
         requireFitToFound(own.get(), voters);
         requireNotRestoredAgain(call, voters);
         requireNoneLater(call, own.get());
+        requireNoneDistrusted(call, voters);
       }
+    }
+  }
+
+  /// A few members behind other certificates may have been forced. Most of them are the cluster
+  /// itself, while its certificates are replaced.
+  private void requireNoneDistrusted(RollCall call, List<Peer> voters) {
+    List<Endpoint> running =
+        call.distrusted().stream()
+            .filter(node.machine().cluster().client().endpoints()::contains)
+            .toList();
+    if (!running.isEmpty() && running.size() < (voters.size() + 1) / 2) {
+      throw new Flaw(
+              "expected members that are down or can be compared, found servers at %s whose TLS handshake fails; one may have been forced, and have later writes"
+                  .formatted(running),
+              "correct cluster.tls or their certificates, and run the command again. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history")
+          .refusal();
     }
   }
 

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// What a plan is about.
 ///
@@ -144,19 +143,21 @@ public record Opening(
   }
 
   /// {@return those of a disk's voters whose name it lacks, or has only at other peer URLs}
+  ///
+  /// One that is already where the plan is to put it counts too: its old machine cannot speak for
+  /// it.
   public List<Peer> unknown(List<Peer> voters) {
     List<String> placed =
-        Stream.concat(oldVoters.stream(), members.stream())
-            .filter(
-                known ->
-                    voters.stream()
-                        .anyMatch(
-                            voter ->
-                                voter.name().equals(known.name())
-                                    && voter.peerUrls().equals(known.peerUrls())))
-            .map(Peer::name)
-            .filter(Peer.names(oldVoters)::contains)
-            .toList();
+        Peer.names(
+            oldVoters.stream()
+                .filter(
+                    known ->
+                        voters.stream()
+                            .anyMatch(
+                                voter ->
+                                    voter.name().equals(known.name())
+                                        && voter.peerUrls().equals(known.peerUrls())))
+                .toList());
     return voters.stream().filter(voter -> !placed.contains(voter.name())).toList();
   }
 

@@ -100,7 +100,8 @@ public final class Plan {
   public boolean isLost(String name) {
     return has(Step.LOST, name)
         || opening().findVoter(name).stream()
-            .flatMap(voter -> Address.all(voter.clientUrls()).stream())
+            .flatMap(voter -> Stream.of(voter.clientUrls(), voter.peerUrls()))
+            .flatMap(urls -> Address.all(urls).stream())
             .anyMatch(address -> has(Step.LOST, address.toString()));
   }
 
@@ -142,7 +143,7 @@ public final class Plan {
   /// {@return how far a machine has come, in a word or two}
   public String standing(String name) {
     return Stream.of(Step.IN, Step.WITHOUT, Step.BUILT, Step.REPORT, Step.DOWN, Step.LOST)
-        .filter(step -> has(step, name))
+        .filter(step -> step == Step.LOST ? isLost(name) : has(step, name))
         .findFirst()
         .map(
             step ->
@@ -247,16 +248,20 @@ public final class Plan {
   /// {@return the voters of the furthest disk, if it has that revision}
   public Optional<List<Peer>> findDiskVoters(long revision) throws IOException {
     Set<Long> replaced = files.replaced().keySet();
-    return reports().values().stream()
-        .filter(report -> !replaced.contains(report.trace().cluster()))
-        .filter(
-            report ->
-                !report.trace().voters().isEmpty() && report.committed().revision() >= revision)
-        .max(
-            Comparator.comparing(
-                Report::committed,
-                Comparator.comparingLong(Offer::revision).thenComparing(Offer::end)))
-        .map(report -> report.trace().voters());
+    Optional<Roster> furthest =
+        reports().values().stream()
+            .filter(report -> !replaced.contains(report.trace().cluster()))
+            .filter(
+                report ->
+                    !report.trace().voters().isEmpty() && report.committed().revision() >= revision)
+            .max(
+                Comparator.comparing(
+                    Report::committed,
+                    Comparator.comparingLong(Offer::revision).thenComparing(Offer::end)))
+            .map(Report::roster);
+    return furthest.isEmpty() || files.knewBetter(opening(), furthest.get())
+        ? Optional.empty()
+        : furthest.map(Roster::voters);
   }
 
   /// @param about a member's name; empty for a step of the whole plan

@@ -130,6 +130,30 @@ public final class Plans {
     return replaced;
   }
 
+  /// {@return whether a plan before an opening has learnt of later voters than a member knows}
+  ///
+  /// A member that was removed keeps its directory, which may be beyond the backups all the same.
+  /// Voters that share fewer than two names with it may come from a forced member.
+  public boolean knewBetter(Opening opening, Roster roster) throws IOException {
+    for (Plan plan : plans) {
+      if (plan.opening().number() < opening.number()
+          && plan.findRoster()
+              .filter(
+                  told ->
+                      told.cluster() == roster.cluster()
+                          && Roster.ORDER.compare(told, roster) > 0
+                          && told.voters().stream()
+                                  .filter(
+                                      voter -> Peer.names(roster.voters()).contains(voter.name()))
+                                  .count()
+                              > 1)
+              .isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// {@return the plan that has made a cluster}
   public Optional<Plan> findMaker(long cluster) throws IOException {
     return findMaker(plans, cluster);

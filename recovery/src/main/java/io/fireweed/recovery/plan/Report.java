@@ -155,4 +155,10 @@ public record Report(
         .with("release", release.label())
         .with("start", startRevision);
   }
+
+  /// {@return the voters that its disk knows}
+  public Roster roster() {
+    return new Roster(
+        trace.cluster(), committed.revision(), committed.end().index(), trace.voters());
+  }
 }

@@ -157,8 +157,8 @@ public final class PointFile implements AutoCloseable {
       return false;
     }
     try {
-      new RepositoryRestore(point.catalog(), point.built())
-          .record(UNKNOWN_CLUSTER, List.of(), startRevision, 0, Instant.now());
+      RepositoryRestore restore = new RepositoryRestore(point.catalog(), point.built());
+      restore.record(restore.describe(UNKNOWN_CLUSTER, List.of(), startRevision, 0, Instant.now()));
       return true;
     } catch (Fault | IOException failure) {
       opener.listener().hear(new PointRemark.NotRecorded(failure));

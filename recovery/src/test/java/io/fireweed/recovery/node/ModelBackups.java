@@ -9,6 +9,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.schema.MemberAttributes;
 import io.fireweed.format.schema.MemberId;
@@ -16,6 +17,8 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Opening;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.LogPosition;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,9 +33,12 @@ import java.util.stream.Collectors;
 final class ModelBackups implements BackupView {
   private final ModelWorld world;
   private final Map<ObjectName, Holding> tails = new HashMap<>();
+  private final Map<String, String> lastHistories = new HashMap<>();
+  private final Map<ObjectName, Holding> bases = new HashMap<>();
   private Catalog catalog;
   private ObjectName base;
   private String history;
+  private List<String> line = List.of();
   Holding saved = Holding.BLANK;
   Duration every = Duration.ofSeconds(2);
 
@@ -44,37 +50,63 @@ final class ModelBackups implements BackupView {
   void save(Holding holding, List<ModelMachine> from) throws IOException {
     saved = holding;
     base = name("base", holding.revision());
+    bases.put(base, holding);
     Bytes link = Bytes.fromHex("aa".repeat(32));
     Label label =
         new Position(holding.revision(), link, link, link)
             .into(Label.of("base"))
             .with("member", 1)
             .with("accounts", "");
+    long cluster =
+        from.getFirst()
+            .running
+            .map(own -> own.identity.clusterId())
+            .orElse(ModelWorld.FIRST_CLUSTER_ID);
+    Catalog before = Catalog.read(world.repository, "");
     List<String> earlier = new ArrayList<>();
+    Map<String, Long> replaced = new HashMap<>();
+    for (Folder folder : before.folders()) {
+      if (Descent.isOf(folder, cluster)) {
+        earlier.add(folder.id());
+      } else {
+        replaced.put(folder.id(), folder.lastRevision());
+      }
+    }
+    Optional<Map.Entry<ObjectName, RestoreRecord>> restore =
+        before.restores().entrySet().stream()
+            .filter(one -> one.getValue().clusterId() == cluster)
+            .findFirst();
     for (ModelMachine machine : from) {
-      history = "%016x".formatted(world.nextNumber());
-      String path = ModelWorld.CLUSTER + "/" + machine.host + "/";
-      ObjectName _ =
-          world.repository.put(
-              path + history + "/",
-              new HistoryRecord(
-                      history,
-                      ModelWorld.FIRST_CLUSTER_ID,
-                      holding.revision(),
-                      world.now(),
-                      "first",
-                      Optional.empty(),
-                      earlier,
-                      Map.of(),
-                      Map.of(),
-                      Optional.empty(),
-                      Optional.empty(),
-                      List.of())
-                  .label());
-      earlier.add(history);
+      Optional<String> parent = Optional.ofNullable(lastHistories.get(machine.id));
+      history =
+          parent.filter(earlier::contains).orElseGet(() -> "%016x".formatted(world.nextNumber()));
+      lastHistories.put(machine.id, history);
+      String path = ModelWorld.CLUSTER + "/" + machine.id + "/";
+      if (!earlier.contains(history)) {
+        ObjectName _ =
+            world.repository.put(
+                path + history + "/",
+                new HistoryRecord(
+                        history,
+                        cluster,
+                        holding.revision(),
+                        world.now(),
+                        "first",
+                        parent,
+                        earlier,
+                        replaced,
+                        replaced,
+                        restore.map(one -> one.getValue().history()),
+                        restore.map(Map.Entry::getKey),
+                        List.of())
+                    .label());
+        earlier.add(history);
+      }
+      line = List.copyOf(earlier);
+      world.store.list(path + history + "/base-").forEach(old -> world.store.delete(old.name()));
       world.store.put(path + history + "/" + base, Bytes.ofUtf8("a db"));
       Head head =
-          Head.begin(history, ModelWorld.FIRST_CLUSTER_ID)
+          Head.begin(history, cluster)
               .after(base, label)
               .seeing(holding.revision(), holding.index(), "")
               .reaching(world.now(), world.now(), every);
@@ -89,12 +121,55 @@ final class ModelBackups implements BackupView {
           KnownEndpoint.into(
               head,
               holding.members().stream()
+                  .filter(one -> !one.clientUrls().isEmpty())
                   .map(
                       one ->
                           new KnownEndpoint(one.clientUrls().getFirst(), Optional.of(one.name())))
                   .toList());
       world.store.put(path + Head.NAME, head.label(world.now(), "").encode(Keys.NONE));
     }
+    catalog = Catalog.read(world.repository, "");
+  }
+
+  /// Adds to the backups what a disk has given a plan.
+  void adopt(Offer offer) {
+    if (offer.revision() > saved.revision()) {
+      saved = of(offer);
+      base = name("base", saved.revision());
+      bases.put(base, saved);
+    }
+  }
+
+  /// Records a plan's cluster, unless another machine has.
+  void record(Plan plan, Verdict verdict, long cluster) throws IOException {
+    if (catalog.restores().values().stream().anyMatch(one -> one.clusterId() == cluster)) {
+      return;
+    }
+    Folder origin =
+        catalog.folders().stream()
+            .filter(one -> one.id().equals(plan.opening().history()))
+            .findFirst()
+            .orElseThrow();
+    long revision = verdict.offer().revision();
+    Map<String, Long> ends =
+        catalog.folders().stream().collect(Collectors.toMap(Folder::id, Folder::lastRevision));
+    ObjectName _ =
+        world.repository.put(
+            origin.path(),
+            new RestoreRecord(
+                    origin.id(),
+                    revision,
+                    verdict.startRevision(),
+                    cluster,
+                    plan.opening().time(),
+                    List.copyOf(ends.keySet()),
+                    ends,
+                    revision,
+                    Long.MAX_VALUE,
+                    List.of(),
+                    new Position(revision, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY),
+                    List.of())
+                .label(catalog.nextRestoreSerial()));
     catalog = Catalog.read(world.repository, "");
   }
 
@@ -146,7 +221,7 @@ final class ModelBackups implements BackupView {
   }
 
   Holding of(Offer offer) {
-    return offer.tail().map(tails::get).orElse(saved);
+    return offer.tail().map(tails::get).orElse(bases.get(offer.base()));
   }
 
   @Override
@@ -161,6 +236,7 @@ final class ModelBackups implements BackupView {
   @Override
   public Map<String, Head> heads() {
     return catalog.folders().stream()
+        .filter(folder -> folder.head().isPresent())
         .collect(Collectors.toMap(Folder::headPath, folder -> folder.head().orElseThrow()));
   }
 
@@ -171,14 +247,16 @@ final class ModelBackups implements BackupView {
         saved.revision(),
         0,
         history,
-        catalog.folders().stream().map(Folder::id).toList(),
+        line,
         saved.members().stream()
             .map(
                 one ->
                     new MemberRow(
                         new MemberId(one.id()),
                         one.peerUrls(),
-                        MemberRow.Role.VOTER,
+                        saved.learners().contains(one.id())
+                            ? MemberRow.Role.LEARNER
+                            : MemberRow.Role.VOTER,
                         new MemberAttributes(one.name(), one.clientUrls())))
             .toList(),
         List.of(),

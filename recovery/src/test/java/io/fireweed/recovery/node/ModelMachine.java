@@ -11,16 +11,19 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Plans;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// One machine of the model: its disk, its etcd, and what its configuration says of them.
 final class ModelMachine {
@@ -47,6 +50,9 @@ final class ModelMachine {
   final SortedMap<Path, Folder> folders = new TreeMap<>();
   final Map<Path, Directories.Note> notes = new HashMap<>();
   final Map<String, Bytes> workFiles = new HashMap<>();
+
+  /// Those of its `cluster.endpoints` that not all machines have.
+  final Set<String> endpoints = new LinkedHashSet<>();
 
   /// Its `machine-id`, which a clone or a replacement does not share.
   String id;
@@ -91,7 +97,10 @@ final class ModelMachine {
     return new Machine(
         id,
         new Settings.Cluster(
-            ModelWorld.CLUSTER, ClientOptions.of(world.endpoints.toArray(String[]::new))),
+            ModelWorld.CLUSTER,
+            ClientOptions.of(
+                Stream.concat(world.endpoints.stream(), endpoints.stream())
+                    .toArray(String[]::new))),
         new Settings.Member(
             configuredName,
             configuredData,
@@ -104,6 +113,22 @@ final class ModelMachine {
             Optional.empty()),
         Path.of("/var/lib/fireweed"),
         Map.of());
+  }
+
+  Node node(Orders orders, Plans plans, Optional<Clients> clients, Patience patience) {
+    return new Node(
+        machine(),
+        orders,
+        world.backups,
+        plans,
+        directories(),
+        files(),
+        process(),
+        clients,
+        new ModelNetwork(this),
+        node -> new ModelWorkshop(node, this),
+        patience,
+        world::now);
   }
 
   void wipe() {

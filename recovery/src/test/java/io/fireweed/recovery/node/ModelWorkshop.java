@@ -46,7 +46,7 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
     boolean isKnown = plan.opening().oldClusters().contains(cluster);
     boolean continues = isKnown && disk.continues(saved);
     boolean isNewer =
-        continues && disk.index() >= saved.index()
+        continues && disk.revision() == saved.revision() && disk.index() >= saved.index()
             || continues && disk.revision() > saved.revision();
     boolean isUnused =
         !disk.writes().isEmpty() && !continues && !(isKnown && saved.continues(disk));
@@ -110,11 +110,13 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
 
   @Override
   public long prepare(Plan plan, Verdict verdict) {
+    backups().adopt(verdict.offer());
     return 0;
   }
 
   @Override
   public Staged stage(Plan plan, Verdict verdict, NewCluster cluster, NewMember member) {
+    backups().adopt(verdict.offer());
     List<Integer> writes = backups().of(verdict.offer()).writes();
     ModelMachine.Folder folder =
         new ModelMachine.Folder(
@@ -148,9 +150,10 @@ record ModelWorkshop(Node node, ModelMachine machine) implements Workshop {
     return MemberDir.of(stage);
   }
 
-  /// [Descent] knows the cluster by its plan too.
   @Override
-  public void recordRestore(Plan plan, Verdict verdict, ClusterId made) {}
+  public void recordRestore(Plan plan, Verdict verdict, ClusterId made) throws IOException {
+    backups().record(plan, verdict, made.value());
+  }
 
   @Override
   public Users users(Plan plan, Verdict verdict) {

@@ -400,19 +400,11 @@ final class Night {
               takesAny ? Orders.Kin.ANY : Orders.Kin.OF_THE_BACKUPS);
       Outcome outcome =
           new NodeRecovery(
-                  new Node(
-                      machine.machine(),
+                  machine.node(
                       orders,
-                      world.backups,
                       new Plans(world.repository, ModelWorld.CLUSTER),
-                      machine.directories(),
-                      machine.files(),
-                      machine.process(),
                       clients.of(machine),
-                      new ModelNetwork(machine),
-                      node -> new ModelWorkshop(node, machine),
-                      patience(machine, Duration.ofSeconds(any(List.of(0, 5, 20)))),
-                      world::now))
+                      patience(machine, Duration.ofSeconds(any(List.of(0, 5, 20))))))
               .carryOut();
       judge(machine, orders, outcome);
       if (outcome.agreement().isPresent()) {
