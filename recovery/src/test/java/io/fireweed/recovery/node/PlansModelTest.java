@@ -29,6 +29,15 @@ class PlansModelTest {
         .isGreaterThanOrEqualTo(ends.size() / 6);
   }
 
+  @Test
+  void norWhenTheClusterMovesBetweenSites() {
+    List<Long> made = new ArrayList<>();
+    SeededRandom.check(ROUNDS / 10, random -> made.add(new Relocations(random).play()));
+    assertThat(made.stream().mapToLong(Long::longValue).sum())
+        .as("recovered clusters")
+        .isGreaterThanOrEqualTo(made.size() / 2);
+  }
+
   /// It has started empty, is too busy to answer, and its data directory is mistyped.
   @Test
   void aMemberThatWasRemovedSinceTheBackupIsNotStoppedUnchecked() throws Exception {

@@ -1,0 +1,147 @@
+package io.fireweed.recovery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.salvage.UncommittedTail;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Members that have moved since the last backup: cases that few seeds of [Relocations] reach.
+///
+/// The hosts 1, 4 and 7 have the name `m1`; 2, 5 and 8 have `m2`; and 3, 6 and 9 have `m3`.
+class MovedMembersTest {
+  private final Sites sites = new Sites(3);
+
+  @BeforeEach
+  void backUp() throws IOException {
+    sites.backUp(sites.serving());
+    sites.write();
+  }
+
+  private ModelMachine host(int number) {
+    return sites.world.machines.get(number - 1);
+  }
+
+  private List<ModelMachine> hosts(Integer... numbers) {
+    return List.of(numbers).stream().map(this::host).toList();
+  }
+
+  private void move(int to) throws IOException {
+    assertThat(sites.moveMember(host(to))).isEmpty();
+  }
+
+  private void stop(Integer... numbers) {
+    hosts(numbers).forEach(one -> one.running = Optional.empty());
+  }
+
+  private void cutOff(Integer... numbers) {
+    hosts(numbers).forEach(one -> one.side = 1);
+    sites.write();
+  }
+
+  private Plan planFor(Integer... numbers) throws IOException {
+    return sites.writePlan(hosts(numbers), Optional.empty());
+  }
+
+  /// Repeats the command on some hosts until none gets further. {@return their errors}
+  private String recover(List<String> without, Integer... numbers) throws IOException {
+    List<ModelMachine> waiting = new ArrayList<>(hosts(numbers));
+    List<String> errors = new ArrayList<>();
+    for (int round = 0; round < 5; round++) {
+      errors.clear();
+      for (ModelMachine machine : List.copyOf(waiting)) {
+        sites
+            .command(machine, Orders.Role.RECOVER, sites.lost(), without)
+            .ifPresentOrElse(errors::add, () -> waiting.remove(machine));
+      }
+    }
+    return String.join("\n", errors);
+  }
+
+  @Test
+  void aMemberThatIsAlreadyAtItsPlannedAddressCountsThere() throws IOException {
+    move(5);
+    stop(1);
+    cutOff(3, 5);
+    planFor(4, 5, 6);
+
+    assertThat(recover(List.of("m2", "m3@old"), 1, 4, 6)).contains("[m2, m3] silent");
+  }
+
+  @Test
+  void plannedMembersThatAreLeftOutMayBeAnOldQuorum() throws IOException {
+    move(5);
+    move(6);
+    host(1).wipe();
+    cutOff(5, 6);
+    planFor(1, 5, 6);
+
+    assertThat(recover(List.of("m2", "m3"), 1)).contains("[h5:2379, h6:2379] silent");
+  }
+
+  @Test
+  void aLostAddressDoesNotFollowItsName() throws IOException {
+    move(5);
+    stop(1);
+    cutOff(3, 5);
+    new Decisions(List.of("h2:2379"), List.of(), UncommittedTail.KEEP).record(planFor(1));
+
+    assertThat(recover(List.of("m3"), 1)).contains("[m2, m3] silent");
+  }
+
+  @Test
+  void theDiskOfARemovedMemberDoesNotUndoWhatAnEarlierPlanHasLearnt() throws IOException {
+    move(6);
+    stop(1, 2, 6);
+    assertThat(recover(List.of(), 6)).contains("silent");
+    sites.plans().all().getLast().note(Step.CANCELLED, "");
+    hosts(1, 2).forEach(ModelMachine::wipe);
+    planFor(1, 2, 3);
+
+    assertThat(recover(List.of(), 3, 1, 2)).contains("reports of [m3@old]");
+    assertThat(recover(List.of(), 6, 1, 2, 3)).isEmpty();
+  }
+
+  @Test
+  void aPlanLearnsOfAMoveThatWasBackedUpAfterItWasWritten() throws IOException {
+    move(6);
+    planFor(1, 2);
+    backUp();
+    stop(6);
+    hosts(1, 2).forEach(ModelMachine::wipe);
+
+    assertThat(recover(List.of(), 1, 2)).contains("reports of [m3]");
+    assertThat(recover(List.of(), 6, 1, 2)).isEmpty();
+  }
+
+  @Test
+  void aNameThatOnlyThePlanHasDoesNotSpeakForItsFormerAddress() throws IOException {
+    stop(1, 2, 3);
+    planFor(1);
+    assertThat(recover(List.of(), 1, 2, 3)).doesNotContain("waiting");
+    move(2);
+    stop(2);
+    host(1).wipe();
+    planFor(1, 5);
+
+    assertThat(recover(List.of(), 1, 5)).contains("[h2:2379] silent");
+  }
+
+  @Test
+  void anotherMachineOfTheSameNameDoesNotReplaceAPlannedMember() throws IOException {
+    stop(1, 2, 3);
+    planFor(4, 5, 6);
+    assertThat(recover(List.of(), 1, 2, 3, 6)).contains("reports of [m1, m2]");
+    assertThat(recover(List.of(), 4, 5)).doesNotContain("silent");
+
+    assertThat(recover(List.of(), 7)).contains("the machine h4 has built that member");
+    assertThat(sites.moveMember(host(9))).get().asString().contains("--peer-urls expected");
+    assertThat(recover(List.of(), 6)).isEmpty();
+  }
+}
