@@ -296,6 +296,7 @@ final class Census {
         && opening.oldClusters().contains(roster.cluster())
         && !node.plans().replaced().containsKey(roster.cluster())
         && !node.plans().knewBetter(opening, roster)
+        && !wasBuiltInVain(roster)
         && node.backups().catalog().folders().stream()
             .filter(folder -> folder.id().equals(opening.history()))
             .allMatch(
@@ -308,5 +309,11 @@ final class Census {
                                     head.clusterId() == roster.cluster()
                                         && head.appliedIndex() > roster.index())
                             .isEmpty());
+  }
+
+  /// Such a member lists the voters of a cluster that has never run.
+  private boolean wasBuiltInVain(Roster roster) throws IOException {
+    Optional<Plan> maker = node.plans().findMaker(roster.cluster());
+    return maker.isPresent() && !maker.get().hasReplaced();
   }
 }

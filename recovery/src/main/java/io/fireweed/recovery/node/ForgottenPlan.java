@@ -121,19 +121,18 @@ record ForgottenPlan(Node node, Plan plan) {
               .findMaker(cluster)
               .filter(maker -> !maker.has(Step.ABANDONED, ""))
               .isPresent()
-          && saved.stream()
-              .allMatch(
-                  folder ->
-                      !opening.history().startsWith(folder.id())
-                          && folder
-                              .record()
-                              .filter(
-                                  record -> record.time().plus(LAST_RUN).isAfter(opening.time()))
-                              .isPresent())
+          && saved.stream().allMatch(this::wasUnknownAtOpening)
           && saved.getFirst().lastRevision() > node.lineOf(plan).lastRevision()) {
         throw overtakenBy(saved.getFirst());
       }
     }
+  }
+
+  private boolean wasUnknownAtOpening(Folder folder) {
+    return folder
+        .record()
+        .filter(record -> record.time().plus(LAST_RUN).isAfter(plan.opening().time()))
+        .isPresent();
   }
 
   private RefusedException overtakenBy(Folder folder) {

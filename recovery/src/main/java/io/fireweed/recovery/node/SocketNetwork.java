@@ -56,6 +56,10 @@ final class SocketNetwork implements Network {
   /// How long others are waited for after the first answer, by a caller that will ask again.
   private static final Duration STRAGGLER_LIMIT = Duration.ofSeconds(1);
 
+  /// The same with a password: a member without a quorum answers before the others have checked
+  /// that.
+  private static final Duration LOGIN_LIMIT = Duration.ofSeconds(5);
+
   /// Long enough for a second try after a lost packet.
   private static final Duration CONNECT_LIMIT = Duration.ofMillis(2500);
 
@@ -158,7 +162,9 @@ final class SocketNetwork implements Network {
           Future<Optional<RollCall.Voice>> call =
               haste == RollCall.Haste.THOROUGH || !hasAnswer
                   ? calls.take()
-                  : calls.poll(STRAGGLER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+                  : calls.poll(
+                      (withoutLogin.isPresent() ? LOGIN_LIMIT : STRAGGLER_LIMIT).toMillis(),
+                      TimeUnit.MILLISECONDS);
           if (call == null) {
             break;
           }

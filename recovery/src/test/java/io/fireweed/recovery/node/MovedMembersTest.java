@@ -144,4 +144,20 @@ class MovedMembersTest {
     assertThat(sites.moveMember(host(9))).get().asString().contains("--peer-urls expected");
     assertThat(recover(List.of(), 6)).isEmpty();
   }
+
+  @Test
+  void aMemberThatWasBuiltInVainDoesNotTellTheVoters() throws IOException {
+    stop(1, 2, 3);
+    Plan first = planFor(4, 5, 6);
+    assertThat(recover(List.of(), 1, 2, 3, 5, 6)).contains("reports of [m1]");
+    assertThat(recover(List.of(), 4)).contains("to be built");
+    first.note(Step.CANCELLED, "");
+    hosts(1, 2, 3).forEach(ModelMachine::start);
+    sites.write();
+    stop(1, 2, 3);
+    planFor(4, 5, 6);
+
+    assertThat(recover(List.of(), 4, 1, 2, 3, 5)).contains("reports of [m3]");
+    assertThat(recover(List.of(), 4, 5, 6)).isEmpty();
+  }
 }
