@@ -140,8 +140,7 @@ public final class Backups implements BackupView {
         point.losses());
   }
 
-  private BuiltPoint build(Catalog from, Moment moment, Optional<String> history)
-      throws IOException {
+  BuiltPoint build(Catalog from, Moment moment, Optional<String> history) throws IOException {
     return build(from, moment, history, Optional.empty());
   }
 
@@ -368,11 +367,10 @@ public final class Backups implements BackupView {
     return isOneChain ? offered.link().equals(end.link()) : offered.hasRowsOf(end).orElse(false);
   }
 
-  /// {@return the base of a point as the snapshot that it was, to which a log can be joined}
-  Path unpackBase(BuiltPoint point) throws IOException {
+  /// {@return a base as the snapshot that it was, to which a log can be joined}
+  Path unpack(Folder folder, ObjectName base) throws IOException {
     Path file = scratch.fresh("older.db");
-    try (OpenObject object =
-        repository().open(point.route().folder().path(), point.route().base())) {
+    try (OpenObject object = repository().open(folder.path(), base)) {
       Files.copy(object, file);
       object.finish();
     }

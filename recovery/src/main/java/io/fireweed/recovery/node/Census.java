@@ -314,6 +314,8 @@ final class Census {
   /// Such a member lists the voters of a cluster that has never run.
   private boolean wasBuiltInVain(Roster roster) throws IOException {
     Optional<Plan> maker = node.plans().findMaker(roster.cluster());
-    return maker.isPresent() && !maker.get().hasReplaced();
+    return maker.isPresent()
+        && !maker.get().hasReplaced()
+        && !node.backups().catalog().hasBackupsOf(roster.cluster());
   }
 }

@@ -1,5 +1,7 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
@@ -45,6 +47,13 @@ record DiskMembers(Node node) {
             .map(WalMetadata::clusterId)
             .filter(plan.opening().oldClusters()::contains);
     if (cluster.isEmpty() || node.plans().replaced().containsKey(cluster.get())) {
+      return false;
+    }
+    Catalog catalog = node.backups().catalog();
+    if (catalog.hasBackupsOf(cluster.get())
+        && catalog.folders().stream()
+            .filter(folder -> Descent.isOf(folder, cluster.get()))
+            .allMatch(new Lines(catalog)::isReplaced)) {
       return false;
     }
     long end = node.directories().logEnd(place);

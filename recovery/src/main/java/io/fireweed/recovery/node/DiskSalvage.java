@@ -31,7 +31,6 @@ import io.fireweed.recovery.plan.Trace;
 import io.fireweed.recovery.plan.Traits;
 import io.fireweed.recovery.plan.UnusedReport;
 import io.fireweed.recovery.plan.UsersDigest;
-import io.fireweed.recovery.salvage.DbEvidence;
 import io.fireweed.recovery.salvage.Inquest;
 import io.fireweed.recovery.salvage.LogPosition;
 import io.fireweed.recovery.salvage.Loss;
@@ -65,6 +64,9 @@ final class DiskSalvage {
   private static final String LACKS_KEYS =
       "lacks keys that the backups have, and shows no delete of them";
 
+  private static final String DOUBTFUL_BASE =
+      "its db is lost, so its log was replayed on a backup that may not be the state it goes on from; check its last writes";
+
   private final Backups backups;
   private final Directories directories;
   private final Workshop workshop;
@@ -78,6 +80,7 @@ final class DiskSalvage {
 
   private final Disk disk;
   private final Salvage salvage;
+  private final LogBase bases;
   private final List<String> doubts = new ArrayList<>();
   private String told = "no data directory";
   private final Offer saved;
@@ -89,6 +92,9 @@ final class DiskSalvage {
   private long highestRevision;
   private long bumpRevision;
   private boolean isLackTold;
+
+  /// Whether a plan tells exactly what a log without its db goes on from.
+  private boolean isBaseExact;
   private List<Peer> voters = List.of();
   private Traits traits = Traits.NONE;
 
@@ -110,6 +116,7 @@ final class DiskSalvage {
     this.rewound = back.isPresent() ? back.get().findClusterId() : Optional.empty();
     this.disk = backups.scratch().disk();
     this.salvage = salvage(backups);
+    this.bases = new LogBase(node, backups);
     this.saved = Offer.of(point, point.storeTicks(plan.tailPrefix(), backups.scratch()));
     this.committed = saved;
     this.whole = committed;
@@ -188,7 +195,10 @@ final class DiskSalvage {
   }
 
   private void examine(MemberDir place, long member, Instant now) throws IOException {
-    Inquest inquest = inquest(place);
+    Inquest known = bases.of(place);
+    isBaseExact =
+        known.snapshot().isPresent() && bases.node().plans().findMaker(cluster).isPresent();
+    Inquest inquest = bases.orGuess(known, point);
     try (Salvage.Trial trial = salvage.trial(inquest, backups.scratch().fresh("salvaged.db"))) {
       examine(inquest, trial, member, now);
     }
@@ -233,7 +243,8 @@ final class DiskSalvage {
                 : "");
     most.losses().stream()
         .filter(loss -> !(loss instanceof Loss.Unproven || loss instanceof Loss.Forced))
-        .map(Loss::message)
+        .filter(loss -> !(isBaseExact && loss instanceof Loss.DoubtfulBase))
+        .map(loss -> loss instanceof Loss.DoubtfulBase ? DOUBTFUL_BASE : loss.message())
         .forEach(doubts::add);
     if (!inquest.survivors().getFirst().isWitness()) {
       doubts.add("its log is missing or damaged, and may have held more");
@@ -259,21 +270,6 @@ final class DiskSalvage {
             loss -> loss instanceof Loss.Forced(long index) ? Stream.of(index) : Stream.empty())
         .max(Comparator.naturalOrder())
         .filter(_ -> how.electorate().voters().size() == 1);
-  }
-
-  /// Where the db is lost, the log goes on from the base of the backups.
-  private Inquest inquest(MemberDir place) throws IOException {
-    Inquest alone = salvage.inquest(List.of(place), Optional.empty());
-    if (alone.survivors().getFirst().dbs().stream().anyMatch(DbEvidence.Whole.class::isInstance)) {
-      return alone;
-    }
-    try {
-      Inquest helped = salvage.inquest(List.of(place), Optional.of(backups.unpackBase(point)));
-      SalvagePlan.Evidence _ = helped.evidence();
-      return helped;
-    } catch (RefusedException ofAnotherLife) {
-      return alone;
-    }
   }
 
   /// @param offer the repository's, where the directory adds nothing

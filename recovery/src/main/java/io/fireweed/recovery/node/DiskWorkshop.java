@@ -187,7 +187,7 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
         }
       }
       Salvage salvage = DiskSalvage.salvage(backups);
-      Inquest inquest = salvage.inquest(List.of(place), Optional.empty());
+      Inquest inquest = new LogBase(node, backups).of(place);
       try (Salvage.Trial trial = salvage.trial(inquest, file)) {
         List<Loss> _ = trial.replay(SalvagePlan.decide(inquest.evidence(), tail));
         try (ReadTx tx = trial.read()) {
