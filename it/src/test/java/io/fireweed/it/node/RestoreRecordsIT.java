@@ -281,6 +281,7 @@ class RestoreRecordsIT extends Scenarios {
     payAndSave();
     String flags = "@latest --token one --format 3.4 --members m1=" + m1.peerUrl + " --output-dir ";
     m1.fireweed("restore " + flags + m1.home.resolve("trial")).ends(0);
+    m2.otherRepository = Optional.of("file:" + old);
     m2.fireweed("restore --bump 2000000000 file:" + old + flags + m1.home.resolve("out"))
         .exitCode();
     m1.putBack(m1.home.resolve("out/m1"));
