@@ -36,6 +36,7 @@ public final class HeadCheck {
       Endpoint endpoint,
       StatusResponse status,
       Head head,
+      SavedUsers users,
       Keys keys,
       SnapshotCheck bySnapshot)
       throws IOException {
@@ -58,7 +59,7 @@ public final class HeadCheck {
           }
           return continuity.watchesOtherPast(head)
               ? Optional.of("the revisions before " + head.revision() + " read differently")
-              : bySnapshot.findContradiction(continuity, head);
+              : bySnapshot.findContradiction(continuity, head, users);
         });
   }
 
@@ -80,6 +81,11 @@ public final class HeadCheck {
               endpoint,
               client.status(endpoint),
               head.get(),
+              new SavedUsers(
+                  Optional.of(
+                      new SavedUsers.Stored(
+                          job.repository(), job.machinePath() + head.get().history() + "/")),
+                  Optional.empty()),
               job.repository().keys(),
               new SnapshotCheck());
         } catch (UnavailableException silent) {

@@ -632,6 +632,11 @@ final class HistoryWriter {
     return head().newest().serial() + 1;
   }
 
+  SavedUsers savedUsers() {
+    return new SavedUsers(
+        Optional.of(new SavedUsers.Stored(repository, path())), Optional.of(workspace.root()));
+  }
+
   private String path() {
     return machinePath + head().history() + "/";
   }

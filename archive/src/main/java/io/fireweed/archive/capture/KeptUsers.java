@@ -1,6 +1,5 @@
 package io.fireweed.archive.capture;
 
-import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.format.schema.RoleRow;
@@ -9,6 +8,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.ProtoReader;
 import io.fireweed.format.wire.ProtoWriter;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -35,16 +35,13 @@ record KeptUsers(Workspace workspace) {
     workspace.keep(NAME, out.toBytes());
   }
 
-  /// {@return whether a later snapshot lacks changes that the base of a head has}
-  boolean areLostIn(Users later, Head head) throws IOException {
-    return head.findBaseUsers().filter(saved -> saved.areBeyond(later.revision())).isPresent()
-        || find(head.base())
-            .filter(saved -> !saved.mayLeadTo(later, Users.Passwords.UNKNOWN))
-            .isPresent();
+  Optional<Users> find(ObjectName base) throws IOException {
+    return find(workspace.root(), base);
   }
 
-  Optional<Users> find(ObjectName base) throws IOException {
-    ProtoReader in = new ProtoReader(workspace.find(NAME).orElse(Bytes.EMPTY), NAME);
+  /// The same without the lock.
+  static Optional<Users> find(Path root, ObjectName base) throws IOException {
+    ProtoReader in = new ProtoReader(Workspace.find(root.resolve(NAME)).orElse(Bytes.EMPTY), NAME);
     if (!in.next() || !in.utf8().equals(base.text())) {
       return Optional.empty();
     }

@@ -7,7 +7,9 @@ import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.client.CallWords;
 import io.fireweed.client.Endpoint;
+import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MemberId;
@@ -24,6 +26,23 @@ public record LeaderlessMember(Endpoint endpoint, StatusResponse status, Calls c
   /// Calls to one member, which fail with a [Fault].
   public interface Calls {
     <Q, A> A ask(Rpc<Q, A> rpc, Q request);
+  }
+
+  /// {@return the status of such a member, by a client without a login}
+  ///
+  /// A login takes a quorum, and learners take none. Newer releases then tell only their header.
+  public static Optional<StatusResponse> findStatus(Endpoint endpoint, EtcdClient guest) {
+    try {
+      return Optional.of(guest.status(endpoint))
+          .filter(status -> status.getLeader() == 0 || status.getIsLearner());
+    } catch (Fault failure) {
+      if (CallWords.isOutOfReach(failure)) {
+        throw failure;
+      }
+      return guest
+          .findHeaderWithoutLeader(endpoint)
+          .map(header -> StatusResponse.newBuilder().setHeader(header).build());
+    }
   }
 
   /// {@return that it has writes which a serving member with its cluster id lacks}

@@ -28,11 +28,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -236,31 +238,40 @@ final class LiveCluster {
     }
   }
 
-  /// Asks all at once. A call that is not waited for ends when the dialer closes its client.
   private List<AnsweringMember> greet(EtcdClient client) throws IOException {
-
     asked.addAll(client.endpoints());
-    CompletionService<AnsweringMember> calls =
+    return gather(
+        client,
+        endpoint -> {
+          // One side of a split does not know the token of the other, and may wait for it for ever.
+          EtcdClient own =
+              options.login().isPresent() && client.endpoints().size() > 1
+                  ? dialer.to(client, List.of(endpoint))
+                  : client;
+          return () -> Optional.of(greet(own, endpoint));
+        });
+  }
+
+  /// Asks all at once. A call that is not waited for ends when the dialer closes its client.
+  private List<AnsweringMember> gather(
+      EtcdClient client, Function<Endpoint, Callable<Optional<AnsweringMember>>> greeting)
+      throws IOException {
+    CompletionService<Optional<AnsweringMember>> calls =
         new ExecutorCompletionService<>(task -> Thread.ofPlatform().daemon().start(task));
     for (Endpoint endpoint : client.endpoints()) {
-      // One side of a split does not know the token of the other, and may wait for it for ever.
-      EtcdClient own =
-          options.login().isPresent() && client.endpoints().size() > 1
-              ? dialer.to(client, List.of(endpoint))
-              : client;
-      Future<AnsweringMember> _ = calls.submit(() -> greet(own, endpoint));
+      Future<?> _ = calls.submit(greeting.apply(endpoint));
     }
     List<AnsweringMember> answered = new ArrayList<>();
     for (int i = 0; i < client.endpoints().size(); i++) {
       try {
-        Future<AnsweringMember> call =
+        Future<Optional<AnsweringMember>> call =
             answered.isEmpty() && members.isEmpty()
                 ? calls.take()
                 : calls.poll(STRAGGLER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         if (call == null) {
           break;
         }
-        answered.add(Waiting.on(call));
+        Waiting.on(call).ifPresent(answered::add);
       } catch (Fault silent) {
         failures.add(silent);
       } catch (InterruptedException e) {
@@ -289,6 +300,31 @@ final class LiveCluster {
       failedAt.put(endpoint, failure);
       throw failure;
     }
+  }
+
+  /// {@return its members that have not answered because they can check no password}
+  List<AnsweringMember> greetAsGuest() throws IOException {
+    List<Endpoint> unheard =
+        asked.stream()
+            .filter(
+                one ->
+                    Stream.concat(greeted.stream(), proxies.stream())
+                        .noneMatch(heard -> heard.endpoint().equals(one)))
+            .sorted(Comparator.comparing(Endpoint::toString))
+            .toList();
+    if (options.login().isEmpty() || unheard.isEmpty()) {
+      return List.of();
+    }
+    EtcdClient guest = dialer.open(ClientOptions.of(unheard).withTls(options.tls()));
+    return gather(
+            guest,
+            at ->
+                () ->
+                    LeaderlessMember.findStatus(at, guest)
+                        .map(status -> new AnsweringMember(guest, at, status)))
+        .stream()
+        .filter(member -> member.clusterId() == clusterId)
+        .toList();
   }
 
   Optional<Fault> findFailure(Endpoint endpoint) {

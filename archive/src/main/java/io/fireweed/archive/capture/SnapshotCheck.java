@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Holds a snapshot against the backups, where no call tells enough: after a compaction,
-/// for [VanishedMembers], and for the users of etcd 3.4. A command that waits asks often, so
+/// for [VanishedMembers], and for [SavedUsers]. A command that waits asks often, so
 /// answers are remembered.
 public final class SnapshotCheck {
   private static final Duration SMALL_LIMIT = Duration.ofMinutes(2);
@@ -42,24 +42,32 @@ public final class SnapshotCheck {
   }
 
   /// {@return why the member's cluster is not the one that was saved}
-  Optional<String> findContradiction(Continuity continuity, Head head) throws IOException {
+  Optional<String> findContradiction(Continuity continuity, Head head, SavedUsers saved)
+      throws IOException {
     Reading now = continuity.now();
-    boolean hidesUsers =
-        (now.status().getVersion().startsWith("3.4.") || Accounts.isOfLists(head.accounts()))
-            && head.findBaseUsers().filter(users -> users.areBeyond(0)).isPresent();
     VanishedMembers vanished = continuity.vanishedSince(head);
     if (!continuity.needsSnapshot(head)
-        && !(hidesUsers && now.member().isSmall())
+        && !(now.member().isSmall() && hidesUsers(now, head))
         && !(vanished.areAny() && hasRoom(now))) {
       return Optional.empty();
     }
     Question question = new Question(now, List.of(head.base(), head.newest()));
     Optional<String> answer = answers.get(question);
     if (answer == null) {
-      answer = compare(continuity, head, vanished);
+      answer = compare(continuity, head, saved, vanished);
       answers.put(question, answer);
     }
     return answer;
+  }
+
+  private static boolean hidesUsers(Reading now, Head head) throws IOException {
+    return head.findBaseUsers().filter(users -> users.areBeyond(0)).isPresent()
+        && (now.status().getVersion().startsWith("3.4.")
+            || Accounts.isOfLists(head.accounts())
+            || (Accounts.findRevision(head.accounts(), now.member())
+                    .filter(revision -> SavedUsers.arePassedBy(revision, head))
+                    .isPresent()
+                && hasRoom(now)));
   }
 
   /// {@return how the member's cluster stands to backups whose end it has compacted}
@@ -86,7 +94,8 @@ public final class SnapshotCheck {
   }
 
   private static Optional<String> compare(
-      Continuity continuity, Head head, VanishedMembers vanished) throws IOException {
+      Continuity continuity, Head head, SavedUsers saved, VanishedMembers vanished)
+      throws IOException {
     AnsweringMember member = continuity.now().member();
     // Before the snapshot, whose auth revision then shows a change meanwhile.
     Optional<Bytes> lists =
@@ -95,10 +104,8 @@ public final class SnapshotCheck {
             .flatMap(_ -> Accounts.findListsFor(head, member));
     return bySnapshot(
         continuity.now(),
-        (taken, _) -> {
-          if (head.findBaseUsers()
-                  .filter(users -> users.areBeyond(taken.authRevision()))
-                  .isPresent()
+        (taken, scratch) -> {
+          if (saved.areLostIn(taken.users(), head, scratch.disk(), scratch.fresh("base.db"))
               || lists
                   .filter(now -> hasOtherLists(head, now, taken.users(), continuity.keys()))
                   .isPresent()) {

@@ -120,8 +120,7 @@ final class Snapshotting {
         present.leases().learn(taken.surroundings().leases());
         present.takeLeases();
       }
-      if (present.goesOn()
-          && new KeptUsers(run.workspace()).areLostIn(taken.users(), writer.head())) {
+      if (present.goesOn() && lacksUsers(taken)) {
         present.lacksUsers();
       }
       if (present.goesOn()) {
@@ -157,6 +156,17 @@ final class Snapshotting {
     if (reason.isEmpty() && witnessing.isDue()) {
       witnessing.hear();
     }
+  }
+
+  private boolean lacksUsers(TakenSnapshot taken) throws IOException {
+    Workspace workspace = run.workspace();
+    return writer
+        .savedUsers()
+        .areLostIn(
+            taken.users(),
+            writer.head(),
+            workspace.disk(),
+            workspace.scratch().resolve("users.db"));
   }
 
   /// Saves the revisions up to a snapshot's from that snapshot. {@return the cause of a hole}

@@ -6,6 +6,7 @@ import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.archive.object.Witness;
+import io.fireweed.client.CallWords;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
@@ -110,6 +111,7 @@ final class Split {
       cluster.greetFormer(seenByOthers(run, same.get()));
     }
     split.hear(cluster.answering());
+    cluster.greetAsGuest().forEach(split::hearLeaderless);
     Membership members = Membership.of(run, present, split.agreeing);
     split.hearRefusals(members.seen(), addresses.keySet());
 
@@ -117,6 +119,7 @@ final class Split {
     if (same.isPresent()) {
       split.recall(same.get(), run.writer().head());
     }
+    split.noteDistrusted();
     split.problems().forEach(run::problem);
     split.unchecked.forEach(run::note);
     run.writer()
@@ -210,6 +213,20 @@ final class Split {
                   refusal.member().isPresent()
                       ? ""
                       : "; if it is no member, take it out of cluster.endpoints"));
+    }
+  }
+
+  /// Certificates may differ within a cluster, so this is no alarm.
+  private void noteDistrusted() {
+    for (Endpoint endpoint : cluster.options().endpoints()) {
+      cluster
+          .findFailure(endpoint)
+          .filter(failure -> CallWords.isDistrusted(failure) && !involved.contains(endpoint))
+          .ifPresent(
+              failure ->
+                  unchecked.add(
+                      "%s runs, but cannot be compared; check cluster.tls and its certificates: %s"
+                          .formatted(endpoint, failure.getMessage())));
     }
   }
 

@@ -93,6 +93,10 @@ final class Workspace implements AutoCloseable {
     return disk;
   }
 
+  Path root() {
+    return root;
+  }
+
   Path scratch() {
     return root.resolve("scratch");
   }

@@ -8,6 +8,7 @@ import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Old copies that lack a change of users, and have made as many other changes since, or more.
@@ -225,5 +227,24 @@ class OtherUsersIT extends Scenarios {
     m1.fireweed("backup").ends(3);
     m1.fireweed("points --max-age 1h").ends(3, "contradict");
     m1.fireweed("ls @latest").ends(4, "--history");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  void copiesWithMoreChangesAreNotTakenOnAnyMachine(Kind kind) throws IOException {
+    site.all().forEach(box -> box.kind = kind);
+    part(this::fireAndSave, this::hireTwo);
+
+    m2.node("wait --timeout 1s").ends(6, TOLD);
+    m3.kill();
+    m3.node("start").ends(4, TOLD);
+  }
+
+  @Test
+  void aBackupWithoutItsWorkDirectoryReadsTheUsersOfItsBase() throws IOException {
+    part(this::fireAndSave, this::hireTwo);
+    Files.move(m1.home.resolve("work"), site.folder.resolve("gone"));
+
+    m1.fireweed("backup").ends(3, TOLD + " were gone");
   }
 }

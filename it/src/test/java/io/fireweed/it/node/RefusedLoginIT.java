@@ -152,7 +152,7 @@ class RefusedLoginIT extends Scenarios {
     Eventually.within(
         Site.PATIENCE, m3::log, () -> m3.log().split("serving client traffic", -1).length > 2);
     m1.noteCommitted();
-    m1.fireweed("backup").ends(0);
+    m1.fireweed("backup").ends(0, m3.endpoint() + " runs, but cannot be compared");
 
     List.of(m1, m2).forEach(Box::kill);
     m1.peerListen = Optional.of("http://127.0.0.1:" + FreePorts.one());
@@ -214,13 +214,7 @@ class RefusedLoginIT extends Scenarios {
     site.backup(m1);
     m3.put("paid");
     site.lose(m1, m2);
-    Eventually.within(
-        Site.PATIENCE,
-        m3::log,
-        () ->
-            new MemberMetrics(m3.endpoint(), m3.settings().clusters().getFirst().client().tls())
-                .findFollower()
-                .isEmpty());
+    awaitLeaderless(m3);
     m1.listed = Optional.of(List.of(m1));
     restoreDirectories("@latest", List.of(m1));
 
@@ -228,5 +222,35 @@ class RefusedLoginIT extends Scenarios {
     m1.start();
     m1.header();
     m1.fireweed("backup").ends(3, "although the restore has its writes only up to");
+  }
+
+  private static void awaitLeaderless(Box box) {
+    Eventually.within(
+        Site.PATIENCE,
+        box::log,
+        () ->
+            new MemberMetrics(box.endpoint(), box.settings().clusters().getFirst().client().tls())
+                .findFollower()
+                .isEmpty());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  void aBackupHearsSuchAMemberBesideAForcedOne(Kind kind) {
+    site.all().forEach(box -> box.kind = kind);
+    beginWithUsers();
+    enableAuth();
+    site.backup(m1);
+    m1.noteCommitted();
+    m1.kill();
+    m3.put("paid");
+    m2.kill();
+    awaitLeaderless(m3);
+    m1.peerListen = Optional.of("http://127.0.0.1:" + FreePorts.one());
+    m1.force();
+
+    m1.fireweed("backup").ends(3, m3.clientUrl, "has no quorum");
+    m1.listed = Optional.of(List.of(m1));
+    m1.fireweed("backup").ends(3, m3.clientUrl, "has no quorum");
   }
 }

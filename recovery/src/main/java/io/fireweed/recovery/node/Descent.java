@@ -4,6 +4,7 @@ import io.fireweed.archive.capture.CompactedEnd;
 import io.fireweed.archive.capture.Elsewhere;
 import io.fireweed.archive.capture.KeptHead;
 import io.fireweed.archive.capture.LastTick;
+import io.fireweed.archive.capture.SavedUsers;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
@@ -712,7 +713,16 @@ record Descent(
   private Optional<String> findContradiction(RollCall.Voice serving, Line line, Head head)
       throws IOException {
     Keys keys = catalog.repository().keys();
-    Optional<String> why = serving.line().findContradiction(head, keys);
+    Optional<SavedUsers.Stored> stored =
+        line.folders().stream()
+            .filter(folder -> folder.history().equals(head.history()))
+            .findFirst()
+            .map(folder -> new SavedUsers.Stored(catalog.repository(), folder.path()));
+    Optional<String> why =
+        serving
+            .line()
+            .findContradiction(
+                head, new SavedUsers(stored, remembered.map(KeptHead::folder)), keys);
     Optional<LastTick> tick =
         line.folders().stream()
             .flatMap(folder -> LastTick.find(folder).stream())

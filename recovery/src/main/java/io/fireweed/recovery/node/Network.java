@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.CompactedEnd;
 import io.fireweed.archive.capture.LastTick;
+import io.fireweed.archive.capture.SavedUsers;
 import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -40,7 +41,7 @@ interface Network {
     <Q, A> A ask(Rpc<Q, A> rpc, Q request, Duration limit);
 
     /// {@return why its cluster is not the one that the head has saved}
-    Optional<String> findContradiction(Head head, Keys keys) throws IOException;
+    Optional<String> findContradiction(Head head, SavedUsers users, Keys keys) throws IOException;
 
     /// {@return whether its cluster has other rows than the ticks}
     boolean contradicts(LastTick tick, Keys keys) throws IOException;

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.CompactedEnd;
 import io.fireweed.archive.capture.KeptHead;
+import io.fireweed.archive.capture.SavedUsers;
 import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
@@ -64,7 +65,8 @@ record Recollection(Optional<KeptHead> saved, Set<Long> replaced, Keys keys) {
     return canCompare
         ? serving
             .line()
-            .findContradiction(head, keys)
+            .findContradiction(
+                head, new SavedUsers(Optional.empty(), Optional.of(kept.folder())), keys)
             .map(why -> "this machine has saved another: " + why)
         : Optional.empty();
   }

@@ -4,7 +4,9 @@ import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.capture.CompactedEnd;
 import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.capture.LastTick;
+import io.fireweed.archive.capture.LeaderlessMember;
 import io.fireweed.archive.capture.LiveSnapshot;
+import io.fireweed.archive.capture.SavedUsers;
 import io.fireweed.archive.capture.SnapshotCheck;
 import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
@@ -87,8 +89,9 @@ final class SocketNetwork implements Network {
     }
 
     @Override
-    public Optional<String> findContradiction(Head head, Keys keys) throws IOException {
-      return HeadCheck.findContradiction(client, endpoint, status, head, keys, bySnapshot);
+    public Optional<String> findContradiction(Head head, SavedUsers users, Keys keys)
+        throws IOException {
+      return HeadCheck.findContradiction(client, endpoint, status, head, users, keys, bySnapshot);
     }
 
     @Override
@@ -181,7 +184,8 @@ final class SocketNetwork implements Network {
     private Optional<RollCall.Voice> greet(
         Endpoint endpoint, EtcdClient client, Optional<EtcdClient> guest) {
       try {
-        Optional<StatusResponse> leaderless = guest.flatMap(one -> findLeaderless(endpoint, one));
+        Optional<StatusResponse> leaderless =
+            guest.flatMap(one -> LeaderlessMember.findStatus(endpoint, one));
         StatusResponse status = leaderless.orElseGet(() -> client.status(endpoint));
         boolean isGuest = leaderless.isPresent();
         return Optional.of(
@@ -196,22 +200,6 @@ final class SocketNetwork implements Network {
           distrusted.put(endpoint, String.valueOf(failure.getMessage()));
         }
         return Optional.empty();
-      }
-    }
-
-    /// A login takes a quorum, and learners take none. Older releases give their status without
-    /// one.
-    private static Optional<StatusResponse> findLeaderless(Endpoint endpoint, EtcdClient guest) {
-      try {
-        return Optional.of(guest.status(endpoint))
-            .filter(status -> status.getLeader() == 0 || status.getIsLearner());
-      } catch (Fault failure) {
-        if (CallWords.isOutOfReach(failure)) {
-          throw failure;
-        }
-        return guest
-            .findHeaderWithoutLeader(endpoint)
-            .map(header -> StatusResponse.newBuilder().setHeader(header).build());
       }
     }
 

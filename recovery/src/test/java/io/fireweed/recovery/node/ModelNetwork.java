@@ -16,6 +16,7 @@ import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.capture.LastTick;
+import io.fireweed.archive.capture.SavedUsers;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.client.ClientOptions;
@@ -183,7 +184,7 @@ record ModelNetwork(ModelMachine from) implements Network {
     }
 
     @Override
-    public Optional<String> findContradiction(Head head, Keys keys) {
+    public Optional<String> findContradiction(Head head, SavedUsers users, Keys keys) {
       return Optional.of("it reads differently")
           .filter(_ -> !folder.holding.continues(at.world.backups.saved));
     }
