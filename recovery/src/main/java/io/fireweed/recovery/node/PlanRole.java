@@ -45,6 +45,9 @@ record PlanRole(String name, Optional<Peer> voter) {
       new MovedMember(node).requireHere(opening);
     }
     seat.requireOwn(new Selfcheck(node), plan, held);
+    if (held.isPresent() && held.equals(seat.voter()) && opening.findMember(name).isEmpty()) {
+      requireNoCopy(node, plan, held.get());
+    }
     seat.requireOnlyOne(node, plan);
     return seat;
   }
@@ -94,6 +97,25 @@ record PlanRole(String name, Optional<Peer> voter) {
         voter.filter(check::isHere).or(() -> member).or(() -> voter).or(() -> removed);
     if (own.isPresent()) {
       check.requireDirectories(own.get());
+    }
+  }
+
+  /// Such a disk may be a copy, whose original has more, or runs on.
+  private static void requireNoCopy(Node node, Plan plan, Peer voter) throws IOException {
+    if (plan.has(Step.POINT, "")
+        || plan.isLost(voter.name())
+        || node.orders().decisions().callsLost(voter)
+        || new Selfcheck(node).isHere(voter)) {
+      return;
+    }
+    Custody custody = Custody.of(node);
+    if (custody.wasElsewhere(voter) && !custody.wasHere(voter)) {
+      throw new Flaw(
+              "expected %s on this machine, found only its directory, which may be a copy; it has run on another"
+                  .formatted(voter.name()),
+              "run the command there. If that machine is off for good, run the command again with --peer-urls "
+                  + String.join(",", voter.peerUrls()))
+          .refusal();
     }
   }
 

@@ -66,8 +66,8 @@ record Selfcheck(Node node) {
     }
   }
 
-  /// Refuses a machine that is known not to be the one on which a plan would put a member. One that
-  /// only lacks the address may be behind NAT.
+  /// Refuses a machine unless something shows that a plan puts that member on it. Another of that
+  /// name would report in its place, and the disk of the true one would not be read.
   void requireAsPlanned(Peer planned, Plan plan) throws IOException {
     if (isHere(planned)) {
       return;
@@ -81,11 +81,15 @@ record Selfcheck(Node node) {
           .refusal();
     }
     Optional<String> builder =
-        plan.find(Step.BUILT, planned.name())
-            .flatMap(step -> step.find("machine"))
-            .filter(id -> !id.equals(node.machine().id()));
-    if (builder.isPresent()) {
+        plan.find(Step.BUILT, planned.name()).flatMap(step -> step.find("machine"));
+    if (builder.filter(id -> !id.equals(node.machine().id())).isPresent()) {
       throw elsewhere(planned, "that the machine " + builder.get() + " has built that member");
+    }
+    if (builder.isEmpty()
+        && findMine()
+            .filter(seen -> seen.isOf(planned) && seen.reach() != Whereabouts.Reach.DIRECT)
+            .isEmpty()) {
+      throw elsewhere(planned, "none of " + planned.peerUrls() + " here");
     }
   }
 

@@ -42,6 +42,12 @@ final class ModelMachine {
       this.identity = identity;
       this.holding = holding;
     }
+
+    Folder copy() {
+      Folder copy = new Folder(identity, holding);
+      copy.mark = mark;
+      return copy;
+    }
   }
 
   final ModelWorld world;
@@ -129,6 +135,22 @@ final class ModelMachine {
         node -> new ModelWorkshop(node, this),
         patience,
         world::now);
+  }
+
+  /// {@return what puts this machine back as it is now, like the snapshot of a virtual one}
+  Runnable image() {
+    ModelMachine image = new ModelMachine(world, host, name);
+    image.become(this);
+    return () -> become(image);
+  }
+
+  private void become(ModelMachine other) {
+    wipe();
+    other.folders.forEach((path, folder) -> folders.put(path, folder.copy()));
+    notes.putAll(other.notes);
+    workFiles.clear();
+    workFiles.putAll(other.workFiles);
+    id = other.id;
   }
 
   void wipe() {

@@ -160,4 +160,31 @@ class MovedMembersTest {
     assertThat(recover(List.of(), 4, 1, 2, 3, 5)).contains("reports of [m3]");
     assertThat(recover(List.of(), 4, 5, 6)).isEmpty();
   }
+
+  @Test
+  void aMachineWithoutThePlannedAddressDoesNotReportForThatMember() throws IOException {
+    stop(1, 2, 3);
+    planFor(4, 5, 6);
+
+    assertThat(recover(List.of(), 7)).contains("found none of [http://h4:2380] here");
+    assertThat(recover(List.of(), 1, 2, 3, 5, 6)).contains("reports of [m1]");
+    assertThat(recover(List.of(), 4, 5, 6)).isEmpty();
+  }
+
+  @Test
+  void aCopyDoesNotSpeakForAMemberThatThePlanDrops() throws IOException {
+    host(8).folders.put(ModelMachine.DATA, host(2).folders.get(ModelMachine.DATA).copy());
+    host(1).wipe();
+    cutOff(2, 3);
+    planFor(1);
+
+    assertThat(recover(List.of("m3"), 8, 1)).contains("may be a copy", "silent");
+
+    hosts(2, 3).forEach(ModelMachine::wipe);
+    hosts(2, 3).forEach(one -> one.isDestroyed = true);
+    assertThat(recover(List.of(), 8)).contains("reports of [m1]");
+    assertThat(recover(List.of(), 1)).isEmpty();
+    assertThat(ModelWorld.holding(host(1)).writes())
+        .containsAll(host(8).folders.get(ModelMachine.DATA).holding.writes());
+  }
 }

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
@@ -8,7 +9,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -17,13 +20,15 @@ import java.util.SplittableRandom;
 /// One seed of the model in which a cluster is recovered again and again, on three [Sites].
 ///
 /// Settings are right, the guard reaches the store, and `--lost` is true. But sites are cut off,
-/// plans are left half done, and commands run on the wrong machines.
+/// plans are left half done, commands run on the wrong machines, and disks are copied, moved aside
+/// or put back.
 final class Relocations {
   private static final int DISASTER_COUNT = 4;
 
   private final Random random;
   private final Sites sites;
   private final ModelWorld world;
+  private final Map<ModelMachine, Runnable> images = new HashMap<>();
 
   Relocations(Random seeded) {
     this.random = new Random(new SplittableRandom(seeded.nextLong()).nextLong());
@@ -38,6 +43,9 @@ final class Relocations {
       goOn();
       for (int i = 0; i < DISASTER_COUNT; i++) {
         strike();
+        if (oneIn(2)) {
+          tinker();
+        }
         recover();
         goOn();
       }
@@ -59,6 +67,8 @@ final class Relocations {
       if (oneIn(3)
           && machine.running.isEmpty()
           && machine.folders.containsKey(ModelMachine.DATA)
+          // Like etcd, the guard would let old copies start and outvote the others.
+          && !sites.displaced.contains(machine.folders.get(ModelMachine.DATA))
           && machine.mayStart(world.plans())) {
         world.story.add(machine + " boots");
         machine.start();
@@ -66,6 +76,7 @@ final class Relocations {
     }
     for (int i = 0; i < 4 && !sites.serving().isEmpty(); i++) {
       sites.write();
+      takeImages();
       if (oneIn(4)) {
         backUp();
       } else if (sites.size > 1 && oneIn(3)) {
@@ -74,6 +85,45 @@ final class Relocations {
     }
     sites.write();
     sites.pass(Duration.ofHours(oneIn(4) ? 30 : 1));
+  }
+
+  private void takeImages() {
+    if (oneIn(5)) {
+      world.story.add("images are taken");
+      world.living().forEach(machine -> images.put(machine, machine.image()));
+    }
+  }
+
+  /// What people do to the disks before they read the runbook.
+  private void tinker() {
+    for (ModelMachine machine : world.living()) {
+      if (machine.running.isEmpty()
+          && images.containsKey(machine)
+          && oneIn(sites.isMember(machine) ? 3 : 8)) {
+        world.story.add(machine + " is put back");
+        images.get(machine).run();
+        sites.displaced.addAll(machine.folders.values());
+      } else if (sites.isMember(machine)
+          && machine.folders.containsKey(ModelMachine.DATA)
+          && oneIn(3)) {
+        copyOrMove(machine);
+      }
+    }
+  }
+
+  private void copyOrMove(ModelMachine from) {
+    ModelMachine to =
+        any(world.living().stream().filter(one -> one.name.equals(from.name)).toList());
+    if (to.folders.isEmpty()) {
+      world.story.add(from + " is copied to " + to);
+      to.folders.put(ModelMachine.DATA, from.folders.get(ModelMachine.DATA).copy());
+    } else if (from.running.isEmpty()) {
+      world.story.add(from + " has its directory moved aside");
+      sites.displaced.add(from.folders.get(ModelMachine.DATA));
+      from.folders.put(
+          ModelMachine.DATA.resolveSibling("data.bak" + world.nextNumber()),
+          from.folders.remove(ModelMachine.DATA));
+    }
   }
 
   /// A return to a former address is backed up at once, as the manual asks.
@@ -121,6 +171,9 @@ final class Relocations {
           && !oneIn(3)) {
         world.story.add("cancelled " + plan.id());
         plan.note(Step.CANCELLED, "");
+        if (oneIn(2)) {
+          sites.abandon(plan);
+        }
       }
     }
     if (findOpen().isEmpty() && !oneIn(3)) {
@@ -161,7 +214,11 @@ final class Relocations {
     try {
       Plan _ =
           sites.writePlan(
-              target, target.stream().filter(_ -> oneIn(10)).map(one -> one.name).findFirst());
+              target,
+              target.stream().filter(_ -> oneIn(10)).map(one -> one.name).findFirst(),
+              oneIn(5)
+                  ? new Moment.AtRevision(world.backups.saved.revision())
+                  : new Moment.Latest());
     } catch (Fault refusal) {
       world.story.add("no plan: " + refusal.getMessage());
     }

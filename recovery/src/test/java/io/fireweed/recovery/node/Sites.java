@@ -33,6 +33,12 @@ final class Sites {
   /// The machines that have ever been in a quorum.
   final Set<ModelMachine> served = new HashSet<>();
 
+  /// Directories that were put back or moved aside. They may come too late, or have been outvoted.
+  final Set<ModelMachine.Folder> displaced = new HashSet<>();
+
+  /// Those of them that a cluster lacks, until their machine has said so.
+  private final Set<ModelMachine.Folder> untold = new HashSet<>();
+
   Duration timeout = Duration.ofSeconds(9);
 
   /// The last state that a quorum has had.
@@ -102,6 +108,17 @@ final class Sites {
             .allMatch(folder -> folder.holding.revision() <= current.revision());
   }
 
+  /// Gives up the cluster of a plan, unless that has served.
+  void abandon(Plan plan) throws IOException {
+    if (plan.hasReplaced() && plan.opening().number() > judgedCount) {
+      world.story.add("abandoned " + plan.id());
+      long cluster = plan.findClusterId().orElseThrow();
+      world.machines.forEach(
+          one -> one.running = one.running.filter(own -> own.identity.clusterId() != cluster));
+      plan.abandon();
+    }
+  }
+
   void write() {
     world.settle();
     List<ModelMachine> quorum = serving();
@@ -143,6 +160,11 @@ final class Sites {
   }
 
   Plan writePlan(List<ModelMachine> target, Optional<String> founder) throws IOException {
+    return writePlan(target, founder, new Moment.Latest());
+  }
+
+  Plan writePlan(List<ModelMachine> target, Optional<String> founder, Moment moment)
+      throws IOException {
     list(target, target);
     List<Peer> members =
         target.stream()
@@ -152,13 +174,15 @@ final class Sites {
     Plans plans = plans();
     Opening opening =
         new Drafting(world.backups, plans)
-            .draft(
-                new Moment.Latest(), Optional.empty(), Optional.of(members), founder, world.now())
+            .draft(moment, Optional.empty(), Optional.of(members), founder, world.now())
             .opening();
     world.story.add(
-        "plan %s from %s to %s"
+        "plan %s at %s from %s to %s"
             .formatted(
-                opening.id(), opening.oldVoters().stream().map(Peer::peerUrls).toList(), target));
+                opening.id(),
+                moment.word(),
+                opening.oldVoters().stream().map(Peer::peerUrls).toList(),
+                target));
     return plans.open(opening, Optional.empty(), ConditionalWrite.Worth.HOLDS);
   }
 
@@ -183,6 +207,12 @@ final class Sites {
           new NodeRecovery(machine.node(orders, plans(), Optional.empty(), patience(machine)))
               .carryOut();
       world.story.add(machine + " is done: " + outcome.missing());
+      machine.folders.values().forEach(folder -> folder.isTold |= !outcome.missing().isEmpty());
+      if (untold.removeAll(machine.folders.values())) {
+        assertThat(outcome.missing())
+            .as("what %s tells of its old directory", machine)
+            .isNotEmpty();
+      }
     } catch (Fault refusal) {
       world.story.add(machine + " ends: " + refusal.getMessage());
       assertThat(refusal).isNotInstanceOf(CorruptException.class);
@@ -195,7 +225,7 @@ final class Sites {
   }
 
   /// A new cluster has all that the machines of the last one hold, unless a plan since has left one
-  /// out or told of a loss.
+  /// out, gone back, or told of a loss.
   private void requireNoDiskPassedOver() throws IOException {
     Optional<Holding> made =
         serving().stream()
@@ -210,17 +240,20 @@ final class Sites {
     judgedCount = plans.size();
     for (Plan plan : since) {
       if (!plan.having(Step.WITHOUT).isEmpty()
+          || plan.opening().at().isPresent()
           || plan.findVerdict().filter(point -> !point.offer().losses().isEmpty()).isPresent()) {
         return;
       }
     }
     for (ModelMachine machine : world.living().stream().filter(this::isMember).toList()) {
-      assertThat(
-              machine.folders.values().stream()
-                  .map(folder -> folder.holding)
-                  .filter(held -> held.life().equals(current.life())))
-          .as("%s was passed over", machine)
-          .allMatch(made.get()::continues);
+      for (ModelMachine.Folder folder : machine.folders.values()) {
+        if (folder.holding.life().equals(current.life()) && !made.get().continues(folder.holding)) {
+          assertThat(displaced.contains(folder)).as("%s was passed over", machine).isTrue();
+          if (!folder.isTold) {
+            untold.add(folder);
+          }
+        }
+      }
     }
   }
 
