@@ -3,17 +3,16 @@ package io.fireweed.archive.capture;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.point.UnpackedBase;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.format.bbolt.ReadTx;
-import io.fireweed.format.disk.Disk;
-import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.fault.NotFoundException;
-import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.SnapshotImage;
-import io.fireweed.host.Room;
+import io.fireweed.host.Progress;
+import io.fireweed.host.TemporaryFolders;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -28,14 +27,14 @@ public record SavedUsers(Optional<Stored> stored, Optional<Path> work) {
 
   /// {@return whether a later snapshot is shown to lack changes of them}
   ///
-  /// @param file where a small base may be unpacked for a while
-  boolean areLostIn(Users later, Head head, Disk disk, Path file) throws IOException {
+  /// @throws Fault if that takes the base, and it cannot be read
+  boolean areLostIn(Users later, Head head) throws IOException {
     if (head.findBaseUsers().filter(saved -> saved.areBeyond(later.revision())).isPresent()) {
       return true;
     }
     Optional<Users> saved = findKept(head);
     if (saved.isEmpty() && stored.isPresent() && arePassedBy(later.revision(), head)) {
-      saved = findStored(stored.get(), head, disk, file);
+      saved = findStored(stored.get(), head);
     }
     return saved.filter(then -> !then.mayLeadTo(later, Users.Passwords.UNKNOWN)).isPresent();
   }
@@ -56,24 +55,21 @@ public record SavedUsers(Optional<Stored> stored, Optional<Path> work) {
     }
   }
 
-  private Optional<Users> findStored(Stored from, Head head, Disk disk, Path file)
-      throws IOException {
+  private static Optional<Users> findStored(Stored from, Head head) throws IOException {
+    long bytes;
     try (OpenObject base = from.repository().open(from.path(), head.base())) {
-      long bytes = base.label().number("bytes");
-      if (bytes > HeadCheck.SMALL_DB_BYTES || !Room.fits(file.resolveSibling(""), bytes)) {
-        return Optional.empty();
-      }
-      Files.copy(base, file);
-      base.finish();
-      try (SnapshotImage image = SnapshotImage.open(disk, file);
+      bytes = base.label().number("bytes");
+    }
+    if (bytes > HeadCheck.SMALL_DB_BYTES) {
+      return Optional.empty();
+    }
+    try (Scratch scratch = new Scratch(TemporaryFolders.withRoom(bytes))) {
+      UnpackedBase base =
+          UnpackedBase.of(from.repository(), from.path(), head.base(), scratch, 0, Progress.NONE);
+      try (SnapshotImage image = SnapshotImage.open(scratch.disk(), base.file());
           ReadTx tx = image.db().read()) {
         return Optional.of(Users.of(tx));
       }
-    } catch (CorruptException | NotFoundException | RefusedException unread) {
-      // It may be encrypted or archived. Damage is for `verify` to tell, and must not stop a base.
-      return Optional.empty();
-    } finally {
-      disk.delete(file);
     }
   }
 }

@@ -7,6 +7,9 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Room;
@@ -104,8 +107,8 @@ public final class SnapshotCheck {
             .flatMap(_ -> Accounts.findListsFor(head, member));
     return bySnapshot(
         continuity.now(),
-        (taken, scratch) -> {
-          if (saved.areLostIn(taken.users(), head, scratch.disk(), scratch.fresh("base.db"))
+        (taken, _) -> {
+          if (lacksUsers(taken.users(), head, saved)
               || lists
                   .filter(now -> hasOtherLists(head, now, taken.users(), continuity.keys()))
                   .isPresent()) {
@@ -116,6 +119,15 @@ public final class SnapshotCheck {
               .or(() -> vanished.findUnknownTo(taken));
         },
         Optional.of("the db of " + member + " is damaged, and cannot be compared"));
+  }
+
+  private static boolean lacksUsers(Users now, Head head, SavedUsers saved) throws IOException {
+    try {
+      return saved.areLostIn(now, head);
+    } catch (CorruptException | NotFoundException | RefusedException unread) {
+      // Encrypted, archived or damaged: no waiting would change that.
+      return false;
+    }
   }
 
   private static <T> T bySnapshot(Reading now, Comparison<T> comparison, T ifDamaged)

@@ -6,7 +6,9 @@ import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.archive.rows.LastWrites;
+import io.fireweed.archive.rows.Users;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.host.Room;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -120,7 +122,7 @@ final class Snapshotting {
         present.leases().learn(taken.surroundings().leases());
         present.takeLeases();
       }
-      if (present.goesOn() && lacksUsers(taken)) {
+      if (present.goesOn() && lacksUsers(taken.users())) {
         present.lacksUsers();
       }
       if (present.goesOn()) {
@@ -158,15 +160,14 @@ final class Snapshotting {
     }
   }
 
-  private boolean lacksUsers(TakenSnapshot taken) throws IOException {
-    Workspace workspace = run.workspace();
-    return writer
-        .savedUsers()
-        .areLostIn(
-            taken.users(),
-            writer.head(),
-            workspace.disk(),
-            workspace.scratch().resolve("users.db"));
+  private boolean lacksUsers(Users now) {
+    try {
+      return writer.savedUsers().areLostIn(now, writer.head());
+    } catch (Fault | IOException unread) {
+      // A base that cannot be read must not keep the next one from being saved.
+      run.note("users and roles were not compared with the last base: " + unread.getMessage());
+      return false;
+    }
   }
 
   /// Saves the revisions up to a snapshot's from that snapshot. {@return the cause of a hole}

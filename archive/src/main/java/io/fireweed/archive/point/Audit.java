@@ -263,7 +263,9 @@ public final class Audit {
       Label _ = repository.label(folder.path(), name);
     } else if (name.kind() == ObjectKind.BASE) {
       folder.requireOwn(repository.label(folder.path(), name), where(folder, name));
-      scratch.disk().delete(UnpackedBase.of(repository, folder, name, scratch, 0, progress).file());
+      scratch
+          .disk()
+          .delete(UnpackedBase.of(repository, folder.path(), name, scratch, 0, progress).file());
     } else {
       try (OpenObject object = repository.open(folder.path(), name)) {
         if (name.kind() != ObjectKind.WITNESS) {

@@ -27,7 +27,8 @@ record FirstRows(Label label, BaseRest rest, ReadTx tx, long revision, Closeable
   static Source ofBase(Repository repository, Route route, Scratch scratch, Progress progress) {
     return alsoBytes -> {
       UnpackedBase base =
-          UnpackedBase.of(repository, route.folder(), route.base(), scratch, alsoBytes, progress);
+          UnpackedBase.of(
+              repository, route.folder().path(), route.base(), scratch, alsoBytes, progress);
       route
           .folder()
           .requireOwn(base.label(), repository.where(route.folder().path() + route.base()));

@@ -1,6 +1,5 @@
 package io.fireweed.archive.point;
 
-import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.OpenObject;
@@ -21,23 +20,23 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// A base as a snapshot on the local disk, with the digest that its label has.
-record UnpackedBase(Label label, Path file) {
+public record UnpackedBase(Label label, Path file) {
   private static final int PIECE_BYTES = 1 << 20;
 
   /// The JVM digests in hardware only in methods that were called often enough.
   private static final int DIGESTED_BYTES = 1 << 10;
 
   /// @param alsoBytes what else the scratch will have to hold
-  static UnpackedBase of(
+  public static UnpackedBase of(
       Repository repository,
-      Folder folder,
+      String folderPath,
       ObjectName name,
       Scratch scratch,
       long alsoBytes,
       Progress progress)
       throws IOException {
     Path path = scratch.fresh("base.db");
-    try (OpenObject object = repository.open(folder.path(), name)) {
+    try (OpenObject object = repository.open(folderPath, name)) {
       long size = object.label().number("bytes");
       scratch.requireRoom(size + alsoBytes, "a base and its segments");
       Bytes found = copy(object, size, scratch, path, progress);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -236,6 +237,9 @@ class OtherUsersIT extends Scenarios {
     part(this::fireAndSave, this::hireTwo);
 
     m2.node("wait --timeout 1s").ends(6, TOLD);
+    m2.fireweed("doctor").ends(3, TOLD);
+    m1.wipe();
+    m1.node("join --timeout 5s").ends(4, TOLD);
     m3.kill();
     m3.node("start").ends(4, TOLD);
   }
@@ -246,5 +250,22 @@ class OtherUsersIT extends Scenarios {
     Files.move(m1.home.resolve("work"), site.folder.resolve("gone"));
 
     m1.fireweed("backup").ends(3, TOLD + " were gone");
+  }
+
+  @Test
+  void aBaseThatCannotBeComparedIsToldAndReplaced() throws IOException {
+    site.size = 1;
+    site.begin();
+    List.of("one", "two").forEach(m1::addUser);
+    site.backup(m1);
+    m1.addUser("three");
+    Files.move(m1.home.resolve("work"), site.folder.resolve("gone"));
+    try (Stream<Path> files = Files.walk(Path.of(site.repository.replace("file:", "")))) {
+      for (Path base : files.filter(one -> one.toString().contains("/base-")).toList()) {
+        Files.write(base, new byte[(int) Files.size(base)]);
+      }
+    }
+
+    m1.fireweed("backup").ends(0, "not compared with the last base", "a new base");
   }
 }
