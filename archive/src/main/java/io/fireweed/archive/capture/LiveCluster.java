@@ -54,6 +54,9 @@ final class LiveCluster {
   private final Set<Endpoint> asked = new HashSet<>();
   private final Map<Endpoint, Fault> failedAt = new ConcurrentHashMap<>();
 
+  /// Former addresses at which a call without a login has found nobody.
+  private final Set<Endpoint> vacant = new HashSet<>();
+
   /// The members, as the voter or proxy at each address first listed them.
   private final SequencedMap<Endpoint, List<Member>> lists = new LinkedHashMap<>();
 
@@ -201,6 +204,9 @@ final class LiveCluster {
                         .filter(fault -> CallWords.isAbout(fault, EtcdError.USER_EMPTY))
                         .isPresent())
             .toList();
+    vacant.addAll(former);
+    guarded.forEach(vacant::remove);
+    all.forEach(one -> vacant.remove(one.endpoint()));
     if (!guarded.isEmpty()) {
       all.addAll(greet(dialer.to(given, guarded)));
     }
@@ -306,6 +312,7 @@ final class LiveCluster {
   List<AnsweringMember> greetAsGuest() throws IOException {
     List<Endpoint> unheard =
         asked.stream()
+            .filter(one -> !vacant.contains(one))
             .filter(
                 one ->
                     Stream.concat(greeted.stream(), proxies.stream())

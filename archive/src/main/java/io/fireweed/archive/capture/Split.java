@@ -65,7 +65,7 @@ final class Split {
   }
 
   /// {@return the disagreements among those that answer}
-  static List<Problem> find(LiveCluster cluster, AnsweringMember own) {
+  static List<Problem> find(LiveCluster cluster, AnsweringMember own) throws IOException {
     Split split = new Split(cluster, own);
     split.hear(cluster.answering());
     split.hearRefusals(new SeenMembers(Map.of(), List.of()), Set.of());
@@ -111,7 +111,7 @@ final class Split {
       cluster.greetFormer(seenByOthers(run, same.get()));
     }
     split.hear(cluster.answering());
-    cluster.greetAsGuest().forEach(split::hearLeaderless);
+
     Membership members = Membership.of(run, present, split.agreeing);
     split.hearRefusals(members.seen(), addresses.keySet());
 
@@ -169,7 +169,7 @@ final class Split {
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  private void hear(List<AnsweringMember> answering) {
+  private void hear(List<AnsweringMember> answering) throws IOException {
     for (AnsweringMember stranger : cluster.strangers()) {
       involved.add(stranger.endpoint());
       findings.add(
@@ -187,6 +187,7 @@ final class Split {
         hearLeaderless(other);
       }
     }
+    cluster.greetAsGuest().forEach(this::hearLeaderless);
   }
 
   private void hearLeaderless(AnsweringMember other) {
