@@ -45,9 +45,6 @@ record PlanRole(String name, Optional<Peer> voter) {
       new MovedMember(node).requireHere(opening);
     }
     seat.requireOwn(new Selfcheck(node), plan, held);
-    if (held.isPresent() && held.equals(seat.voter()) && opening.findMember(name).isEmpty()) {
-      requireNoCopy(node, plan, held.get());
-    }
     seat.requireOnlyOne(node, plan);
     return seat;
   }
@@ -86,10 +83,12 @@ record PlanRole(String name, Optional<Peer> voter) {
         check.requireAsPlanned(member.get(), plan);
       }
     }
-    if (voter.isPresent()
-        && !opening.moved().contains(Opening.memberOf(name))
-        && !(member.isEmpty() && held.equals(voter))) {
-      check.requireOwn(voter.get(), opening.oldVoters());
+    if (voter.isPresent() && !opening.moved().contains(Opening.memberOf(name))) {
+      if (member.isEmpty() && held.equals(voter)) {
+        requireNoCopy(check.node(), plan, voter.get());
+      } else {
+        check.requireOwn(voter.get(), opening.oldVoters());
+      }
     }
     // The machine of a member that was removed since the last backup stops its etcd too.
     Optional<Peer> removed = plan.first().findVoter(name).filter(check::isHere);

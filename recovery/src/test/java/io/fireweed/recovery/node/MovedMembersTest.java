@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Moment;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.salvage.UncommittedTail;
@@ -46,7 +47,7 @@ class MovedMembersTest {
   }
 
   private Plan planFor(Integer... numbers) throws IOException {
-    return sites.writePlan(hosts(numbers), Optional.empty());
+    return sites.writePlan(hosts(numbers), Optional.empty(), new Moment.Latest());
   }
 
   /// Repeats the command on some hosts until none gets further. {@return their errors}
@@ -186,5 +187,18 @@ class MovedMembersTest {
     assertThat(recover(List.of(), 1)).isEmpty();
     assertThat(ModelWorld.holding(host(1)).writes())
         .containsAll(host(8).folders.get(ModelMachine.DATA).holding.writes());
+  }
+
+  @Test
+  void peerUrlsLetBothReportAsTheHintsSay() throws IOException {
+    stop(1, 2, 3);
+    host(8).folders.put(ModelMachine.DATA, host(2).folders.remove(ModelMachine.DATA));
+    planFor(4, 6);
+    sites.claims.put(host(7), host(4).peer(0).peerUrls());
+    sites.claims.put(host(8), host(2).peer(0).peerUrls());
+
+    assertThat(recover(List.of(), 1, 3, 7, 8).lines())
+        .hasSize(4)
+        .allMatch(line -> line.contains("reports of [m3]"));
   }
 }

@@ -15,8 +15,10 @@ import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -38,6 +40,9 @@ final class Sites {
 
   /// Those of them that a cluster lacks, until their machine has said so.
   private final Set<ModelMachine.Folder> untold = new HashSet<>();
+
+  /// The `--peer-urls` of machines that claim another address than their own.
+  final Map<ModelMachine, List<String>> claims = new HashMap<>();
 
   Duration timeout = Duration.ofSeconds(9);
 
@@ -159,10 +164,6 @@ final class Sites {
     }
   }
 
-  Plan writePlan(List<ModelMachine> target, Optional<String> founder) throws IOException {
-    return writePlan(target, founder, new Moment.Latest());
-  }
-
   Plan writePlan(List<ModelMachine> target, Optional<String> founder, Moment moment)
       throws IOException {
     list(target, target);
@@ -198,7 +199,9 @@ final class Sites {
             Optional.empty(),
             new Decisions(lost, without, UncommittedTail.KEEP),
             Orders.Directory.ASK,
-            machine.isToldAddress ? machine.peer(0).peerUrls() : List.of(),
+            machine.isToldAddress
+                ? machine.peer(0).peerUrls()
+                : claims.getOrDefault(machine, List.of()),
             Orders.Access.SHARED,
             Orders.Kin.OF_THE_BACKUPS);
     Optional<String> error = Optional.empty();
