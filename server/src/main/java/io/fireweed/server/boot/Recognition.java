@@ -1,9 +1,9 @@
 package io.fireweed.server.boot;
 
 import io.fireweed.format.peers.PeerUrl;
+import io.fireweed.format.schema.ListedCluster;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
-import io.fireweed.server.cluster.ListedCluster;
 import io.fireweed.server.cluster.PeerQuestions;
 import io.fireweed.server.config.MemberConfig;
 import java.io.IOException;

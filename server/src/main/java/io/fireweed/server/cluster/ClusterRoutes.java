@@ -11,6 +11,7 @@ import io.fireweed.api.rpc.LeaseTimeToLiveRequest;
 import io.fireweed.api.rpc.LeaseTimeToLiveResponse;
 import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.ListedCluster;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.net.http.HttpAnswer;

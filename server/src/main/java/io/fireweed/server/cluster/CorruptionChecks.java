@@ -7,6 +7,7 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.schema.PeerHash;
 import io.fireweed.server.member.Member;
 import io.fireweed.server.state.RefusedCall;
 import io.fireweed.server.state.Upkeep;

@@ -3,6 +3,7 @@ package io.fireweed.server.cluster;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.format.raftlog.ConfChange;
 import io.fireweed.format.raftlog.ConfChangeType;
+import io.fireweed.format.schema.ListedCluster;
 import io.fireweed.format.schema.MemberAttributes;
 import io.fireweed.format.schema.MemberChange;
 import io.fireweed.format.schema.MemberId;

@@ -2,6 +2,8 @@ package io.fireweed.server.cluster;
 
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.ListedCluster;
+import io.fireweed.format.schema.PeerHash;
 import io.fireweed.server.peer.PeerClient;
 import io.fireweed.server.peer.PeerClient.Answer;
 import io.fireweed.server.peer.PeerClient.Question;
@@ -33,18 +35,7 @@ public final class PeerQuestions {
   /// @param url a peer URL, such as `https://10.0.0.1:2380`
   public ListedCluster cluster(String url, Duration limit) throws IOException {
     Answer answer = client.ask(Question.get(url, "/members"), limit);
-    return new ListedCluster(clusterId(answer, url), ListedCluster.read(answer.body(), url));
-  }
-
-  private static ClusterId clusterId(Answer answer, String url) throws IOException {
-    String hex = header(answer, ListedCluster.CLUSTER_ID);
-    try {
-      return new ClusterId(Long.parseUnsignedLong(hex, 16));
-    } catch (NumberFormatException none) {
-      throw new IOException(
-          "members that %s lists: expected a cluster id in hex, found \"%s\"".formatted(url, hex),
-          none);
-    }
+    return ListedCluster.of(header(answer, ListedCluster.CLUSTER_ID), answer.body(), url);
   }
 
   /// {@return which release the member at `url` is of, and which its cluster}

@@ -5,6 +5,7 @@ import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.MemberRow;
+import io.fireweed.format.schema.PeerHash;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import io.fireweed.server.member.Member;

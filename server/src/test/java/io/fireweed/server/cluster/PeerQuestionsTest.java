@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdVersion;
+import io.fireweed.format.schema.ListedCluster;
 import io.fireweed.format.schema.MemberAttributes;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.schema.MemberRow;

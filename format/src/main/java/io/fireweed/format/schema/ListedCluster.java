@@ -1,11 +1,9 @@
-package io.fireweed.server.cluster;
+package io.fireweed.format.schema;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.fireweed.format.fault.CorruptException;
-import io.fireweed.format.schema.ClusterId;
-import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
 import java.io.IOException;
@@ -34,10 +32,24 @@ public record ListedCluster(ClusterId id, List<MemberRow> members) {
     members = members.stream().sorted(Comparator.comparing(MemberRow::id)).toList();
   }
 
+  /// {@return the cluster of an answer}
+  ///
+  /// @param hex the value of the header, empty if there is none
+  /// @throws IOException if either part is anything else
+  public static ListedCluster of(String hex, byte[] body, String url) throws IOException {
+    try {
+      return new ListedCluster(new ClusterId(Long.parseUnsignedLong(hex, 16)), read(body, url));
+    } catch (NumberFormatException none) {
+      throw new IOException(
+          "members that %s lists: expected a cluster id in hex, found \"%s\"".formatted(url, hex),
+          none);
+    }
+  }
+
   /// {@return the members as a body has them}
   ///
   /// @throws IOException if the body is anything else
-  static List<MemberRow> read(byte[] body, String url) throws IOException {
+  public static List<MemberRow> read(byte[] body, String url) throws IOException {
     Origin where = new Origin("members that " + url + " lists", 0);
     List<MemberRow> members = new ArrayList<>();
     try (JsonParser parser = FACTORY.createParser(body)) {
@@ -65,7 +77,7 @@ public record ListedCluster(ClusterId id, List<MemberRow> members) {
   }
 
   /// {@return the body that lists `members`, which are in order}
-  static String write(Collection<MemberRow> members) {
+  public static String write(Collection<MemberRow> members) {
     return members.isEmpty()
         ? "null\n"
         : members.stream()

@@ -1,4 +1,4 @@
-package io.fireweed.server.cluster;
+package io.fireweed.format.schema;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -19,7 +19,7 @@ import java.io.IOException;
 public record PeerHash(long currentRevision, long compactRevision, int hash) {
   private static final JsonFactory FACTORY = new JsonFactory();
 
-  static PeerHash read(byte[] body, String url) throws IOException {
+  public static PeerHash read(byte[] body, String url) throws IOException {
     long revision = 0;
     long compactRevision = 0;
     long hash = 0;
