@@ -14,8 +14,10 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.Room;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -27,6 +29,8 @@ import java.util.function.Predicate;
 ///
 /// @param file where a base may be unpacked for a while
 public record Survivors(Catalog catalog, Disk disk, Path file) {
+  private static final int PIECE_BYTES = 1 << 16;
+
   /// {@return the newest object of a folder that has rows}
   public static Optional<ObjectName> findLastRows(Folder folder) {
     return folder.online().data().reversed().stream()
@@ -155,7 +159,7 @@ public record Survivors(Catalog catalog, Disk disk, Path file) {
 
   private void readBase(OpenObject base, RowLedger into) throws IOException {
     try {
-      Files.copy(base, file);
+      copy(base);
       base.finish();
       try (SnapshotImage image = SnapshotImage.open(disk, file);
           ReadTx tx = image.db().read()) {
@@ -163,6 +167,23 @@ public record Survivors(Catalog catalog, Disk disk, Path file) {
       }
     } finally {
       disk.delete(file);
+    }
+  }
+
+  /// There is room for the size that its label names, and for no more.
+  private void copy(OpenObject base) throws IOException {
+    long size = base.label().number("bytes");
+    byte[] piece = new byte[PIECE_BYTES];
+    try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
+      long copied = 0;
+      for (int count = base.read(piece); count >= 0; count = base.read(piece)) {
+        copied += count;
+        if (copied > size) {
+          throw new CorruptException(
+              base.where() + ": expected a snapshot of " + size + " bytes, found more");
+        }
+        out.write(piece, 0, count);
+      }
     }
   }
 }
