@@ -44,6 +44,12 @@ public final class CallWords {
             .anyMatch(SSLException.class::isInstance);
   }
 
+  /// {@return the warning for a member whose failure [#isDistrusted]}
+  public static String toldDistrusted(Endpoint endpoint, Fault fault) {
+    return "%s runs, but cannot be compared; check cluster.tls and its certificates: %s"
+        .formatted(endpoint, fault.getMessage());
+  }
+
   /// {@return whether nobody could be reached, or nobody answered in time}
   public static boolean isOutOfReach(Fault fault) {
     return findStatus(fault).filter(s -> EtcdError.find(s).isEmpty()).stream()

@@ -11,8 +11,10 @@
 ///    words of etcd's own client, for a program that prints both.
 /// 5. [SnapshotTransfer]: a db streamed from a member, its digest checked on the way.
 /// 6. [Watching], [LeaseRenewals], [LeaseSession] and [QueuePlace]: streams that outlive a lost
-/// member, and what is built on them: locks and elections. 7. [ClusterCalls] and [CallFaults]:
-/// which failed calls may be repeated elsewhere, and what a failed call becomes.
+///    member, and what is built on them: locks and elections.
+/// 7. [ClusterCalls] and [CallFaults]: which failed calls may be repeated elsewhere, and what a
+///    failed call becomes.
+/// 8. [MemberMetrics] and [PeerPort]: what a member tells over plain HTTP, and no call does.
 ///
 /// Anyone above `api` may call this package. Invariants: every call has a limit in time; a write
 /// is repeated only when it surely was not taken; failures arrive as the faults of

@@ -8,6 +8,8 @@ import io.fireweed.archive.point.UnpackedBase;
 import io.fireweed.archive.rows.Users;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.Progress;
 import io.fireweed.host.TemporaryFolders;
@@ -33,8 +35,12 @@ public record SavedUsers(Optional<Stored> stored, Optional<Path> work) {
       return true;
     }
     Optional<Users> saved = findKept(head);
-    if (saved.isEmpty() && stored.isPresent() && arePassedBy(later.revision(), head)) {
-      saved = findStored(stored.get(), head);
+    if (saved.isEmpty() && arePassedBy(later.revision(), head)) {
+      saved =
+          Optional.of(
+              read(
+                  stored.orElseThrow(() -> new NotFoundException("the repository is out of reach")),
+                  head));
     }
     return saved.filter(then -> !then.mayLeadTo(later, Users.Passwords.UNKNOWN)).isPresent();
   }
@@ -55,20 +61,22 @@ public record SavedUsers(Optional<Stored> stored, Optional<Path> work) {
     }
   }
 
-  private static Optional<Users> findStored(Stored from, Head head) throws IOException {
+  private static Users read(Stored from, Head head) throws IOException {
     long bytes;
     try (OpenObject base = from.repository().open(from.path(), head.base())) {
       bytes = base.label().number("bytes");
     }
     if (bytes > HeadCheck.SMALL_DB_BYTES) {
-      return Optional.empty();
+      throw new RefusedException(
+          "it has %d bytes, and only one of up to %d is fetched for that"
+              .formatted(bytes, HeadCheck.SMALL_DB_BYTES));
     }
     try (Scratch scratch = new Scratch(TemporaryFolders.withRoom(bytes))) {
       UnpackedBase base =
           UnpackedBase.of(from.repository(), from.path(), head.base(), scratch, 0, Progress.NONE);
       try (SnapshotImage image = SnapshotImage.open(scratch.disk(), base.file());
           ReadTx tx = image.db().read()) {
-        return Optional.of(Users.of(tx));
+        return Users.of(tx);
       }
     }
   }

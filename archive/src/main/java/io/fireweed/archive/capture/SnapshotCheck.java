@@ -21,7 +21,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /// Holds a snapshot against the backups, where no call tells enough: after a compaction,
 /// for [VanishedMembers], and for [SavedUsers]. A command that waits asks often, so
@@ -32,6 +34,7 @@ public final class SnapshotCheck {
 
   private final Map<Question, Optional<String>> answers = new ConcurrentHashMap<>();
   private final Map<Question, Survivors.Finding> survivors = new ConcurrentHashMap<>();
+  private final Set<String> unchecked = new ConcurrentSkipListSet<>();
 
   /// A member that was put back from a copy since has held an election.
   private record Question(Endpoint endpoint, long term, List<ObjectName> end) {
@@ -44,13 +47,18 @@ public final class SnapshotCheck {
     T of(TakenSnapshot taken, Scratch scratch) throws IOException;
   }
 
+  /// {@return the comparisons of users that were due, and could not be made}
+  public List<String> unchecked() {
+    return List.copyOf(unchecked);
+  }
+
   /// {@return why the member's cluster is not the one that was saved}
   Optional<String> findContradiction(Continuity continuity, Head head, SavedUsers saved)
       throws IOException {
     Reading now = continuity.now();
     VanishedMembers vanished = continuity.vanishedSince(head);
     if (!continuity.needsSnapshot(head)
-        && !(now.member().isSmall() && hidesUsers(now, head))
+        && !needsUsers(now, head)
         && !(vanished.areAny() && hasRoom(now))) {
       return Optional.empty();
     }
@@ -63,14 +71,30 @@ public final class SnapshotCheck {
     return answer;
   }
 
-  private static boolean hidesUsers(Reading now, Head head) throws IOException {
-    return head.findBaseUsers().filter(users -> users.areBeyond(0)).isPresent()
-        && (now.status().getVersion().startsWith("3.4.")
-            || Accounts.isOfLists(head.accounts())
-            || (Accounts.findRevision(head.accounts(), now.member())
-                    .filter(revision -> SavedUsers.arePassedBy(revision, head))
-                    .isPresent()
-                && hasRoom(now)));
+  /// {@return whether only a snapshot tells that no saved change of users is lost, at a fair price}
+  private boolean needsUsers(Reading now, Head head) throws IOException {
+    if (head.findBaseUsers().filter(users -> users.areBeyond(0)).isEmpty()) {
+      return false;
+    }
+    if (now.status().getVersion().startsWith("3.4.") || Accounts.isOfLists(head.accounts())) {
+      return now.member().isSmall();
+    }
+    if (Accounts.findRevision(head.accounts(), now.member())
+        .filter(revision -> SavedUsers.arePassedBy(revision, head))
+        .isEmpty()) {
+      return false;
+    }
+    if (now.member().isSmall() && hasRoom(now)) {
+      return true;
+    }
+    miss(now.member().isSmall() ? "TMPDIR has no room for a snapshot" : "its db has over 32 MiB");
+    return false;
+  }
+
+  private void miss(String cause) {
+    unchecked.add(
+        "the cluster has changed users or roles since the last base, and they were not compared with it: %s. If members were put back from copies, look at: etcdctl user list"
+            .formatted(cause));
   }
 
   /// {@return how the member's cluster stands to backups whose end it has compacted}
@@ -96,7 +120,7 @@ public final class SnapshotCheck {
         : Survivors.Finding.UNSHOWN;
   }
 
-  private static Optional<String> compare(
+  private Optional<String> compare(
       Continuity continuity, Head head, SavedUsers saved, VanishedMembers vanished)
       throws IOException {
     AnsweringMember member = continuity.now().member();
@@ -121,11 +145,12 @@ public final class SnapshotCheck {
         Optional.of("the db of " + member + " is damaged, and cannot be compared"));
   }
 
-  private static boolean lacksUsers(Users now, Head head, SavedUsers saved) throws IOException {
+  private boolean lacksUsers(Users now, Head head, SavedUsers saved) throws IOException {
     try {
       return saved.areLostIn(now, head);
     } catch (CorruptException | NotFoundException | RefusedException unread) {
       // Encrypted, archived or damaged: no waiting would change that.
+      miss(String.valueOf(unread.getMessage()));
       return false;
     }
   }

@@ -40,9 +40,6 @@ final class Split {
   /// A member that is cut off holds a read until its time is over.
   private static final Duration READ_LIMIT = Duration.ofSeconds(3);
 
-  /// For so long the address of a member that is no longer listed is asked.
-  private static final Duration MEMORY = Duration.ofDays(30);
-
   private static final int MAX_ADDRESSES = 64;
 
   private final LiveCluster cluster;
@@ -114,6 +111,7 @@ final class Split {
 
     Membership members = Membership.of(run, present, split.agreeing);
     split.hearRefusals(members.seen(), addresses.keySet());
+    split.hearMute(present.now().revision());
 
     members.forced().forEach(split::missForced);
     if (same.isPresent()) {
@@ -163,7 +161,8 @@ final class Split {
         .listOf(own)
         .forEach(member -> member.getClientURLsList().forEach(url -> all.put(url, now)));
     return all.entrySet().stream()
-        .filter(address -> Duration.between(address.getValue(), now).compareTo(MEMORY) < 0)
+        .filter(
+            address -> Duration.between(address.getValue(), now).compareTo(Head.ADDRESS_MEMORY) < 0)
         .sorted(Map.Entry.<String, Instant>comparingByValue().reversed())
         .limit(MAX_ADDRESSES)
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
@@ -201,6 +200,35 @@ final class Split {
     }
   }
 
+  /// A member of this cluster would soon follow its leader, so only those of others count.
+  private void hearMute(long revision) throws IOException {
+    List<Endpoint> strangers = cluster.strangers().stream().map(AnsweringMember::endpoint).toList();
+    List<String> unheard =
+        cluster.listOf(own).stream()
+            .filter(one -> cluster.answering().stream().noneMatch(it -> it.id() == one.getID()))
+            .filter(
+                one ->
+                    LiveCluster.endpoints(one.getClientURLsList()).noneMatch(strangers::contains))
+            .flatMap(one -> one.getPeerURLsList().stream())
+            .toList();
+    for (MuteMember mute : MuteMember.greet(unheard, cluster.options().tls(), unchecked::add)) {
+      Optional<Long> later =
+          mute.cluster().id().value() == own.clusterId()
+              ? Optional.empty()
+              : mute.findRevisionBeyond(revision, unchecked::add);
+      if (later.isPresent()) {
+        findings.add(
+            "%s: expected cluster %s as at %s, found %s, at the later revision %d; its member answers no client"
+                .formatted(
+                    mute.port().endpoint(),
+                    new ClusterId(own.clusterId()),
+                    own.endpoint(),
+                    mute.cluster().id(),
+                    later.get()));
+      }
+    }
+  }
+
   private void hearRefusals(SeenMembers seen, Set<String> addresses) {
     for (Refusals.Refusal refusal : new Refusals(cluster, own, seen, addresses).all(denying)) {
       refusal.member().ifPresent(apart::add);
@@ -223,11 +251,7 @@ final class Split {
       cluster
           .findFailure(endpoint)
           .filter(failure -> CallWords.isDistrusted(failure) && !involved.contains(endpoint))
-          .ifPresent(
-              failure ->
-                  unchecked.add(
-                      "%s runs, but cannot be compared; check cluster.tls and its certificates: %s"
-                          .formatted(endpoint, failure.getMessage())));
+          .ifPresent(failure -> unchecked.add(CallWords.toldDistrusted(endpoint, failure)));
     }
   }
 

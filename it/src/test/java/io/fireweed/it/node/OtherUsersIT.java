@@ -266,6 +266,7 @@ class OtherUsersIT extends Scenarios {
       }
     }
 
+    m1.node("wait").ends(0, "warning", "users or roles", "not compared");
     m1.fireweed("backup").ends(0, "not compared with the last base", "a new base");
   }
 }

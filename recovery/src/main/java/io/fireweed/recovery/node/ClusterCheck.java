@@ -81,6 +81,7 @@ record ClusterCheck(
       case Descent.Finding.Breaks(String found, String hint) ->
           new Objection(Kind.NOT_SAVED, found, hint);
       case Descent.Finding.Continues(Optional<String> doubt) -> {
+        serving.line().unchecked().forEach(unchecked);
         Optional<Objection> other = findSavedElsewhere(serving);
         if (other.isEmpty()
             && !(descent.catalog().folders().isEmpty() && descent.allHeads().isEmpty())) {
@@ -107,12 +108,10 @@ record ClusterCheck(
 
   /// {@return the part that is about a later cluster without a quorum}
   Optional<Objection> findLater(RollCall call, long cluster, long revision) throws IOException {
-    if (call.voices().stream().allMatch(voice -> voice.clusterId() == cluster)) {
-      return Optional.empty();
-    }
-    return LaterCluster.by(descent)
-        .findBeyond(call, cluster, revision)
-        .map(ClusterCheck::leftBehind);
+    List<PeerCall.Standing> ahead = call.peers(unchecked).beyond(revision, id -> id != cluster);
+    return ahead.isEmpty()
+        ? Optional.empty()
+        : LaterCluster.by(descent).findAmong(ahead, call).map(ClusterCheck::leftBehind);
   }
 
   /// A restored cluster is taken for a rehearsal once this one was backed up, or planned, beside
@@ -228,13 +227,16 @@ record ClusterCheck(
       other =
           former().findWider(call, serving.clusterId(), wider -> findLeaderless(wider, serving));
     }
+    if (other.isEmpty()) {
+      other = findMute(call, serving);
+    }
     return other.isPresent() ? other : findForced(call, serving);
   }
 
   private Optional<Flaw> findBesideRestore(RollCall call, RollCall.Voice serving)
       throws IOException {
     for (RestoreRecord any : descent.restoresByHand(serving.clusterId())) {
-      Optional<Flaw> ahead = others().findAhead(call, any);
+      Optional<Flaw> ahead = others().findAhead(call.peers(unchecked), any);
       if (ahead.isPresent()) {
         return ahead;
       }
@@ -267,12 +269,38 @@ record ClusterCheck(
         .map(voice -> new LeaderlessMember(voice.endpoint(), voice.status(), voice::ask))
         .flatMap(member -> member.findLackOf(serving::ask, unchecked).stream())
         .findFirst()
+        .map(ClusterCheck::outvoted);
+  }
+
+  /// One that lists the same members would soon follow their leader, and needs no asking.
+  private Optional<Objection> findMute(RollCall call, RollCall.Voice serving) throws IOException {
+    Set<Long> listed = serving.members().stream().map(Member::getID).collect(Collectors.toSet());
+    return call
+        .peers(unchecked)
+        .with(former().peerUrls(cluster -> cluster == serving.clusterId()))
+        .muteBeyond(
+            serving.status().getHeader().getRevision(),
+            cluster ->
+                cluster.id().value() == serving.clusterId()
+                    && !cluster.members().stream()
+                        .map(row -> row.id().value())
+                        .collect(Collectors.toSet())
+                        .equals(listed))
+        .stream()
+        .filter(one -> serving.findRevision().filter(now -> now < one.revision()).isPresent())
+        .findFirst()
         .map(
-            found ->
-                new Objection(
-                    Kind.OUTVOTED,
-                    found,
-                    "stop that member, and keep its data directory. On its machine, this then tells how to get those writes: fireweed node join"));
+            one ->
+                outvoted(
+                    "that a member at %s has no quorum, and has writes up to revision %d that the serving members lack, as after --force-new-cluster"
+                        .formatted(one.endpoint(), one.revision())));
+  }
+
+  private static Objection outvoted(String found) {
+    return new Objection(
+        Kind.OUTVOTED,
+        found,
+        "stop that member, and keep its data directory. On its machine, this then tells how to get those writes: fireweed node join");
   }
 
   /// Members that a forced one has removed do not know that, and are a quorum among themselves.
@@ -310,6 +338,6 @@ record ClusterCheck(
   }
 
   private OtherClusters others() throws IOException {
-    return new OtherClusters(former(), descent.catalog(), plans, descent.other(), now);
+    return new OtherClusters(former(), descent.catalog(), plans, descent.other(), now, unchecked);
   }
 }

@@ -13,9 +13,11 @@ import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /// Where the backups have seen members of a cluster. The other side of a split may serve there,
@@ -109,6 +111,22 @@ record FormerAddresses(Network network, ClientOptions client, List<Head> seen) {
             .filter(port -> port != Network.Port.CLOSED)
             .count()
         > head.notes(Checkup.VOTERS).size() / 2;
+  }
+
+  /// {@return where the machines that have backed up some clusters had their members}
+  List<String> peerUrls(LongPredicate clusters) {
+    List<Head> heads = seen.stream().filter(head -> clusters.test(head.clusterId())).toList();
+    Instant since =
+        heads.stream()
+            .map(Head::reached)
+            .max(Comparator.naturalOrder())
+            .map(last -> last.minus(Head.ADDRESS_MEMORY))
+            .orElse(Instant.MAX);
+    return heads.stream()
+        .filter(head -> head.reached().isAfter(since))
+        .flatMap(head -> Whereabouts.find(head).stream())
+        .flatMap(member -> member.peerUrls().stream())
+        .toList();
   }
 
   <T> T askAll(Question<T> question) throws IOException {

@@ -26,24 +26,21 @@ record LaterCluster(Set<Long> known, List<RestoreRecord> restores) {
             (listed, _) -> List.copyOf(listed.restores().values())));
   }
 
-  /// {@return a member of one that has written beyond a revision of another cluster}
-  Optional<Flaw> findBeyond(RollCall call, long cluster, long revision) {
-    return call.voices().stream()
-        .filter(voice -> voice.clusterId() != cluster && !known.contains(voice.clusterId()))
-        .filter(voice -> revisionOf(voice) > Math.max(revision, startOf(voice.clusterId())))
-        .filter(voice -> call.findServing(id -> id == voice.clusterId()).isEmpty())
+  /// {@return a member of one that has written beyond a revision}
+  ///
+  /// @param ahead members of other clusters that are beyond it
+  Optional<Flaw> findAmong(List<PeerCall.Standing> ahead, RollCall call) {
+    return ahead.stream()
+        .filter(one -> !known.contains(one.clusterId()))
+        .filter(one -> one.revision() > startOf(one.clusterId()))
+        .filter(one -> call.findServing(id -> id == one.clusterId()).isEmpty())
         .findFirst()
         .map(
-            voice ->
+            one ->
                 new Flaw(
                     "also cluster %s at %s, without a quorum and at the later revision %d; it may have writes that no backup has"
-                        .formatted(
-                            new ClusterId(voice.clusterId()), voice.endpoint(), revisionOf(voice)),
+                        .formatted(new ClusterId(one.clusterId()), one.endpoint(), one.revision()),
                     OtherClusters.FOR_THOSE_WRITES));
-  }
-
-  private static long revisionOf(RollCall.Voice voice) {
-    return voice.status().getHeader().getRevision();
   }
 
   private long startOf(long cluster) {

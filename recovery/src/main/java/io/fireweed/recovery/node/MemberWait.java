@@ -241,6 +241,7 @@ public final class MemberWait {
                   serving.status().getHeader().getRevision(),
                   objection.get()));
     }
+    serving.line().unchecked().forEach(patience::warn);
     Optional<Descent.Finding> there =
         plans.isEmpty() && wish.history().isEmpty()
             ? SecondOpinion.alone(second, recollection.replaced()).of(serving)
@@ -254,7 +255,11 @@ public final class MemberWait {
       }
     }
     return new LaterCluster(recollection.replaced(), List.of())
-        .findBeyond(call, serving.clusterId(), serving.status().getHeader().getRevision())
+        .findAmong(
+            call.peers(patience::warn)
+                .beyond(
+                    serving.status().getHeader().getRevision(), id -> id != serving.clusterId()),
+            call)
         .map(later -> forOne(later.message(), later.hint()))
         .or(() -> there.map(_ -> Agreement.FOR_QUORUM));
   }
@@ -396,14 +401,17 @@ public final class MemberWait {
   }
 
   private void warnOfOldMembers(Plan plan, RollCall call) throws IOException {
-    long point = plan.findVerdict().map(fixed -> fixed.offer().revision()).orElse(Long.MAX_VALUE);
-    for (RollCall.Voice voice : call.voices()) {
-      long revision = voice.status().getHeader().getRevision();
-      if (plan.opening().oldClusters().contains(voice.clusterId()) && revision > point) {
-        patience.warn(
-            "left out of this cluster: an old member still answers at %s, at revision %d, and the point was %d. On its machine, this tells how to get those writes: fireweed node join"
-                .formatted(voice.endpoint(), revision, point));
-      }
+    Optional<Long> point = plan.findVerdict().map(fixed -> fixed.offer().revision());
+    if (point.isEmpty()) {
+      return;
+    }
+    for (PeerCall.Standing old :
+        call.peers(patience::warn)
+            .with(Peer.peerUrls(plan.opening().oldVoters()))
+            .beyond(point.get(), plan.opening().oldClusters()::contains)) {
+      patience.warn(
+          "left out of this cluster: an old member still answers at %s, at revision %d, and the point was %d. On its machine, this tells how to get those writes: fireweed node join"
+              .formatted(old.endpoint(), old.revision(), point.get()));
     }
   }
 

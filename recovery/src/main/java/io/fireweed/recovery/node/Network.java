@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.CompactedEnd;
 import io.fireweed.archive.capture.LastTick;
+import io.fireweed.archive.capture.MuteMember;
 import io.fireweed.archive.capture.SavedUsers;
 import io.fireweed.archive.catalog.Survivors;
 import io.fireweed.archive.object.Head;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// What a machine can find out of others, and of its own addresses.
@@ -42,6 +44,11 @@ interface Network {
 
     /// {@return why its cluster is not the one that the head has saved}
     Optional<String> findContradiction(Head head, SavedUsers users, Keys keys) throws IOException;
+
+    /// {@return what such calls could not compare}
+    default List<String> unchecked() {
+      return List.of();
+    }
 
     /// {@return whether its cluster has other rows than the ticks}
     boolean contradicts(LastTick tick, Keys keys) throws IOException;
@@ -70,7 +77,8 @@ interface Network {
     /// {@return those that answer, each once for every address}
     List<RollCall.Voice> greet(List<Endpoint> endpoints, RollCall.Haste haste) throws IOException;
 
-    /// {@return where something has answered with a TLS that one side does not take, and why not}
+    /// {@return where something has answered with a TLS that one side does not take, with a
+    /// warning}
     default Map<Endpoint, String> distrusted() {
       return Map.of();
     }
@@ -80,6 +88,14 @@ interface Network {
   }
 
   Session connect(ClientOptions options);
+
+  /// {@return the members at some peer URLs}
+  ///
+  /// @param unchecked is told where something runs that does not answer
+  default List<MuteMember> greetPeers(
+      List<String> urls, ClientOptions options, Consumer<String> unchecked) throws IOException {
+    return List.of();
+  }
 
   /// {@return the id of the member at a client URL, if it has a leader} This takes no login.
   default Optional<Long> findFollower(String url, ClientOptions options) {

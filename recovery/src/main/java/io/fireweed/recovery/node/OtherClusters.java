@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Finds what else still runs beside a cluster that `fireweed restore` has made. That writes no
@@ -29,9 +30,16 @@ public final class OtherClusters {
   private final Plans plans;
   private final OtherRepository other;
   private final Instant now;
+  private final Consumer<String> unchecked;
 
   OtherClusters(
-      FormerAddresses former, Catalog catalog, Plans plans, OtherRepository other, Instant now) {
+      FormerAddresses former,
+      Catalog catalog,
+      Plans plans,
+      OtherRepository other,
+      Instant now,
+      Consumer<String> unchecked) {
+    this.unchecked = unchecked;
     this.catalog = catalog;
     this.former = former;
     this.plans = plans;
@@ -58,7 +66,8 @@ public final class OtherClusters {
               catalog,
               plans,
               OtherRepository.NONE,
-              now)
+              now,
+              _ -> {})
           .findBeside(
               restore, members.stream().map(RollCall::peerOf).toList(), Set.of(Network.Port.OPEN))
           .map(found -> "expected one cluster, found " + found.message());
@@ -81,7 +90,10 @@ public final class OtherClusters {
                         .or(() -> former.findDistrusted(call, restore, voters));
                 return running.isPresent()
                     ? running.map(OtherClusters::also)
-                    : findAhead(call, restore);
+                    : findAhead(
+                        call.peers(unchecked)
+                            .with(former.peerUrls(id -> id != restore.clusterId())),
+                        restore);
               }
             });
     return old.isPresent() ? old : findUnsaved(restore.clusterId(), voters, alive);
@@ -98,23 +110,23 @@ public final class OtherClusters {
 
   /// {@return a member with writes that a restore has missed} It needs no quorum to tell its
   /// revision.
-  Optional<Flaw> findAhead(RollCall call, RestoreRecord restore) throws IOException {
-    for (RollCall.Voice voice : call.voices()) {
-      long revision = voice.status().getHeader().getRevision();
-      if (voice.clusterId() != restore.clusterId()
-          && restore.lacks(revision)
+  Optional<Flaw> findAhead(PeerCall call, RestoreRecord restore) throws IOException {
+    for (PeerCall.Standing member :
+        call.beyond(restore.reached(), id -> id != restore.clusterId())) {
+      long revision = member.revision();
+      if (restore.lacks(revision)
           && other
               .listAfter(
                   catalog,
                   plans.all(),
                   (listed, read) -> forerunners(listed, read, restore, revision))
-              .contains(voice.clusterId())) {
+              .contains(member.clusterId())) {
         return Optional.of(
             new Flaw(
                 "also cluster %s at %s, at revision %d, although the restore has its writes only up to %d"
                     .formatted(
-                        new ClusterId(voice.clusterId()),
-                        voice.endpoint(),
+                        new ClusterId(member.clusterId()),
+                        member.endpoint(),
                         revision,
                         restore.revision()),
                 FOR_THOSE_WRITES));

@@ -42,10 +42,13 @@ final class RollCall implements AutoCloseable {
       "Stop the one that you do not want, and keep its data directories; or correct the endpoints";
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
+  private final Network network;
+  private final ClientOptions options;
   private final Network.Session session;
   private final List<Voice> answers = new ArrayList<>();
   private final List<Voice> voices = new ArrayList<>();
   private final Set<Endpoint> asked = new HashSet<>();
+  private Optional<PeerCall> peers = Optional.empty();
 
   /// One member that answered.
   record Voice(Network.Line line, Endpoint endpoint, StatusResponse status) {
@@ -146,6 +149,8 @@ final class RollCall implements AutoCloseable {
   /// Asks at the configured endpoints, at some more URLs, and at those that these know of.
   RollCall(Network network, ClientOptions options, List<String> urls, Haste haste)
       throws IOException {
+    this.network = network;
+    this.options = options;
     this.session = network.connect(options.withCallLimit(LIMIT));
     try {
       ask(Stream.concat(options.endpoints().stream(), endpoints(urls.stream())), haste);
@@ -220,12 +225,16 @@ final class RollCall implements AutoCloseable {
 
   /// {@return this, after a warning of each of those}
   RollCall warning(Consumer<String> warnings) {
-    for (Endpoint one : distrusted()) {
-      warnings.accept(
-          "%s runs, but cannot be compared; check cluster.tls and its certificates: %s"
-              .formatted(one, session.distrusted().get(one)));
-    }
+    distrusted().stream().map(session.distrusted()::get).forEach(warnings);
     return this;
+  }
+
+  /// @param unchecked is told of members that run, and answer at neither port
+  PeerCall peers(Consumer<String> unchecked) throws IOException {
+    if (peers.isEmpty()) {
+      peers = Optional.of(new PeerCall(network, options, this, unchecked));
+    }
+    return peers.orElseThrow();
   }
 
   List<Voice> voices() {

@@ -6,6 +6,7 @@ import io.fireweed.archive.capture.HeadCheck;
 import io.fireweed.archive.capture.LastTick;
 import io.fireweed.archive.capture.LeaderlessMember;
 import io.fireweed.archive.capture.LiveSnapshot;
+import io.fireweed.archive.capture.MuteMember;
 import io.fireweed.archive.capture.SavedUsers;
 import io.fireweed.archive.capture.SnapshotCheck;
 import io.fireweed.archive.catalog.Survivors;
@@ -51,6 +52,7 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// The network of this machine.
@@ -92,6 +94,11 @@ final class SocketNetwork implements Network {
     public Optional<String> findContradiction(Head head, SavedUsers users, Keys keys)
         throws IOException {
       return HeadCheck.findContradiction(client, endpoint, status, head, users, keys, bySnapshot);
+    }
+
+    @Override
+    public List<String> unchecked() {
+      return bySnapshot.unchecked();
     }
 
     @Override
@@ -197,7 +204,7 @@ final class SocketNetwork implements Network {
       } catch (Fault failure) {
         RollCall.requireRights(failure);
         if (CallWords.isDistrusted(failure)) {
-          distrusted.put(endpoint, String.valueOf(failure.getMessage()));
+          distrusted.put(endpoint, CallWords.toldDistrusted(endpoint, failure));
         }
         return Optional.empty();
       }
@@ -212,6 +219,12 @@ final class SocketNetwork implements Network {
   @Override
   public Session connect(ClientOptions options) {
     return new Clients(options);
+  }
+
+  @Override
+  public List<MuteMember> greetPeers(
+      List<String> urls, ClientOptions options, Consumer<String> unchecked) throws IOException {
+    return MuteMember.greet(urls, options.tls(), unchecked);
   }
 
   @Override

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// How `fireweed node start` holds a directory against its cluster. The guard has no time for that.
@@ -88,7 +89,8 @@ public final class StartCheck {
         check.requireOfNeighbours();
       } else if (node.orders().kin() == Orders.Kin.OF_THE_BACKUPS) {
         requireFitToFound(own.get(), voters);
-        requireNotRestoredAgain(call, voters);
+        PeerCall peers = call.peers(node.patience()::warn).with(Peer.peerUrls(voters));
+        requireNotRestoredAgain(call, peers, voters);
         requireNoneLater(call, own.get());
         requireNoneDistrusted(call, voters);
       }
@@ -125,27 +127,42 @@ public final class StartCheck {
   /// An equal restore has the ids of the one before, and its members would outvote a survivor of
   /// that. The log of a restored member has one entry for each voter until it runs, and it tells
   /// its client URLs when it does.
-  private void requireNotRestoredAgain(RollCall call, List<Peer> voters) throws IOException {
+  private void requireNotRestoredAgain(RollCall call, PeerCall peers, List<Peer> voters)
+      throws IOException {
     WalMetadata own = node.directories().findWholeIdentity().orElseThrow();
-    long here = node.directories().findRoster().map(Roster::revision).orElse(Long.MAX_VALUE);
-    for (RollCall.Voice voice : call.voices()) {
-      long revision = voice.status().getHeader().getRevision();
-      if (voice.clusterId() == own.clusterId()
-          && revision > here
-          && voice.voters().stream()
-              .anyMatch(one -> one.id() == own.nodeId() && !one.clientUrls().isEmpty())
-          && node.directories().logEnd() <= voters.size()) {
-        throw new Flaw(
-                "%s: expected the directory on which %s has run, found a restored one at revision %d; it could outvote the member at %s, which is at %d"
-                    .formatted(
-                        node.machine().place().dataDir(),
-                        node.machine().name(),
-                        here,
-                        voice.endpoint(),
-                        revision),
-                OtherClusters.FOR_THOSE_WRITES)
-            .refusal();
-      }
+    Optional<Long> here = node.directories().findRoster().map(Roster::revision);
+    if (here.isEmpty() || node.directories().logEnd() > voters.size()) {
+      return;
+    }
+    Predicate<Peer> hasRun = one -> one.id() == own.nodeId() && !one.clientUrls().isEmpty();
+    Optional<PeerCall.Standing> survivor =
+        call.voices().stream()
+            .filter(voice -> voice.clusterId() == own.clusterId())
+            .filter(voice -> voice.voters().stream().anyMatch(hasRun))
+            .map(voice -> PeerCall.Standing.of(voice.endpoint(), voice.status()))
+            .filter(one -> one.revision() > here.get())
+            .findFirst()
+            .or(
+                () ->
+                    peers
+                        .muteBeyond(
+                            here.get(),
+                            cluster ->
+                                cluster.id().value() == own.clusterId()
+                                    && cluster.members().stream().map(Peer::of).anyMatch(hasRun))
+                        .stream()
+                        .findFirst());
+    if (survivor.isPresent()) {
+      throw new Flaw(
+              "%s: expected the directory on which %s has run, found a restored one at revision %d; it could outvote the member at %s, which is at %d"
+                  .formatted(
+                      node.machine().place().dataDir(),
+                      node.machine().name(),
+                      here.get(),
+                      survivor.get().endpoint(),
+                      survivor.get().revision()),
+              OtherClusters.FOR_THOSE_WRITES)
+          .refusal();
     }
   }
 

@@ -60,8 +60,7 @@ record UnsavedClusters(Network network, Catalog catalog, Plans plans, OtherRepos
   private Optional<Found> findAmong(
       List<Made> all, long cluster, List<Peer> voters, Set<Network.Port> alive) throws IOException {
     Map<List<Address>, Collection<Network.Port>> probed = new HashMap<>();
-    List<Address> own =
-        Address.all(voters.stream().flatMap(voter -> voter.peerUrls().stream()).toList());
+    List<Address> own = Address.all(Peer.peerUrls(voters));
     for (Made made : own.isEmpty() ? List.<Made>of() : all) {
       if (made.cluster() == cluster || catalog.hasBackupsOf(made.cluster())) {
         continue;

@@ -19,7 +19,7 @@
 ///
 /// | interface | on a real machine |
 /// |---|---|
-/// | [Network], asked by a [RollCall] | [SocketNetwork] |
+/// | [Network], asked by a [RollCall] and a [PeerCall] | [SocketNetwork] |
 /// | [Directories], [WorkFiles] | [DiskDirectories] |
 /// | [MemberProcess] | [ShellProcess] |
 /// | [BackupView] | [Backups] |

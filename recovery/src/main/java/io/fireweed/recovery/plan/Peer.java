@@ -56,6 +56,10 @@ public record Peer(String name, long id, List<String> peerUrls, List<String> cli
     return text.isEmpty() ? List.of() : List.of(text.split(","));
   }
 
+  public static List<String> peerUrls(List<Peer> peers) {
+    return peers.stream().flatMap(peer -> peer.peerUrls().stream()).toList();
+  }
+
   public static List<String> names(List<Peer> peers) {
     return peers.stream().map(Peer::name).toList();
   }
