@@ -320,7 +320,7 @@ final class SalvagePrinter {
     for (DbEvidence db : survivor.dbs()) {
       switch (db) {
         case DbEvidence.Damaged(_, _, _, List<String> damage) -> findings.addAll(damage);
-        case DbEvidence.Foreign(var path, _, _, String reason) ->
+        case DbEvidence.Foreign(var path, _, _, _, String reason) ->
             findings.add(path + ": left aside, it does not belong to the log beside it: " + reason);
         case DbEvidence.Whole whole -> findings.addAll(whole.damage());
         case DbEvidence.Absent _, DbEvidence.Blank _ -> {}

@@ -184,7 +184,7 @@ public record DirectoryState(MemberDir place, Path db, Beyond beyond) {
 
   private static Optional<Beyond> trouble(DbEvidence db) {
     return switch (db) {
-      case DbEvidence.Foreign(Path path, _, _, String reason) ->
+      case DbEvidence.Foreign(Path path, _, _, _, String reason) ->
           Optional.of(new Beyond.OtherDb(path, reason));
       case DbEvidence.Damaged damaged ->
           Optional.of(new Beyond.DamagedDb(damaged.damage().getFirst()));

@@ -60,7 +60,7 @@ final class LogExam {
                         "do not start etcd on it: " + chart.salvage()));
         start(survey, survivor.raftSnapshots());
         if (survivor.dbs().getFirst()
-            instanceof DbEvidence.Foreign(Path path, _, _, String reason)) {
+            instanceof DbEvidence.Foreign(Path path, _, _, _, String reason)) {
           chart.damage(
               Cause.DB_OF_ANOTHER_LOG,
               path + ": the db does not belong to the log beside it: " + reason,

@@ -249,6 +249,10 @@ final class DiskSalvage {
     if (!inquest.survivors().getFirst().isWitness()) {
       doubts.add("its log is missing or damaged, and may have held more");
     }
+    if (inquest.survivors().getFirst().lacksForcedOver(disk, all.base().index())) {
+      doubts.add(
+          "its db is lost, and --force-new-cluster has dropped writes from its log that the db may have kept");
+    }
     // A member that was wiped and started empty has the same id; one that is behind may be such.
     if (doubts.isEmpty() && most.relation() == Tail.Relation.CONTINUES) {
       witness =

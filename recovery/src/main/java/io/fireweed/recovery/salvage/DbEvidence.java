@@ -38,8 +38,14 @@ public sealed interface DbEvidence {
   /// A whole state, but none that the log beside it led to: somebody copied it there, or a value in
   /// it was damaged.
   ///
+  /// @param members ids of the members it names, removed ones included
   /// @param reason what shows it
-  record Foreign(Path path, long index, long revision, String reason) implements DbEvidence {}
+  record Foreign(Path path, long index, long revision, Set<Long> members, String reason)
+      implements DbEvidence {
+    public Foreign {
+      members = Set.copyOf(members);
+    }
+  }
 
   /// What the log beside a db says of it, and the dbs of other directories.
   enum Kin {
@@ -94,7 +100,7 @@ public sealed interface DbEvidence {
     }
 
     Foreign leftAside(String reason) {
-      return new Foreign(path, index, revision, reason);
+      return new Foreign(path, index, revision, members, reason);
     }
   }
 }

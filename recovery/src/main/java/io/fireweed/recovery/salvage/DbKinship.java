@@ -49,8 +49,12 @@ sealed interface DbKinship {
   /// far behind may know none of its members.
   static RowTrace.Verdict byRows(Disk disk, DbEvidence.Whole db, LogEvidence.Present log)
       throws IOException {
-    long start = log.restoredUpTo().orElse(0) + 1;
-    return RowTrace.of(disk, db, log.pieceAt(db.index()), start, shared(db, log));
+    return RowTrace.of(disk, db, log.pieceAt(db.index()), start(disk, log), shared(db, log));
+  }
+
+  /// {@return the first entry from which on the log alone decides what its member's db gains}
+  private static long start(Disk disk, LogEvidence.Present log) throws IOException {
+    return Math.max(log.restoredUpTo().orElse(0), log.forcedUpTo(disk)) + 1;
   }
 
   private static long shared(DbEvidence.Whole db, LogEvidence.Present log) {
@@ -72,7 +76,7 @@ sealed interface DbKinship {
       return isAsIfFounded(db, log, restored) ? new Unshown() : new Possible();
     }
     LogPiece piece = log.pieceAt(db.index());
-    return switch (RowTrace.of(disk, db, piece, restored + 1, shared)) {
+    return switch (RowTrace.of(disk, db, piece, start(disk, log), shared)) {
       case SHOWN -> new Shown();
       case CONTRADICTED -> new Excluded("its newest rows are not what the log wrote");
       case OPEN -> byIds(disk, db, log, piece, new Possible());

@@ -146,7 +146,8 @@ public record Inquest(
     return reaching(plan, Salvage.baseRevision(plan.base()));
   }
 
-  /// {@return the plan with a loss for each db that was left aside and is beyond `revision`}
+  /// {@return the plan with a loss for each db that was left aside and is beyond `revision`, or
+  /// may be its member's own}
   /// Indexes begin anew with every restore; revisions do not.
   SalvagePlan reaching(SalvagePlan plan, long revision) {
     if (hasSoundMajority(plan.electorate())) {
@@ -157,6 +158,10 @@ public record Inquest(
       for (DbEvidence db : survivor.dbs()) {
         if (db instanceof DbEvidence.Foreign aside && aside.revision() > revision) {
           judged = judged.with(new Loss.DbBeyond(aside.path(), aside.revision(), revision));
+        } else if (db instanceof DbEvidence.Foreign aside
+            && aside.revision() > 1
+            && survivor.memberId().filter(aside.members()::contains).isPresent()) {
+          judged = judged.with(new Loss.DbApart(aside.path(), aside.revision()));
         }
       }
     }

@@ -80,6 +80,21 @@ public sealed interface LogEvidence {
           .min();
     }
 
+    /// {@return the last entry that etcd's `--force-new-cluster` has written over; or 0}
+    ///
+    /// It drops what the log had not noted as committed, also if the db has applied that. Then it
+    /// skips as many new entries. So up to there, the db need not be what the log says.
+    long forcedUpTo(Disk disk) throws IOException {
+      long last = 0;
+      for (WalFinding finding : survey.findings()) {
+        if (finding instanceof WalFinding.Overwritten(_, long from, long to)
+            && changes(disk, pieceAt(from), from, from).stream().anyMatch(VoterHistory::isForced)) {
+          last = Math.max(last, to);
+        }
+      }
+      return last;
+    }
+
     public boolean beginsWithARestore() {
       return restoredUpTo().isPresent();
     }

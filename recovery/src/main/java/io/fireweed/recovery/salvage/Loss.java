@@ -151,6 +151,17 @@ public sealed interface Loss {
     }
   }
 
+  /// A db names the member of the log beside it, and has other rows than that log wrote.
+  record DbApart(Path db, long revision) implements Loss {
+    @Override
+    public String message() {
+      return ("%s was left aside, but is this member's, at revision %d: it may have writes that the"
+              + " log has lost, as after a start on a damaged log. Move it away if it is of an"
+              + " earlier life of the cluster; see its keys with: fireweed ls %s")
+          .formatted(db, revision, ShellWord.of(db));
+    }
+  }
+
   /// A db with wrong rows has got further than whole logs lead: it has writes from elsewhere.
   record Unlogged(Path db, long revision, long reached) implements Loss {
     @Override

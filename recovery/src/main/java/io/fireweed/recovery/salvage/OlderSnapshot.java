@@ -37,7 +37,7 @@ final class OlderSnapshot {
           throw new NotFoundException(path + ": expected a db snapshot, found no file");
       case DbEvidence.Blank _ ->
           throw damaged(path, List.of("bucket meta: consistent_index expected a row, found none"));
-      case DbEvidence.Foreign(_, _, _, String reason) -> throw damaged(path, List.of(reason));
+      case DbEvidence.Foreign(_, _, _, _, String reason) -> throw damaged(path, List.of(reason));
       case DbEvidence.Damaged(_, _, _, List<String> damage) -> throw damaged(path, damage);
     };
   }

@@ -128,6 +128,36 @@ public record Survivor(
     };
   }
 
+  /// {@return what shows that its log has lost entries} etcd may start on it all the same, and
+  /// then drops all behind the damage.
+  public Optional<String> findLogDamage() {
+    if (!(log instanceof LogEvidence.Present(var survey, _, _))) {
+      return Optional.empty();
+    }
+    long end = survey.log().lastIndex();
+    return survey.findings().stream()
+        .filter(finding -> finding.severity() == WalFinding.Severity.DAMAGE)
+        .filter(finding -> !(finding instanceof WalFinding.PaddingNotZero))
+        .map(WalFinding::message)
+        .findFirst()
+        .or(
+            () ->
+                dbs.getFirst() instanceof DbEvidence.Whole db && db.index() > end
+                    ? Optional.of(
+                        "the db ends with entry %d, the log with entry %d"
+                            .formatted(db.index(), end))
+                    : Optional.empty());
+  }
+
+  /// {@return whether a forced start has written over entries that only its lost db had}
+  ///
+  /// @param base the index of the state that takes the db's place
+  public boolean lacksForcedOver(Disk disk, long base) throws IOException {
+    return wholeDbs().isEmpty()
+        && log instanceof LogEvidence.Present present
+        && present.forcedUpTo(disk) > base;
+  }
+
   /// {@return the whole states among its dbs}
   List<DbEvidence.Whole> wholeDbs() {
     return dbs.stream()

@@ -82,7 +82,7 @@ record VoterHistory(List<Step> steps) {
       if (before.index() == 0 && isFounding(change)) {
         steps.set(0, new Step(0, FOUNDING_TERM, 1, after, Cause.FOUNDED));
       } else {
-        Cause cause = wasAsked(change) ? Cause.AGREED : Cause.FORCED;
+        Cause cause = isForced(change) ? Cause.FORCED : Cause.AGREED;
         long from = inForceFrom.applyAsLong(change.index());
         steps.add(new Step(change.index(), change.term(), from, after, cause));
       }
@@ -97,8 +97,8 @@ record VoterHistory(List<Step> steps) {
   }
 
   /// A change that somebody asked for has a request id.
-  private static boolean wasAsked(Entry change) {
-    return change.type() != EntryType.CONF_CHANGE || decode(change).id() != 0;
+  static boolean isForced(Entry change) {
+    return change.type() == EntryType.CONF_CHANGE && decode(change).id() == 0;
   }
 
   private static ConfChange decode(Entry change) {
