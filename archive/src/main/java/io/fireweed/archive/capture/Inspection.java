@@ -2,6 +2,7 @@ package io.fireweed.archive.capture;
 
 import io.fireweed.archive.object.Head;
 import java.io.IOException;
+import java.util.Optional;
 
 /// A look at the machine that backs up, once a run has saved all. It changes nothing but the head.
 @FunctionalInterface
@@ -10,4 +11,9 @@ public interface Inspection {
 
   /// {@return the head with the alarms and notes that follow from what the run has seen}
   Head inspect(Head head, Sighting cluster) throws IOException;
+
+  /// {@return this machine's member, if it is of that cluster and has not answered}
+  default Optional<StoppedMember> findStopped(Sighting cluster) throws IOException {
+    return Optional.empty();
+  }
 }

@@ -94,7 +94,10 @@ final class Split {
   /// Asks also where earlier runs saw members, and notes all in the head.
   ///
   /// @param earlier the head with which the run began
-  static void check(Run run, Present present, Optional<Head> earlier) throws IOException {
+  /// @param stopped this machine's member, if that is down
+  static void check(
+      Run run, Present present, Optional<Head> earlier, Optional<StoppedMember> stopped)
+      throws IOException {
     LiveCluster cluster = present.cluster();
     AnsweringMember own = present.now().member();
     Optional<Head> same = earlier.filter(head -> head.clusterId() == own.clusterId());
@@ -112,6 +115,7 @@ final class Split {
     Membership members = Membership.of(run, present, split.agreeing);
     split.hearRefusals(members.seen(), addresses.keySet());
     split.hearMute(present.now().revision());
+    stopped.ifPresent(split::hearStopped);
 
     members.forced().forEach(split::missForced);
     if (same.isPresent()) {
@@ -226,6 +230,18 @@ final class Split {
                     mute.cluster().id(),
                     later.get()));
       }
+    }
+  }
+
+  private void hearStopped(StoppedMember stopped) {
+    try {
+      if (stopped.isAheadOf(own) && apart.add(stopped.id())) {
+        findings.add(
+            "expected one cluster, found that this machine's member %s is stopped, and has writes up to revision %d that the serving members lack, as after --force-new-cluster or a start on old or empty directories"
+                .formatted(new MemberId(stopped.id()), stopped.revision()));
+      }
+    } catch (MemberFailure silent) {
+      unchecked.add("this machine's stopped member was not compared: " + silent.getMessage());
     }
   }
 

@@ -262,8 +262,8 @@ final class Step implements SlowWork {
   }
 
   private void check(Present present, Optional<Head> earlier) throws IOException {
-    inspect(present.cluster(), present.now().member());
-    Split.check(run, present, earlier);
+    Optional<StoppedMember> stopped = inspect(present.cluster(), present.now().member());
+    Split.check(run, present, earlier, stopped);
     new AfterRestore(run).check(present.cluster().listOf(present.now().member()));
   }
 
@@ -311,14 +311,22 @@ final class Step implements SlowWork {
   }
 
   /// Whatever becomes of it, the head is written: a member's disk may hang.
-  private void inspect(LiveCluster cluster, AnsweringMember member) throws IOException {
+  private Optional<StoppedMember> inspect(LiveCluster cluster, AnsweringMember member)
+      throws IOException {
+    record Found(Head head, Optional<StoppedMember> stopped) {}
     Head before = run.writer().head();
-    FutureTask<Head> look =
-        new FutureTask<>(() -> run.job().inspection().inspect(before, cluster.sighting(member)));
+    Inspection inspection = run.job().inspection();
+    FutureTask<Found> look =
+        new FutureTask<>(
+            () -> {
+              Sighting seen = cluster.sighting(member);
+              return new Found(inspection.inspect(before, seen), inspection.findStopped(seen));
+            });
     Thread.ofPlatform().daemon().start(look);
     try {
-      Head after = look.get(INSPECTION_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-      run.writer().change(_ -> after);
+      Found found = look.get(INSPECTION_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      run.writer().change(_ -> found.head());
+      return found.stopped();
     } catch (TimeoutException slow) {
       unchecked("no end within " + INSPECTION_LIMIT.toSeconds() + " s");
     } catch (ExecutionException failure) {
@@ -330,6 +338,7 @@ final class Step implements SlowWork {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while checking this machine's settings");
     }
+    return Optional.empty();
   }
 
   private void unchecked(String found) {

@@ -16,8 +16,8 @@
 ///
 /// [Staleness] and [Leases] see what changes without an event. [Backlog] and [LastRow] spare the
 /// member. [Proxies] are kept out. A [Split], [Rivals] and [Namesakes] are each a [Problem] of the
-/// report; a [LeaderlessMember] and a [MuteMember] are heard for the first. [AcrossHole] compares
-/// what no link joins.
+/// report; a [LeaderlessMember], a [MuteMember] and a [StoppedMember] are heard for the first.
+/// [AcrossHole] compares what no link joins.
 @NullMarked
 package io.fireweed.archive.capture;
 

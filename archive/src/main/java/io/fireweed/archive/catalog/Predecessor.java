@@ -24,7 +24,7 @@ import java.util.Optional;
 public record Predecessor(
     RestoreRecord restore, List<Folder> folders, long reached, boolean hasLaterUsers) {
   /// For so long monitoring tells of writes that a restore has left behind. Nothing mends that.
-  private static final Duration NEWS = Duration.ofDays(1);
+  public static final Duration NEWS = Duration.ofDays(1);
 
   public Predecessor {
     folders = List.copyOf(folders);
@@ -84,6 +84,19 @@ public record Predecessor(
   /// {@return the writes that restores of the last day have left behind, unknown to the operator}
   static List<String> news(Catalog catalog, Lines lines, Line line, Instant now)
       throws IOException {
+    return goneOn(catalog, lines, line, now).stream()
+        .map(
+            old ->
+                old.findLaterWrites().orElseThrow()
+                    + ". They are in the backups, at "
+                    + old.point()
+                    + "; this alarm ends after a day")
+        .toList();
+  }
+
+  /// {@return those that have written after a restore which a line has begun with in the last day}
+  public static List<Predecessor> goneOn(Catalog catalog, Lines lines, Line line, Instant now)
+      throws IOException {
     Optional<HistoryRecord> first =
         line.folders().stream()
             .flatMap(folder -> folder.record().stream())
@@ -95,18 +108,7 @@ public record Predecessor(
     }
     return Optional.ofNullable(catalog.restores().get(first.get().restore().orElseThrow())).stream()
         .flatMap(restore -> of(catalog, restore).stream())
-        .filter(old -> lines.isReplaced(old.furthest()))
-        .flatMap(
-            old ->
-                old
-                    .findLaterWrites()
-                    .map(
-                        text ->
-                            text
-                                + ". They are in the backups, at "
-                                + old.point()
-                                + "; this alarm ends after a day")
-                    .stream())
+        .filter(old -> lines.isReplaced(old.furthest()) && old.findLaterWrites().isPresent())
         .toList();
   }
 

@@ -111,7 +111,7 @@ final class SwitchVerbs {
       new EmptyStart(machine)
           .requireNone(catalog.filter(read -> !read.folders().isEmpty()).isPresent(), other);
       if (NodeVerbs.kin(call) == Orders.Kin.OF_THE_BACKUPS) {
-        new EmptyStart(machine).requireKnownToBeNew(catalog);
+        new EmptyStart(machine).requireKnownToBeNew(catalog, NodeVerbs.patience(call));
       }
       requireContained(call, machine, catalog, other);
       NodeVerbs.print(

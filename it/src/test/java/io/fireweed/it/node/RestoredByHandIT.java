@@ -6,6 +6,7 @@ import io.fireweed.fixtures.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,38 @@ class RestoredByHandIT extends Scenarios {
     m1.node("start --history " + good).ends(4, "restored from history " + junk);
     m1.node("start --history " + junk).ends(0);
     m1.node("wait --timeout 1s --history " + good).ends(6, "restored from history " + junk);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOutdatedRestoreThatWasBackedUpIsNotRecoveredUnasked(boolean isOldWanted)
+      throws IOException {
+    beginAlone();
+    Path out = restoreOnSecondMachine("");
+    Map<String, String> restored = Map.copyOf(site.acknowledged);
+    site.write("paid");
+    site.backup();
+    m1.putBack(out.resolve("m1"));
+    m1.start();
+    m1.header();
+    m1.fireweed("backup").ends(3, "went on after that restore");
+    m1.kill();
+    site.awaitStaleBackup();
+
+    m1.fireweed("restore @latest --plan --members m1=" + m1.peerUrl + " --output-dir " + out + "2")
+        .ends(3, "went on after that restore");
+    Call refused = m1.node("recover").ends(4, "went on after that restore");
+    if (isOldWanted) {
+      m1.follow(refused, "recover --history").ends(0);
+      m1.node("recover --directory ignore").ends(0);
+    } else {
+      m1.fireweed("recover").ends(0, "went on after that restore");
+      m1.node("recover").ends(0);
+      site.forgetAllBut(restored);
+    }
+    site.requireOneCluster(List.of(m1));
+    site.backup();
+    m1.node("wait").ends(0);
   }
 
   @Test

@@ -100,6 +100,90 @@ class UnreadEvidenceIT extends Scenarios {
   }
 
   @Test
+  void aRebuiltMachineWithAMistypedNameDoesNotStartEmpty() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.wipe();
+    Site.run("rm", "-r", m1.settings().workDir().orElseThrow());
+    m1.cluster = "prd";
+
+    Call refused = m1.node("start").ends(4, "that prod was backed up at cluster.endpoints");
+    m1.follow(refused, "node start --accept-other-history").ends(0);
+    m1.node("wait --timeout 1s").ends(6, "where prod was backed up");
+    site.backup();
+    m1.node("wait").ends(0);
+  }
+
+  @Test
+  void writesThatACancelledPlanKnowsAreMissedAfterACompaction() throws IOException {
+    site.begin();
+    site.backup(m2);
+    List<Path> images = copiesOfTheOthers();
+    m1.put("paid");
+    m1.noteCommitted();
+    site.lose(m2, m3);
+    site.awaitStaleBackup();
+    m1.kill();
+    m2.node("recover");
+    m1.node("recover").says("for the reports of [m3]");
+    site.abandonCalls();
+    m1.fireweed("recover cancel").ends(0);
+    m1.wipe();
+    startOldCopies(images);
+    List.of("one", "two").forEach(site::write);
+    m2.fireweed("backup").exitCode();
+    m2.compact();
+
+    String told = "the cluster has gone on with other writes";
+    m2.fireweed("points --max-age 1h").ends(3, told);
+    m2.node("wait --timeout 1s").ends(6, told);
+    m2.fireweed("extract @latest --output " + m2.home.resolve("latest.db")).ends(3, told);
+  }
+
+  @Test
+  void aMemberBehindALinkThatLeadsNowhereIsNotTakenForWiped() throws IOException {
+    site.size = 1;
+    site.begin();
+    site.write("paid");
+    m1.kill();
+    Path disk = site.folder.resolve("disk");
+    Path away = Files.createDirectories(site.folder.resolve("far/away/from")).resolve("here");
+    Files.move(m1.data.resolve("member"), away);
+    Files.createSymbolicLink(m1.data.resolve("member"), disk);
+    site.awaitStaleBackup();
+
+    m1.node("recover").ends(4, "found a link to " + disk);
+    Files.move(away, disk);
+    m1.node("recover").ends(0);
+    site.requireRecovered(List.of(m1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theBackupsOfACloneDoNotReplaceWholeDisksUnasked(boolean hasPlan) throws IOException {
+    site.begin();
+    site.all().forEach(Box::kill);
+    Box clone = site.add("clone");
+    clone.putBack(m3.image("copy"));
+    clone.force();
+    clone.put("staging");
+    site.backup(clone);
+    clone.kill();
+    site.awaitStaleBackup();
+    if (hasPlan) {
+      m1.fireweed("recover --members " + site.initialCluster(m1)).ends(0);
+    }
+
+    Call refused = m1.node("recover").ends(4, "that is a clone, or the cluster has moved");
+    if (hasPlan) {
+      m1.fireweed("recover cancel").ends(0);
+    }
+    m1.follow(refused, "expire").ends(0);
+    site.recover();
+    site.requireRecovered();
+  }
+
+  @Test
   void aRestoreFromACopyIsRecordedInTheConfiguredRepositoryToo() throws IOException {
     site.size = 1;
     site.begin();

@@ -2,6 +2,8 @@ package io.fireweed.recovery.backup;
 
 import io.fireweed.archive.capture.BackupJob;
 import io.fireweed.archive.capture.Inspection;
+import io.fireweed.archive.capture.Sighting;
+import io.fireweed.archive.capture.StoppedMember;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
@@ -70,10 +72,20 @@ public record MachineBackup(
   private Inspection inspection(Repository repository) {
     Checkup checkup = new Checkup(cluster, settings.member().map(this::machine), repository);
     Inspection inspection = settings.clusters().size() > 1 ? checkup.amongSeveral() : checkup;
-    return (before, seen) -> {
-      Head head = inspection.inspect(before, seen);
-      head.alarms().stream().filter(alarm -> alarm.kind() == Alarm.Kind.SETTING).forEach(mistakes);
-      return head;
+    return new Inspection() {
+      @Override
+      public Head inspect(Head before, Sighting seen) throws IOException {
+        Head head = inspection.inspect(before, seen);
+        head.alarms().stream()
+            .filter(alarm -> alarm.kind() == Alarm.Kind.SETTING)
+            .forEach(mistakes);
+        return head;
+      }
+
+      @Override
+      public Optional<StoppedMember> findStopped(Sighting seen) throws IOException {
+        return checkup.findStopped(seen);
+      }
     };
   }
 

@@ -2,12 +2,19 @@ package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.Inspection;
 import io.fireweed.archive.capture.Sighting;
+import io.fireweed.archive.capture.StoppedMember;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.client.Endpoint;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plans;
@@ -84,6 +91,34 @@ public final class Checkup implements Inspection {
             "founder", machine.flatMap(own -> own.member().founder()).stream().toList())
         .withAlarms(Alarm.Kind.SETTING, flaws.stream().map(Flaw::message).toList())
         .withAlarms(Alarm.Kind.UNSHARED, unshared.stream().map(Flaw::message).toList());
+  }
+
+  /// The db is read without its lock, which would be in the way of a member that starts.
+  @Override
+  public Optional<StoppedMember> findStopped(Sighting seen) throws IOException {
+    if (machine.isEmpty() || !MemberCheck.isOpen(machine.get().place().dataDir())) {
+      return Optional.empty();
+    }
+    MemberDir place = machine.get().place();
+    Disk disk = new LocalDisk();
+    Optional<Long> id =
+        new DiskDirectories(disk, place)
+            .findIdentity()
+            .filter(own -> own.clusterId() == seen.clusterId())
+            .map(WalMetadata::nodeId)
+            .filter(own -> seen.answers().stream().noneMatch(answer -> answer.member() == own));
+    if (id.isEmpty()
+        || !disk.exists(place.db())
+        || RunningMember.all().stream().anyMatch(process -> process.runsOn(place))) {
+      return Optional.empty();
+    }
+    try (DbFile file = DbFile.open(disk, place.db());
+        ReadTx tx = file.read()) {
+      return Optional.of(StoppedMember.of(id.get(), tx));
+    } catch (Fault unreadable) {
+      // It is damaged, which `doctor` tells; or its member has just started, and written to it.
+      return Optional.empty();
+    }
   }
 
   static List<Peer> voters(Sighting seen) {

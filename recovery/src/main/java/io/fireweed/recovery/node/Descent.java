@@ -275,7 +275,7 @@ record Descent(
       Optional<String> spooled = findSpooled(serving.clusterId());
       Optional<String> passed = findPassed(serving.clusterId()).or(() -> spooled);
       Optional<String> why =
-          (broken.isPresent() ? broken : findUnstored(serving, revision.get()))
+          (broken.isPresent() ? broken : findUnstored(serving, revision.get(), lines))
               .or(() -> findUnshown(serving, lines));
       return why.isPresent()
           ? breaks(serving, revision.get(), why.get())
@@ -472,7 +472,8 @@ record Descent(
 
   /// {@return what it lacks of writes that are in no history: in a report, or in this machine's
   /// spool}
-  private Optional<String> findUnstored(RollCall.Voice serving, long revision) throws IOException {
+  private Optional<String> findUnstored(RollCall.Voice serving, long revision, List<Line> lines)
+      throws IOException {
     Keys keys = catalog.repository().keys();
     for (UnusedReport one : history.isEmpty() ? UnusedReport.all(plans) : List.<UnusedReport>of()) {
       if (one.report().trace().cluster() == serving.clusterId()
@@ -484,6 +485,11 @@ record Descent(
         }
         if (end.isPresent() && !serving.line().hasRowsOf(end.get(), keys).orElse(true)) {
           return Optional.of(one.told() + ", which reads differently there");
+        }
+        for (Line line : lines) {
+          if (one.wasLatelyPassed(catalog, line)) {
+            return Optional.of(one.toldPassed());
+          }
         }
       }
     }

@@ -319,12 +319,7 @@ final class DiskDirectories implements Directories {
 
   private void make(Path directory) throws IOException {
     Path parent = directory.resolveSibling("");
-    if (Files.isSymbolicLink(directory) && !Files.exists(directory)) {
-      throw new RefusedException(
-          "%s: expected a directory, found a link to %s, which is not there"
-              .formatted(directory, Files.readSymbolicLink(directory)),
-          "mount that disk; if it is lost, make that directory anew. Then run the command again");
-    }
+    Mounts.requireLinked(directory);
     if (!disk.exists(directory)) {
       make(parent);
       // It has its owner before it has its name.

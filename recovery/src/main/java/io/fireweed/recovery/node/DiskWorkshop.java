@@ -145,11 +145,12 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
   }
 
   @Override
-  public Optional<String> findMisfit(MemberDir place) throws IOException {
+  public Optional<Misfit> findMisfit(MemberDir place) throws IOException {
     try {
-      return Survivor.look(disk, 0, place).dbs().getFirst() instanceof DbEvidence.Foreign foreign
-          ? Optional.of(foreign.reason())
-          : Optional.empty();
+      Survivor found = Survivor.look(disk, 0, place);
+      return found.dbs().getFirst() instanceof DbEvidence.Foreign foreign
+          ? Optional.of(new Misfit.OtherDb(foreign.reason()))
+          : found.findLogDamage().map(Misfit.DamagedLog::new);
     } catch (Fault unreadable) {
       return Optional.empty();
     }

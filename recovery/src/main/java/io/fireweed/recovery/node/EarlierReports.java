@@ -66,7 +66,7 @@ record EarlierReports(Node node, Plan plan) {
       if (isBeyond(one, revision) && !plan.has(Step.REPORT, one.seat())) {
         losses.add(told(one, revision));
       } else if (!one.isForced() && one.differsFrom(node.backups().catalog(), node.lineOf(plan))) {
-        losses.add(one.told() + ", and the cluster has gone on with other writes");
+        losses.add(one.toldPassed());
       }
     }
     return losses;

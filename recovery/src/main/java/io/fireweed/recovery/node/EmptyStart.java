@@ -8,6 +8,7 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -42,15 +43,28 @@ public record EmptyStart(Machine machine) {
   }
 
   /// Also for `fireweed node start`: a store that is away or not mounted may have backups.
+  /// So may a repository under the right `cluster.name`.
   ///
   /// @param catalog nothing if the store does not answer
-  public void requireKnownToBeNew(Optional<Catalog> catalog) throws IOException {
-    if (isEmpty()
-        && (catalog.isEmpty() || !catalog.get().repository().store().exists(Repository.MARK))) {
+  public void requireKnownToBeNew(Optional<Catalog> catalog, Patience patience) throws IOException {
+    if (!isEmpty()) {
+      return;
+    }
+    if (catalog.isEmpty() || !catalog.get().repository().store().exists(Repository.MARK)) {
       throw new Flaw(
               machine.place().dataDir()
                   + ": expected a member, or a repository that shows its cluster to be new, found no data and no repository",
               "mount their disks, or check the store. For a new repository: fireweed init REPO. To start empty all the same, and give up what any backups have: fireweed node start --accept-other-history")
+          .refusal();
+    }
+    Optional<String> former =
+        new OtherNames(() -> Catalog.read(catalog.get().repository(), ""))
+            .findFormer(machine, catalog.get(), patience::warn);
+    if (former.isPresent()) {
+      throw new Flaw(
+              "%s: expected a member, or addresses without backups, found no data, and that %s was backed up at cluster.endpoints"
+                  .formatted(machine.place().dataDir(), Bytes.ofUtf8(former.get())),
+              "correct cluster.name. For a new cluster, without the data of that one: fireweed node start --accept-other-history")
           .refusal();
     }
   }

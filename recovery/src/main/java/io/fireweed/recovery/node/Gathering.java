@@ -85,6 +85,9 @@ final class Gathering {
       // A reboot may have started them again.
       node.stopClients();
     } else {
+      if (plan.opening().at().isEmpty()) {
+        new CloneBackups(node).requireNone();
+      }
       report();
     }
     node.orders().decisions().record(plan);
@@ -281,6 +284,7 @@ final class Gathering {
     node.workshop().requireRoom(saved.dbBytes());
     Optional<Unsaved.Found> unsaved = findUnsaved(saved);
     OldDirectory old = new OldDirectory(node, plan, seat().name());
+    Mounts.requireLinked(node.machine().place());
     if (old.isWanted() && node.orders().directory() == Orders.Directory.ASK) {
       Mounts.requireMounted(node);
     }

@@ -10,6 +10,7 @@ import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
@@ -103,6 +104,9 @@ public final class MemberWait {
         look = new Agreement.Look.Pending("for the store: " + passing.getMessage());
       }
       switch (look) {
+        case Agreement.Look.Pending(String what)
+            when plans.filter(read -> read.all().isEmpty()).isPresent() ->
+            patience.pauseWithoutPlan(what);
         case Agreement.Look.Pending(String what) -> patience.pause(what);
         case Agreement.Look.Agreed(Agreement agreement) -> {
           if (wish.scope() == Scope.ALL
@@ -198,6 +202,17 @@ public final class MemberWait {
     }
     if (serving.isEmpty()) {
       return check.findRenamed().map(MemberWait::awaited);
+    }
+    Optional<String> former =
+        hasBackups(check) || serving.get().status().getHeader().getRevision() > 1
+            ? Optional.empty()
+            : check.names().findFormer(machine, check.descent().catalog(), patience::warn);
+    if (former.isPresent()) {
+      return Optional.of(
+          forTheBackups(
+              "one that has never taken a write, where %s was backed up"
+                  .formatted(Bytes.ofUtf8(former.get())),
+              "correct cluster.name"));
     }
     return switch (check.of(call, serving.get())) {
       case ClusterCheck.Unknown _ -> Optional.of(Agreement.FOR_QUORUM);

@@ -161,6 +161,7 @@ public final class NodeRecovery {
               .draft(new Moment.Latest(), orders.history(), Optional.empty(), founder, node.now())
               .opening();
       requireWorthOpening(opening);
+      new CloneBackups(node).requireNone();
       // A package may have started etcd once.
       boolean isUnused =
           node.directories().findRoster().filter(roster -> roster.revision() <= 1).isPresent();

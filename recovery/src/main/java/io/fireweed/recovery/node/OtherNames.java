@@ -1,15 +1,19 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.point.LaterWrites;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// The backups under other `cluster.name`s. An old image of a machine has the old name too.
 final class OtherNames {
@@ -46,6 +50,48 @@ final class OtherNames {
       }
     }
     return Optional.empty();
+  }
+
+  /// {@return the name under which writes were backed up at the endpoints of a machine}
+  ///
+  /// Every machine has `localhost`, so there only its own backups count.
+  Optional<String> findFormer(Machine machine, Catalog own, Consumer<String> unchecked)
+      throws IOException {
+    Catalog all = whole(own, unchecked);
+    boolean isShared = endpointsOf(machine).stream().allMatch(OtherNames::isLoopback);
+    return findSavedAt(
+        endpointsOf(machine),
+        all.folders().stream()
+            .filter(folder -> folder.lastRevision() > 1)
+            .filter(folder -> !isShared || folder.machine().equals(machine.id()))
+            .toList());
+  }
+
+  private static boolean isLoopback(Address address) {
+    return address.host().matches("(?i)localhost|127\\.0\\.0\\.1|\\[?::1]?");
+  }
+
+  static List<Address> endpointsOf(Machine machine) {
+    return machine.cluster().client().endpoints().stream()
+        .flatMap(endpoint -> Address.find(endpoint).stream())
+        .toList();
+  }
+
+  /// {@return the name of a cluster whose backups know one of some addresses}
+  static Optional<String> findSavedAt(List<Address> addresses, List<Folder> folders) {
+    return folders.stream()
+        .filter(
+            folder ->
+                folder.head().stream()
+                    .flatMap(
+                        head ->
+                            Stream.concat(
+                                head.listedAddresses().stream(),
+                                KnownEndpoint.all(head).stream().map(KnownEndpoint::url)))
+                    .flatMap(url -> Address.find(url).stream())
+                    .anyMatch(addresses::contains))
+        .map(Folder::cluster)
+        .findFirst();
   }
 
   /// A machine may be allowed to list its own cluster only.

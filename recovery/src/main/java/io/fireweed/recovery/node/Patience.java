@@ -82,10 +82,18 @@ public final class Patience {
   ///
   /// @throws UnavailableException if the time is over
   void pause(String what) throws IOException {
+    pause(what, "; all machines: fireweed node status");
+  }
+
+  /// The same where there is no plan to look at.
+  void pauseWithoutPlan(String what) throws IOException {
+    pause(what, "");
+  }
+
+  private void pause(String what, String more) throws IOException {
     if (isOver()) {
       throw new UnavailableException(
-          "--timeout is over while waiting " + what,
-          "run the same command again to go on; all machines: fireweed node status");
+          "--timeout is over while waiting " + what, "run the same command again to go on" + more);
     }
     if (!what.equals(awaited)) {
       awaited = what;

@@ -403,14 +403,22 @@ public final class StartCheck {
     }
   }
 
-  /// etcd would apply the old log to a restored db again, where its conditions fail.
+  /// etcd takes a hole in its log for a torn end. And it would apply the old log to a restored db
+  /// again, where its conditions fail.
   private void requireOwnLog() throws IOException {
     MemberDir place = node.machine().place();
-    Optional<String> misfit = node.workshop().findMisfit(place);
-    if (misfit.isPresent()) {
+    Workshop.Misfit misfit = node.workshop().findMisfit(place).orElse(null);
+    if (misfit instanceof Workshop.Misfit.DamagedLog(String reason)) {
+      throw new Flaw(
+              "%s: expected a whole log, found that %s; etcd may start on it, and drop writes"
+                  .formatted(place.walDir(), reason),
+              "if the cluster runs, or the other members can start it, replace this one: fireweed node join --directory ignore. If not, on each machine: fireweed node recover. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history")
+          .refusal();
+    }
+    if (misfit instanceof Workshop.Misfit.OtherDb(String reason)) {
       throw new Flaw(
               "%s: expected the db that the log in %s has led to, found that %s, as after a restore beside the old log"
-                  .formatted(place.db(), place.walDir(), misfit.get()),
+                  .formatted(place.db(), place.walDir(), reason),
               "if the cluster runs: fireweed node join. If not, move %s to another disk and keep the log, which may have the newest writes; then on each machine: fireweed node recover. To start it all the same, and maybe lose writes: fireweed node start --accept-other-history"
                   .formatted(
                       place.equals(MemberDir.of(place.dataDir())) ? place.db() : place.memberDir()))

@@ -6,6 +6,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.catalog.Predecessor;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.fault.RefusedException;
@@ -101,11 +102,8 @@ public record Successors(BackupView backups, Plans plans) {
 
   /// The clusters of one host may have the same member names, and differ only by their ports.
   private Optional<Sign> findOtherOwner(Node node, Opening opening) throws IOException {
-    List<Address> endpoints =
-        node.machine().cluster().client().endpoints().stream()
-            .flatMap(endpoint -> Address.find(endpoint).stream())
-            .toList();
-    if (findSavedAt(endpoints, backups.catalog()).isPresent()
+    List<Address> endpoints = OtherNames.endpointsOf(node.machine());
+    if (OtherNames.findSavedAt(endpoints, backups.catalog().folders()).isPresent()
         || endpoints.stream()
             .anyMatch(
                 at ->
@@ -113,7 +111,7 @@ public record Successors(BackupView backups, Plans plans) {
                         .anyMatch(voter -> Census.belongs(node.network(), at, voter)))) {
       return Optional.empty();
     }
-    return findSavedAt(endpoints, backups.whole())
+    return OtherNames.findSavedAt(endpoints, backups.whole().folders())
         .map(
             name ->
                 new Sign(
@@ -121,23 +119,6 @@ public record Successors(BackupView backups, Plans plans) {
                         .formatted(plans.cluster(), endpoints, Bytes.ofUtf8(name)),
                     "correct cluster.name or cluster.endpoints",
                     "If these are the right backups"));
-  }
-
-  /// {@return the name of a cluster whose backups know one of some addresses}
-  private static Optional<String> findSavedAt(List<Address> addresses, Catalog catalog) {
-    return catalog.folders().stream()
-        .filter(
-            folder ->
-                folder.head().stream()
-                    .flatMap(
-                        head ->
-                            Stream.concat(
-                                head.listedAddresses().stream(),
-                                KnownEndpoint.all(head).stream().map(KnownEndpoint::url)))
-                    .flatMap(url -> Address.find(url).stream())
-                    .anyMatch(addresses::contains))
-        .map(Folder::cluster)
-        .findFirst();
   }
 
   /// Clusters with the same flags have the same names, addresses and ids.
@@ -180,6 +161,17 @@ public record Successors(BackupView backups, Plans plans) {
               "To lose those writes"));
     }
     Catalog catalog = backups.catalog();
+    for (Line line : history.isPresent() ? List.<Line>of() : new Lines(catalog).current()) {
+      Optional<Predecessor> old = plans.findOutdated(catalog, line);
+      if (old.isPresent()) {
+        return Optional.of(
+            new Sign(
+                old.get().findLaterWrites().orElseThrow(),
+                "for those, and to lose what the restored cluster has written, write this plan and run the command with --directory ignore: fireweed recover REPO --history "
+                    + ShellWord.of(old.get().furthest().id()),
+                "To go on without them"));
+      }
+    }
     Optional<RenamedPlan> misnamed = RenamedPlan.find(plans, catalog, own, now);
     if (misnamed.isPresent()) {
       return Optional.of(

@@ -59,8 +59,15 @@ interface Workshop {
     return List.of();
   }
 
-  /// {@return what shows that the log of a directory has not led to its db}
-  default Optional<String> findMisfit(MemberDir place) throws IOException {
+  /// Why etcd must not start on a directory.
+  sealed interface Misfit {
+    /// Its log has not led to its db.
+    record OtherDb(String reason) implements Misfit {}
+
+    record DamagedLog(String reason) implements Misfit {}
+  }
+
+  default Optional<Misfit> findMisfit(MemberDir place) throws IOException {
     return Optional.empty();
   }
 

@@ -11,7 +11,7 @@
 /// | who else may be a member? | [Census] |
 /// | may a quorum live? | [Vigil], by [OldQuorum], [DownSteps] and [BackupReads] |
 /// | is this cluster the one that counts? | [ClusterCheck], by [Descent] and [FormerAddresses] |
-/// | is a write on this disk passed over? | [OldDirectory], [JoinCheck] |
+/// | is a write on this disk passed over? | [OldDirectory], [JoinCheck], [CloneBackups] |
 /// | would all that work tonight? | [Checkup] in each backup, [Readiness] when asked |
 ///
 /// These decide, and touch the world only through the interfaces of a [Node], so that a model can

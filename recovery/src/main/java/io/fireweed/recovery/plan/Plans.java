@@ -1,5 +1,9 @@
 package io.fireweed.recovery.plan;
 
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Predecessor;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.store.ObjectStore;
@@ -152,6 +156,19 @@ public final class Plans {
       }
     }
     return false;
+  }
+
+  /// {@return the cluster that went on after `fireweed restore` had taken its newest point for a
+  /// line} A day of backups settles that; and a plan leaves nothing behind unasked.
+  public Optional<Predecessor> findOutdated(Catalog catalog, Line line) throws IOException {
+    for (Predecessor old : Predecessor.goneOn(catalog, new Lines(catalog), line, line.reached())) {
+      if (old.restore().revision() >= old.restore().reached()
+          && old.has(old.restore().history())
+          && findMaker(old.restore().clusterId()).isEmpty()) {
+        return Optional.of(old);
+      }
+    }
+    return Optional.empty();
   }
 
   /// {@return the plan that has made a cluster}

@@ -3,6 +3,7 @@ package io.fireweed.recovery.plan;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Predecessor;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Position;
 import io.fireweed.archive.object.Repository;
@@ -62,20 +63,36 @@ public record UnusedReport(Plan plan, String seat, Report report) {
 
   /// {@return whether the backups have gone on with other writes in the place of its last}
   public boolean differsFrom(Catalog catalog, Line line) throws IOException {
+    return findParting(catalog, line).isPresent();
+  }
+
+  /// {@return whether they have within their last day} Nothing mends that, so it is no alarm for
+  /// ever.
+  public boolean wasLatelyPassed(Catalog catalog, Line line) throws IOException {
+    return !isForced()
+        && isFor(line)
+        && findParting(catalog, line)
+            .filter(name -> line.reached().isBefore(name.time().plus(Predecessor.NEWS)))
+            .isPresent();
+  }
+
+  public String toldPassed() {
+    return told() + ", and the cluster has gone on with other writes";
+  }
+
+  private Optional<ObjectName> findParting(Catalog catalog, Line line) throws IOException {
     Optional<Position> end = findEnd(catalog.repository());
     for (Folder folder : end.isPresent() ? line.folders() : List.<Folder>of()) {
       for (ObjectName name : folder.holders(revision())) {
         try {
-          return !catalog
-              .position(folder, name, revision())
-              .hasRowsOf(end.orElseThrow())
-              .orElse(true);
+          Position saved = catalog.position(folder, name, revision());
+          return Optional.of(name).filter(_ -> !saved.hasRowsOf(end.orElseThrow()).orElse(true));
         } catch (CorruptException | NotFoundException | RefusedException unread) {
           // Another may hold it.
         }
       }
     }
-    return false;
+    return Optional.empty();
   }
 
   /// A forced member may be why its plan was cancelled.

@@ -117,6 +117,10 @@ public final class PlanObjections {
         losses.add(toldAbandoned(plan.get()));
       }
       findReported().ifPresent(losses::add);
+      if (history.isEmpty()) {
+        findPassedReport().ifPresent(losses::add);
+        findOutdatedRestore().ifPresent(losses::add);
+      }
       RenamedPlan.find(plans(), catalog, Optional.empty(), Instant.now())
           .map(one -> one.told() + "; for that, add --cluster " + ShellWord.of(one.name()))
           .ifPresent(losses::add);
@@ -156,6 +160,26 @@ public final class PlanObjections {
             one ->
                 "%s, and this point is %d; for those writes, run on each machine: fireweed node recover"
                     .formatted(one.told(), revision));
+  }
+
+  private Optional<String> findPassedReport() throws IOException {
+    for (UnusedReport one : UnusedReport.all(plans().all())) {
+      if (one.wasLatelyPassed(catalog, line)) {
+        return Optional.of(
+            "%s; this ends after a day of backups. To take this point as it is, name @rev:%d"
+                .formatted(one.toldPassed(), revision));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> findOutdatedRestore() throws IOException {
+    return plans()
+        .findOutdated(catalog, line)
+        .map(
+            old ->
+                "%s; for those, name %s; to take this point as it is, name @rev:%d"
+                    .formatted(old.findLaterWrites().orElseThrow(), old.point(), revision));
   }
 
   private Optional<String> findMisfit(Opening plan, Moment moment) {

@@ -1,0 +1,81 @@
+package io.fireweed.archive.capture;
+
+import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.archive.rows.Row;
+import io.fireweed.format.bbolt.Bucket;
+import io.fireweed.format.bbolt.Cursor;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.RevisionKey;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// The newest rows in the db of this machine's member, while that is down. All that a member has
+/// applied was committed, so a cluster with its id that lacks one was forced, or runs on old or
+/// empty directories.
+///
+/// @param rows the newest first, and of each key in a revision only the last
+public record StoppedMember(long id, List<Row> rows) {
+  /// Two sides differ from where they parted. Each row costs the cluster one read in every run.
+  private static final int MAX_ROWS = 16;
+
+  private static final long MAX_BYTES = 1 << 20;
+
+  public StoppedMember {
+    rows = List.copyOf(rows);
+  }
+
+  public static StoppedMember of(long id, ReadTx db) {
+    List<Row> rows = new ArrayList<>();
+    Set<Map.Entry<Long, Bytes>> seen = new HashSet<>();
+    Optional<Cursor> keys = db.findBucket(EtcdBucket.KEY.bytes()).map(Bucket::cursor);
+    Origin where = new Origin(db.file().toString(), 0);
+    long bytes = 0;
+    for (boolean isAtRow = keys.isPresent() && keys.get().last();
+        isAtRow && rows.size() < MAX_ROWS && bytes < MAX_BYTES;
+        isAtRow = keys.get().previous()) {
+      Row row =
+          Row.of(
+              RevisionKey.decode(keys.get().key(), where),
+              keys.get().value().toArray(ValueLayout.JAVA_BYTE));
+      // The row of a bump has no key, and all before it is compacted.
+      if (row.userKey().isEmpty()) {
+        break;
+      }
+      bytes += row.sizeBytes();
+      if (seen.add(Map.entry(row.main(), row.userKey()))) {
+        rows.add(row);
+      }
+    }
+    return new StoppedMember(id, rows);
+  }
+
+  long revision() {
+    return rows.isEmpty() ? 0 : rows.getFirst().main();
+  }
+
+  /// {@return whether a member is shown to lack one of the rows} Compacted ones show nothing.
+  boolean isAheadOf(AnsweringMember serving) {
+    return serving.revision() < revision()
+        || rows.stream()
+            .anyMatch(
+                row ->
+                    serving
+                        .findKey(row.userKey(), row.main())
+                        .filter(found -> !has(found, row))
+                        .isPresent());
+  }
+
+  private static boolean has(List<KeyValue> found, Row row) {
+    return row.isTombstone()
+        ? found.isEmpty()
+        : found.stream().anyMatch(one -> Bytes.of(one.toByteArray()).equals(Bytes.of(row.value())));
+  }
+}
