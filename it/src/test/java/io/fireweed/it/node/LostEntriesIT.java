@@ -170,6 +170,7 @@ class LostEntriesIT extends Scenarios {
 
     Call saved = m1.fireweed("backup").ends(3, "is stopped, and has writes");
     m2.fireweed("points --max-age 1h").ends(3);
+    m2.node("wait --timeout 1s").ends(6, "has seen it with other writes");
     m3.put("more", "most");
     m3.compact();
     m1.fireweed("backup").ends(3, "has not answered since");
@@ -177,6 +178,7 @@ class LostEntriesIT extends Scenarios {
     m1.follow(saved, "node join").ends(0);
     m1.fireweed("backup").ends(0);
     m2.fireweed("points --max-age 1h").ends(0);
+    m2.node("wait --all").ends(0);
   }
 
   @Test

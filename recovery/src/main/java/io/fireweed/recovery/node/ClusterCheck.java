@@ -6,7 +6,6 @@ import io.fireweed.archive.capture.LeaderlessMember;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
-import io.fireweed.archive.object.SeenMembers;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.recovery.plan.Peer;
@@ -230,7 +229,7 @@ record ClusterCheck(
     if (other.isEmpty()) {
       other = findMute(call, serving);
     }
-    return other.isPresent() ? other : findForced(call, serving);
+    return other.isPresent() ? other : findApart(call, serving);
   }
 
   private Optional<Flaw> findBesideRestore(RollCall call, RollCall.Voice serving)
@@ -303,25 +302,39 @@ record ClusterCheck(
         "stop that member, and keep its data directory. On its machine, this then tells how to get those writes: fireweed node join");
   }
 
+  /// {@return a listed member that is silent, and of which the backups know that it went its own
+  /// way}
+  ///
   /// Members that a forced one has removed do not know that, and are a quorum among themselves.
-  private Optional<Objection> findForced(RollCall call, RollCall.Voice serving) throws IOException {
+  private Optional<Objection> findApart(RollCall call, RollCall.Voice serving) throws IOException {
     List<Member> listed = serving.members();
     Set<Long> ids = listed.stream().map(Member::getID).collect(Collectors.toSet());
-    List<SeenMembers> seen = descent.seenMembers(serving.clusterId());
-    return listed.stream()
-        .filter(member -> call.find(serving.clusterId(), member.getID()).isEmpty())
-        .filter(
-            member ->
-                seen.stream().anyMatch(one -> one.wentOnWithout(ids).contains(member.getID())))
-        .findFirst()
-        .map(
-            forced ->
-                new Objection(
-                    Kind.LEFT_BEHIND,
-                    "members that %s had removed, as by --force-new-cluster; it does not answer, and may have writes that they lack"
-                        .formatted(Agreement.nameOf(forced)),
-                    "for those writes, stop these members, start that one, and then on their machines: fireweed node join. To go on, and lose them: etcdctl member remove "
-                        + Long.toHexString(forced.getID())));
+    List<Head> heads = descent.heads(serving.clusterId());
+    for (Member member : listed) {
+      long id = member.getID();
+      if (call.find(serving.clusterId(), id).isPresent()) {
+        continue;
+      }
+      if (heads.stream().anyMatch(head -> head.members().wentOnWithout(ids).contains(id))) {
+        return Optional.of(
+            new Objection(
+                Kind.LEFT_BEHIND,
+                "members that %s had removed, as by --force-new-cluster; it does not answer, and may have writes that they lack"
+                    .formatted(Agreement.nameOf(member)),
+                "for those writes, stop these members, start that one, and then on their machines: fireweed node join. To go on, and lose them: etcdctl member remove "
+                    + Long.toHexString(id)));
+      }
+      if (heads.stream().anyMatch(head -> head.isSplit() && head.apart().contains(id))) {
+        return Optional.of(
+            new Objection(
+                Kind.LEFT_BEHIND,
+                "that %s does not answer, and a backup has seen it with other writes than these members have"
+                    .formatted(Agreement.nameOf(member)),
+                "on its machine, this tells how to get those writes: fireweed node join. To go on, and lose them: etcdctl member remove "
+                    + Long.toHexString(id)));
+      }
+    }
+    return Optional.empty();
   }
 
   private List<Endpoint> endpoints() {
