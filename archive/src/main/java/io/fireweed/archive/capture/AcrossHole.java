@@ -64,7 +64,23 @@ record AcrossHole(Run run, Present present, TakenSnapshot taken) {
                     .formatted(endOf(folder), folder.id())));
       }
     }
+    if (agreed == head.revision() && present.isNewTerm()) {
+      tellOfGoneKeys(head);
+    }
     return Optional.empty();
+  }
+
+  /// Old copies hold an election, and never had the last keys. But a client may have deleted those.
+  private void tellOfGoneKeys(Head head) throws IOException {
+    long gone = taken.countGone(run.workspace(), head);
+    if (gone > 0) {
+      run.problem(
+          new Problem(
+              "expected the keys that were saved last, found %d of them gone after an election and a compaction: they were deleted, or members have started on old or empty directories"
+                  .formatted(gone),
+              "this is told only once. See them with: fireweed diff REPO@rev:%d REPO@latest"
+                  .formatted(head.revision())));
+    }
   }
 
   /// Ticks above the compaction need no comparison by what is left.

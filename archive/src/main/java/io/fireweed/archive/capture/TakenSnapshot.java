@@ -77,7 +77,18 @@ final class TakenSnapshot implements AutoCloseable {
   }
 
   boolean goesOnFrom(RowLedger saved, long revision) {
-    return saved.hasSurvivorsOf(ledger, revision) && saved.hadKeysOf(tx, revision);
+    return saved.hasSurvivorsOf(ledger, revision)
+        && saved.hadKeysOf(tx, revision)
+        && !saved.isWipedIn(ledger, revision);
+  }
+
+  /// {@return of how many of the keys that a head has saved last it has no trace}
+  long countGone(Workspace workspace, Head head) throws IOException {
+    try (RowLedger saved = new RowLedger()) {
+      return workspace.loadLedger(saved, head.position().link())
+          ? saved.countGoneIn(ledger, head.revision())
+          : 0;
+    }
   }
 
   boolean hasOtherLiving(Keys keys, Head head) {

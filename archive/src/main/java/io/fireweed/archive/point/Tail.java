@@ -11,6 +11,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Chain;
 import io.fireweed.archive.rows.DbRows;
+import io.fireweed.archive.rows.KeyLives;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.SegmentReader;
@@ -23,7 +24,6 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValue;
-import io.fireweed.format.schema.KeyValueView;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.Revision;
@@ -68,9 +68,6 @@ public final class Tail implements AutoCloseable {
     /// last writes.
     UNCOMPARED
   }
-
-  /// Of the newest keys of the point, so many are looked for in a db that has compacted them.
-  private static final int MAX_SOUGHT = 10_000;
 
   private final BuiltPoint point;
   private final SnapshotImage pointImage;
@@ -130,44 +127,16 @@ public final class Tail implements AutoCloseable {
     }
     // The row of a bump has no key.
     unsaved.remove(Bytes.EMPTY);
-    if (!unsaved.isEmpty() || !pointHadKeys()) {
+    KeyLives lives = new KeyLives(pointTx, tx, point.revision());
+    if (!unsaved.isEmpty() || !pointHadKeys() || lives.isContradicted()) {
       return Relation.CONTRADICTS;
     }
-    return shared > 0 && hasKeysCreatedAfter(shared) ? Relation.CONTINUES : Relation.UNCOMPARED;
+    return shared > 0 && !lives.isAnyGone(_ -> true) ? Relation.CONTINUES : Relation.UNCOMPARED;
   }
 
   /// {@return whether a db that is [Relation#UNCOMPARED] has no trace of some keys of the point}
   public boolean lacksKeys() {
-    long shared = 0;
-    for (Cursor row = keys();
-        row.next() && RevisionKey.mainAt(row.key(), 0) <= point.revision(); ) {
-      shared = RevisionKey.mainAt(row.key(), 0);
-    }
-    return !hasKeysCreatedAfter(shared);
-  }
-
-  /// A key that the point has gained since the last row that both have, and of which the db has no
-  /// trace, was deleted since; or the db is an old copy that never had it.
-  private boolean hasKeysCreatedAfter(long shared) {
-    Origin where = new Origin(tx.file().toString(), 0);
-    Set<Map.Entry<Long, Bytes>> created = new HashSet<>();
-    Cursor saved = pointTx.requireBucket(EtcdBucket.KEY.bytes()).cursor();
-    for (boolean found = saved.last();
-        found && RevisionKey.mainAt(saved.key(), 0) > shared && created.size() < MAX_SOUGHT;
-        found = saved.previous()) {
-      KeyValue put = KeyValue.decode(saved.value(), where);
-      if (put.createRevision() > shared) {
-        created.add(Map.entry(put.createRevision(), put.key()));
-      }
-    }
-    KeyValueView view = new KeyValueView();
-    for (Cursor row = keys(); !created.isEmpty() && row.next(); ) {
-      view.require(row.value(), 0, row.value().byteSize(), where);
-      if (view.createRevision() > shared) {
-        created.remove(Map.entry(view.createRevision(), Bytes.of(view.key())));
-      }
-    }
-    return created.isEmpty();
+    return new KeyLives(pointTx, tx, point.revision()).isAnyGone(_ -> true);
   }
 
   /// {@return whether it has other rows at the revision of a head than that was saved with}

@@ -21,7 +21,20 @@ public enum Ancestry {
   /// The later one has its keys, and has changed users or roles since, which hides what it had.
   USERS_UNSHOWN,
   /// A compaction has taken its last revision from the later one, and what is left fits.
-  UNSHOWN;
+  UNSHOWN,
+  /// The same, but the later one has no trace of some of its newest keys. Only [#strictly] says so.
+  KEYS_GONE;
+
+  /// {@return this where no backup has seen the earlier state, so that nothing else could tell}
+  ///
+  /// Keys with a lease are expected to go.
+  public Ancestry strictly(ReadTx earlier, ReadTx later) {
+    return this == UNSHOWN
+            && new KeyLives(earlier, later, HashKv.currentRevision(earlier))
+                .isAnyGone(put -> put.lease() == 0)
+        ? KEYS_GONE
+        : this;
+  }
 
   /// @param isSaved whether the backups that lead to the later one have the last revision of the
   ///     earlier one, if they tell
@@ -66,7 +79,9 @@ public enum Ancestry {
             ? CONTAINED
             : DIFFERS;
       }
-      if (!before.hasSurvivorsOf(after, revision) || !before.hadKeysOf(later, revision)) {
+      if (!before.hasSurvivorsOf(after, revision)
+          || !before.hadKeysOf(later, revision)
+          || new KeyLives(earlier, later, revision).isContradicted()) {
         return DIFFERS;
       }
       // An empty cluster stands at revision 1.

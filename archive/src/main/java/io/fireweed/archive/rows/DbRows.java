@@ -36,7 +36,7 @@ public final class DbRows implements RowSource {
 
   /// A question about a key, by the hash that a [RowLedger] has of it.
   interface KeyTest {
-    boolean holds(long keyHash, long createRevision);
+    boolean holds(long keyHash, KeyValueView row);
   }
 
   /// {@return whether that holds for the keys that were created by a revision, and put since}
@@ -50,7 +50,7 @@ public final class DbRows implements RowSource {
           && row.value().byteSize() > 0
           && view.parse(row.value(), 0, row.value().byteSize())
           && view.createRevision() <= revision
-          && !test.holds(Fnv1a64.of(view.key()), view.createRevision())) {
+          && !test.holds(Fnv1a64.of(view.key()), view)) {
         return false;
       }
     }

@@ -123,7 +123,7 @@ public record LastWrites(long after, long revision, Map<Long, Write> byKey) {
     Mac mac = keys.mac();
     return contradict(keys, later)
         || !DbRows.allOlderKeysMatch(
-            db, revision, (keyHash, created) -> allowsKey(keyOf(mac, keyHash), created));
+            db, revision, (keyHash, row) -> allowsKey(keyOf(mac, keyHash), row.createRevision()));
   }
 
   /// {@return the same by a ledger alone, which does not know when a key was created}

@@ -273,16 +273,77 @@ public final class RowLedger implements AutoCloseable {
   }
 
   /// {@return the same if it has only the rows after `from`} An older key must not have been
-  /// deleted.
+  /// deleted, and none may have more versions than there were puts.
   public boolean hadKeysOf(ReadTx later, long from, long revision) {
     long[] lived = keysOf(living(revision).stream());
     long[] written = from == 0 ? lived : keysOf(IntStream.range(0, countUpTo(revision)));
+    long floor = Math.max(from, compactRevision);
+    long[] counted = keysOf(IntStream.range(countUpTo(floor), countUpTo(revision)));
     return DbRows.allOlderKeysMatch(
         later,
         revision,
-        (keyHash, created) ->
-            Arrays.binarySearch(lived, keyHash) >= 0
-                || (created <= from && Arrays.binarySearch(written, keyHash) < 0));
+        (keyHash, row) -> {
+          boolean hasLived =
+              Arrays.binarySearch(lived, keyHash) >= 0
+                  || (row.createRevision() <= from && Arrays.binarySearch(written, keyHash) < 0);
+          // A key gains at most one version in a revision, and each version here has a row.
+          long mostVersions =
+              Math.max(0, floor - row.createRevision() + 1)
+                  + countOf(counted, keyHash)
+                  + (row.modRevision() - revision);
+          return hasLived && row.version() <= mostVersions;
+        });
+  }
+
+  private static int countOf(long[] sorted, long value) {
+    return firstAbove(sorted, value, true) - firstAbove(sorted, value, false);
+  }
+
+  /// {@return the place of the first that is greater than a value, or else not smaller}
+  private static int firstAbove(long[] sorted, long value, boolean isStrict) {
+    int low = 0;
+    for (int high = sorted.length; low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (sorted[middle] < value || (isStrict && sorted[middle] == value)) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  /// {@return whether another has no row from up to a revision, and no trace of most keys of then}
+  ///
+  /// That is how a wiped cluster looks when it has passed the revision and compacted. A true one
+  /// that has deleted so much needs an operator just as much.
+  public boolean isWipedIn(RowLedger later, long revision) {
+    if (later.holdsAnyOf(0, revision)) {
+      return false;
+    }
+    long[] lasting = lastingKeys(0, revision);
+    return 2 * later.countUntraced(lasting) > lasting.length;
+  }
+
+  /// {@return of how many keys another has no trace, among those put after the last shared row}
+  public long countGoneIn(RowLedger later, long revision) {
+    int sharedCount = later.countUpTo(revision);
+    long shared = sharedCount == 0 ? 0 : later.longAt(sharedCount - 1, MAIN);
+    return later.countUntraced(lastingKeys(shared, revision));
+  }
+
+  /// {@return the keys without a lease that live at a revision, and were put after `from`}
+  private long[] lastingKeys(long from, long revision) {
+    return keysOf(
+        living(revision).stream()
+            .filter(i -> longAt(i, MAIN) > from && longAt(i, LEASE) == 0)
+            // The row that a bump leaves has no key.
+            .filter(i -> intAt(i, LENGTH) > RevisionKey.PUT_LENGTH));
+  }
+
+  private long countUntraced(long[] keys) {
+    long[] traced = keysOf(IntStream.range(0, count));
+    return Arrays.stream(keys).filter(key -> Arrays.binarySearch(traced, key) < 0).count();
   }
 
   /// What is kept of a row.

@@ -4,7 +4,7 @@
 /// and [SegmentReader] from a segment, which also holds [Surroundings]. [Chain] links them.
 /// [RowLedger] keeps a few bytes of each, enough to compute HashKV and to know which rows live.
 /// [LastWrites] shows the last of them in a head. [Ancestry] tells whether one db has gone on from
-/// another, by its rows and its [Users].
+/// another, by its rows, its [KeyLives] and its [Users].
 @NullMarked
 package io.fireweed.archive.rows;
 

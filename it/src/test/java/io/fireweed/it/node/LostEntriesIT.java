@@ -156,9 +156,7 @@ class LostEntriesIT extends Scenarios {
     m3.kill();
     putIntoDb(m1, "paid");
     m1.kill();
-    m2.wipe();
-    List.of(m2, m3).forEach(Box::start);
-    m3.header();
+    startBesideAWipedSecond(m3);
   }
 
   @ParameterizedTest

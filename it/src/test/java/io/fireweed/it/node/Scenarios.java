@@ -1,7 +1,11 @@
 package io.fireweed.it.node;
 
+import io.fireweed.client.Endpoint;
+import io.fireweed.client.PeerPort;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.it.cluster.Kind;
+import io.fireweed.net.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,6 +114,17 @@ abstract class Scenarios {
     m3.putBack(images.getLast());
     List.of(m2, m3).forEach(Box::start);
     m2.header();
+  }
+
+  /// Wipes `m2`, which starts empty and makes a quorum with another; all others are down.
+  void startBesideAWipedSecond(Box other) {
+    m2.wipe();
+    m2.start();
+    // It would end if a member told it that it has run before.
+    PeerPort port = new PeerPort(Endpoint.parse(m2.peerUrl), TlsFiles.system());
+    Eventually.within(Site.PATIENCE, site::lastWords, () -> port.findCluster().isPresent());
+    other.start();
+    other.header();
   }
 
   /// Stops `m1`, and writes a plan with all three.

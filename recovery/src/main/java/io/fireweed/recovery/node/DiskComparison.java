@@ -81,7 +81,7 @@ abstract sealed class DiskComparison implements Workshop.Later {
                   ? Ancestry.CONTAINED
                   : new EarlierLife(backups.catalog(), node.plans().all()).of(tx, later);
             }
-            return Ancestry.of(
+            return workshop.judge(
                 tx,
                 later,
                 revision <= point.revision() ? findSaved(tx, saved) : Optional.empty(),
@@ -130,7 +130,7 @@ abstract sealed class DiskComparison implements Workshop.Later {
           tail,
           fetch(),
           (tx, later, passwords) ->
-              Ancestry.of(
+              workshop.judge(
                   tx,
                   later,
                   saved.isPresent() ? findSaved(tx, saved.get()) : Optional.empty(),

@@ -243,6 +243,7 @@ final class DiskSalvage {
                 : "");
     most.losses().stream()
         .filter(loss -> !(loss instanceof Loss.Unproven || loss instanceof Loss.Forced))
+        .filter(loss -> !(loss instanceof Loss.DbApart))
         .filter(loss -> !(isBaseExact && loss instanceof Loss.DoubtfulBase))
         .map(loss -> loss instanceof Loss.DoubtfulBase ? DOUBTFUL_BASE : loss.message())
         .forEach(doubts::add);
@@ -254,13 +255,18 @@ final class DiskSalvage {
           "its db is lost, and --force-new-cluster has dropped writes from its log that the db may have kept");
     }
     // A member that was wiped and started empty has the same id; one that is behind may be such.
-    if (doubts.isEmpty() && most.relation() == Tail.Relation.CONTINUES) {
+    // What one of several logs has lost, its leader has sent again.
+    List<Loss> apart = most.losses().stream().filter(Loss.DbApart.class::isInstance).toList();
+    if (doubts.isEmpty()
+        && most.relation() == Tail.Relation.CONTINUES
+        && (apart.isEmpty() || all.electorate().voters().size() > 1)) {
       witness =
           plan.opening().oldVoters().stream()
               .filter(voter -> voter.id() == member)
               .map(Peer::name)
               .findFirst();
     }
+    apart.forEach(loss -> doubts.add(loss.message()));
   }
 
   private void noteUsers(ReadTx db) {

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.capture.Spool;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.BuiltPoint;
@@ -229,13 +230,28 @@ record DiskWorkshop(Node node, Backups backups, Disk disk, DiskDirectories direc
                         earlier,
                         UncommittedTail.DROP,
                         (before, log) ->
-                            Ancestry.of(
+                            judge(
                                 before,
                                 after,
                                 Optional.empty(),
                                 DiskComparison.passwordsOf(before, log)))
                     .orElse(Ancestry.UNSHOWN))
         .orElse(Ancestry.UNSHOWN);
+  }
+
+  /// {@return how two dbs stand to each other}
+  ///
+  /// A member that was down for long has many keys that are deleted since. So those count only at a
+  /// revision that the backups have missed, or not reached.
+  Ancestry judge(
+      ReadTx earlier, ReadTx later, Optional<Boolean> isSaved, Users.Passwords passwords) {
+    long revision = HashKv.currentRevision(earlier);
+    List<Folder> folders = backups.catalog().folders();
+    boolean isUnseen =
+        folders.stream().flatMap(one -> one.data().stream()).anyMatch(name -> name.to() < revision)
+            && folders.stream().allMatch(one -> one.holders(revision).isEmpty());
+    Ancestry found = Ancestry.of(earlier, later, isSaved, passwords);
+    return isUnseen ? found.strictly(earlier, later) : found;
   }
 
   @Override

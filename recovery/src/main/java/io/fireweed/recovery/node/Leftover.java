@@ -20,6 +20,8 @@ record Leftover(Node node, MemberDir place) {
   enum Lack {
     AHEAD,
     DIFFERS,
+    /// Its newest keys are not there, and a compaction hides whether they were deleted.
+    KEYS_GONE,
     USERS,
     USERS_CHANGED,
     /// Its log ends with writes that it had not noted as committed.
@@ -61,6 +63,7 @@ record Leftover(Node node, MemberDir place) {
     return switch (later.of(place, UncommittedTail.DROP).orElse(Ancestry.UNSHOWN)) {
       case AHEAD -> Optional.of(Lack.AHEAD);
       case DIFFERS -> Optional.of(Lack.DIFFERS);
+      case KEYS_GONE -> Optional.of(Lack.KEYS_GONE);
       case HAS_OTHER_USERS -> Optional.of(Lack.USERS);
       case CONTAINED, USERS_UNSHOWN, UNSHOWN ->
           Optional.of(all.map(Leftover::doubtOf).orElse(Lack.DAMAGED)).filter(_ -> mayBeForced);
@@ -69,7 +72,7 @@ record Leftover(Node node, MemberDir place) {
 
   /// @param all how it stands with every entry of its log
   private static Lack doubtOf(Ancestry all) {
-    return all == Ancestry.UNSHOWN
+    return all == Ancestry.UNSHOWN || all == Ancestry.KEYS_GONE
         ? Lack.COMPACTED
         : all == Ancestry.USERS_UNSHOWN ? Lack.USERS_CHANGED : Lack.LOGGED;
   }

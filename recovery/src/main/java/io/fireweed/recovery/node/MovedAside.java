@@ -187,6 +187,7 @@ record MovedAside(Node node) {
     }
     return switch (node.workshop().compare(other, place)) {
       case AHEAD, DIFFERS -> Optional.of("has other writes than this one");
+      case KEYS_GONE -> Optional.of("has keys that this one lacks, and shows no delete of");
       case HAS_OTHER_USERS -> Optional.of("has changes of users or roles that this one lacks");
       case CONTAINED, USERS_UNSHOWN, UNSHOWN -> Optional.empty();
     };

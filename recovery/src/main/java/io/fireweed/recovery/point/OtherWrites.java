@@ -27,7 +27,7 @@ record OtherWrites(RepositoryPoint saved, ReadTx point) {
               " has other writes up to its revision %d than this point, which is %d"
                   .formatted(revision, reached));
       case HAS_OTHER_USERS -> Optional.of(" has changes of users or roles that this point lacks");
-      case CONTAINED, AHEAD, USERS_UNSHOWN, UNSHOWN -> Optional.empty();
+      case CONTAINED, AHEAD, USERS_UNSHOWN, UNSHOWN, KEYS_GONE -> Optional.empty();
     };
   }
 }

@@ -1,0 +1,100 @@
+package io.fireweed.archive.rows;
+
+import io.fireweed.format.bbolt.Cursor;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.schema.EtcdBucket;
+import io.fireweed.format.schema.KeyValue;
+import io.fireweed.format.schema.KeyValueView;
+import io.fireweed.format.schema.RevisionKey;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/// What became of the newest keys of a db in a later one that has compacted their rows.
+///
+/// Two sides of a split share all rows up to where they parted. So only the keys that were put
+/// after the last shared row tell the two apart.
+public final class KeyLives {
+  private static final int MAX_SOUGHT = 10_000;
+
+  private final long revision;
+  private final long shared;
+
+  /// Without their values.
+  private final Map<Bytes, KeyValue> untraced = new HashMap<>();
+
+  private boolean isContradicted;
+
+  /// @param revision of the earlier db
+  public KeyLives(ReadTx earlier, ReadTx later, long revision) {
+    this.revision = revision;
+    long last = 0;
+    for (Cursor row = keys(later); row.next() && RevisionKey.mainAt(row.key(), 0) <= revision; ) {
+      last = RevisionKey.mainAt(row.key(), 0);
+    }
+    this.shared = last;
+    seek(earlier);
+    trace(later);
+  }
+
+  /// {@return whether a key has another age in the later db than it can have}
+  public boolean isContradicted() {
+    return isContradicted;
+  }
+
+  /// {@return whether the later db has no trace of a key that was created after the shared rows}
+  ///
+  /// It was deleted since; or that db is of an old copy, which never had it.
+  public boolean isAnyGone(Predicate<KeyValue> counts) {
+    return untraced.values().stream()
+        .anyMatch(put -> put.createRevision() > shared && counts.test(put));
+  }
+
+  private void seek(ReadTx earlier) {
+    Origin where = new Origin(earlier.file().toString(), 0);
+    Cursor row = keys(earlier);
+    for (boolean found = row.last();
+        found && RevisionKey.mainAt(row.key(), 0) > shared && untraced.size() < MAX_SOUGHT;
+        found = row.previous()) {
+      KeyValue last = KeyValue.decode(row.value(), where);
+      untraced.putIfAbsent(
+          last.key(),
+          new KeyValue(
+              last.key(),
+              last.createRevision(),
+              last.modRevision(),
+              last.version(),
+              Bytes.EMPTY,
+              last.lease()));
+    }
+    // Tombstones, and the row of a bump, have no version.
+    untraced.values().removeIf(last -> last.version() == 0);
+  }
+
+  private void trace(ReadTx later) {
+    Origin where = new Origin(later.file().toString(), 0);
+    KeyValueView now = new KeyValueView();
+    for (Cursor row = keys(later); !untraced.isEmpty() && row.next(); ) {
+      now.require(row.value(), 0, row.value().byteSize(), where);
+      if (now.modRevision() <= revision || now.createRevision() > revision) {
+        continue;
+      }
+      KeyValue then = untraced.remove(Bytes.of(now.key()));
+      isContradicted |= then != null && !mayLeadTo(then, now);
+    }
+  }
+
+  /// A key keeps its create revision, and gains at most one version in a revision.
+  private boolean mayLeadTo(KeyValue then, KeyValueView now) {
+    long gained = now.version() - then.version();
+    return now.createRevision() == then.createRevision()
+        && gained > 0
+        && gained <= now.modRevision() - revision;
+  }
+
+  private static Cursor keys(ReadTx db) {
+    return db.requireBucket(EtcdBucket.KEY.bytes()).cursor();
+  }
+}

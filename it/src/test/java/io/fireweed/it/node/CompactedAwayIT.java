@@ -1,0 +1,128 @@
+package io.fireweed.it.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.Slow;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A wrong cluster passes the revision of the right one, and compacts. No row is left to compare.
+@Slow
+class CompactedAwayIT extends Scenarios {
+  /// What clients do all the time.
+  enum Load {
+    HEARTBEAT,
+    LOCKS
+  }
+
+  private static void passAndCompact(Box box, Load load) {
+    for (int i = 0; i < 20; i++) {
+      box.put(load == Load.HEARTBEAT ? "beat" : "lock");
+      if (load == Load.LOCKS) {
+        box.ask(client -> client.delete(Bytes.ofUtf8("lock")));
+      }
+    }
+    box.compact();
+  }
+
+  private void begin() {
+    site.all().forEach(Box::start);
+    m1.put("beat");
+    site.begin();
+  }
+
+  /// `m3` misses the last writes, and then goes on beside `m2`, which has started empty.
+  private void part(boolean isSaved, Load load) {
+    begin();
+    site.backup(m2);
+    m3.kill();
+    IntStream.range(0, 4).forEach(i -> m1.put("paid-" + i));
+    m1.put("beat");
+    m1.noteCommitted();
+    if (isSaved) {
+      site.backup(m2);
+    }
+    m1.kill();
+    startBesideAWipedSecond(m3);
+    passAndCompact(m3, load);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aWipedClusterIsNoHole(Load load) {
+    site.size = 1;
+    begin();
+    m1.wipe();
+    m1.start();
+    passAndCompact(m1, load);
+
+    m1.node("wait --timeout 1s").ends(6, "which the backups do not continue");
+    m1.fireweed("backup").ends(3, "a new history begins");
+    m1.fireweed("ls @latest").ends(4, "--history");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRecoveryTellsOfTheTrueDisk(Load load) throws IOException {
+    part(false, load);
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+
+    List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
+
+    calls.getFirst().ends(3, "missing", "fireweed salvage");
+    calls.forEach(Call::exitCode);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theTrueDiskIsNotOverwritten(Load load) {
+    part(false, load);
+
+    m1.node("start").ends(4, "expected a cluster that has all writes of this directory");
+    m1.node("join").ends(4, "expected a cluster that has all writes of this directory");
+  }
+
+  @Test
+  void aKeyWithTooManyVersionsBeginsANewHistory() {
+    part(true, Load.HEARTBEAT);
+
+    m2.fireweed("backup").ends(3, "a new history begins");
+    m2.fireweed("ls @latest").ends(4, "--history");
+  }
+
+  @Test
+  void keysThatAreGoneAfterAnElectionAreTold() {
+    part(true, Load.LOCKS);
+    m3.put("beat");
+    m3.compact();
+
+    Call saved = m2.fireweed("backup").ends(3, "found 4 of them gone");
+    assertThat(m2.follow(saved, "diff").says("paid-3").exitCode()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aMemberThatWasOnlyDownStarts(boolean isSaved) {
+    begin();
+    m1.put("beat", "kept", "job");
+    m1.noteCommitted();
+    m3.header();
+    m3.kill();
+    if (isSaved) {
+      m1.ask(client -> client.delete(Bytes.ofUtf8("job")));
+      site.backup();
+    }
+    m1.put("job");
+    passAndCompact(m1, Load.HEARTBEAT);
+
+    m3.node("start").ends(0);
+    site.backup();
+  }
+}
