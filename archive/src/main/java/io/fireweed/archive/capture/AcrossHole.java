@@ -64,20 +64,24 @@ record AcrossHole(Run run, Present present, TakenSnapshot taken) {
                     .formatted(endOf(folder), folder.id())));
       }
     }
-    if (agreed == head.revision() && present.isNewTerm()) {
+    if (agreed == head.revision()) {
       tellOfGoneKeys(head);
     }
     return Optional.empty();
   }
 
-  /// Old copies hold an election, and never had the last keys. But a client may have deleted those.
+  /// Old copies never had the last keys, but a client may have deleted those too. So it takes an
+  /// election as well, or that they are most.
   private void tellOfGoneKeys(Head head) throws IOException {
-    long gone = taken.countGone(run.workspace(), head);
-    if (gone > 0) {
+    Optional<RowLedger.Gone> gone =
+        taken
+            .findGone(run.workspace(), head)
+            .filter(keys -> keys.areMost() || (keys.count() > 0 && present.isNewTerm()));
+    if (gone.isPresent()) {
       run.problem(
           new Problem(
-              "expected the keys that were saved last, found %d of them gone after an election and a compaction: they were deleted, or members have started on old or empty directories"
-                  .formatted(gone),
+              "expected the keys that were saved last, found %d of them gone behind a compaction: they were deleted, or members have started on old or empty directories"
+                  .formatted(gone.get().count()),
               "this is told only once. See them with: fireweed diff REPO@rev:%d REPO@latest"
                   .formatted(head.revision())));
     }

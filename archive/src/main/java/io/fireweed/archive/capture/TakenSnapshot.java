@@ -79,15 +79,15 @@ final class TakenSnapshot implements AutoCloseable {
   boolean goesOnFrom(RowLedger saved, long revision) {
     return saved.hasSurvivorsOf(ledger, revision)
         && saved.hadKeysOf(tx, revision)
-        && !saved.isWipedIn(ledger, revision);
+        && !saved.goneIn(ledger, revision).areAsIfWiped();
   }
 
-  /// {@return of how many of the keys that a head has saved last it has no trace}
-  long countGone(Workspace workspace, Head head) throws IOException {
+  /// {@return the keys of a head of which it has no trace; nothing without their ledger}
+  Optional<RowLedger.Gone> findGone(Workspace workspace, Head head) throws IOException {
     try (RowLedger saved = new RowLedger()) {
       return workspace.loadLedger(saved, head.position().link())
-          ? saved.countGoneIn(ledger, head.revision())
-          : 0;
+          ? Optional.of(saved.goneIn(ledger, head.revision()))
+          : Optional.empty();
     }
   }
 

@@ -111,7 +111,7 @@ public record Survivors(Catalog catalog, Disk disk, Path file) {
     long end = names.getLast().to();
     if (!saved.hasSurvivorsOf(later, from, end)
         || saved.changesSurvivorsOf(later, from, end)
-        || (from == 0 && saved.isWipedIn(later, end))
+        || (from == 0 && saved.goneIn(later, end).areAsIfWiped())
         || db.filter(tx -> !saved.hadKeysOf(tx, from, end)).isPresent()) {
       return Finding.DIFFERS;
     }

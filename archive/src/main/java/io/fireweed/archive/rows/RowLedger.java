@@ -273,63 +273,60 @@ public final class RowLedger implements AutoCloseable {
   }
 
   /// {@return the same if it has only the rows after `from`} An older key must not have been
-  /// deleted, and none may have more versions than there were puts.
+  /// deleted, and its [KeyAge] must fit.
   public boolean hadKeysOf(ReadTx later, long from, long revision) {
     long[] lived = keysOf(living(revision).stream());
     long[] written = from == 0 ? lived : keysOf(IntStream.range(0, countUpTo(revision)));
-    long floor = Math.max(from, compactRevision);
-    long[] counted = keysOf(IntStream.range(countUpTo(floor), countUpTo(revision)));
-    return DbRows.allOlderKeysMatch(
-        later,
-        revision,
-        (keyHash, row) -> {
-          boolean hasLived =
-              Arrays.binarySearch(lived, keyHash) >= 0
+    Map<Long, KeyAge> ages = new HashMap<>();
+    boolean haveLived =
+        DbRows.allOlderKeysMatch(
+            later,
+            revision,
+            (keyHash, row) -> {
+              if (ages.size() < KeyAge.MAX_COUNT) {
+                ages.computeIfAbsent(keyHash, _ -> new KeyAge(row));
+              }
+              return Arrays.binarySearch(lived, keyHash) >= 0
                   || (row.createRevision() <= from && Arrays.binarySearch(written, keyHash) < 0);
-          // A key gains at most one version in a revision, and each version here has a row.
-          long mostVersions =
-              Math.max(0, floor - row.createRevision() + 1)
-                  + countOf(counted, keyHash)
-                  + (row.modRevision() - revision);
-          return hasLived && row.version() <= mostVersions;
-        });
-  }
-
-  private static int countOf(long[] sorted, long value) {
-    return firstAbove(sorted, value, true) - firstAbove(sorted, value, false);
-  }
-
-  /// {@return the place of the first that is greater than a value, or else not smaller}
-  private static int firstAbove(long[] sorted, long value, boolean isStrict) {
-    int low = 0;
-    for (int high = sorted.length; low < high; ) {
-      int middle = (low + high) >>> 1;
-      if (sorted[middle] < value || (isStrict && sorted[middle] == value)) {
-        low = middle + 1;
-      } else {
-        high = middle;
+            });
+    long floor = Math.max(from, compactRevision);
+    for (int i = 0, end = ages.isEmpty() ? 0 : countUpTo(revision); i < end; i++) {
+      KeyAge age = ages.get(longAt(i, KEY_HASH));
+      if (age != null) {
+        age.count(entry(i), floor);
       }
     }
-    return low;
+    return haveLived && ages.values().stream().allMatch(age -> age.fits(floor, revision));
   }
 
-  /// {@return whether another has no row from up to a revision, and no trace of most keys of then}
+  /// The keys without a lease that a later ledger has no trace of.
   ///
-  /// That is how a wiped cluster looks when it has passed the revision and compacted. A true one
-  /// that has deleted so much needs an operator just as much.
-  public boolean isWipedIn(RowLedger later, long revision) {
-    if (later.holdsAnyOf(0, revision)) {
-      return false;
+  /// @param count of those that were put after the last row that both have
+  /// @param allCount of the keys without a lease, gone or not
+  /// @param sharesRows whether both have any row
+  public record Gone(long count, long allCount, boolean sharesRows) {
+    public boolean areMost() {
+      return 2 * count > allCount;
     }
-    long[] lasting = lastingKeys(0, revision);
-    return 2 * later.countUntraced(lasting) > lasting.length;
+
+    /// That is how a wiped cluster looks when it has passed the revision and compacted. A true one
+    /// that has deleted so much needs an operator just as much.
+    public boolean areAsIfWiped() {
+      return areMost() && !sharesRows;
+    }
   }
 
-  /// {@return of how many keys another has no trace, among those put after the last shared row}
-  public long countGoneIn(RowLedger later, long revision) {
+  /// {@return what another lacks of the keys that lived here at a revision}
+  public Gone goneIn(RowLedger later, long revision) {
     int sharedCount = later.countUpTo(revision);
     long shared = sharedCount == 0 ? 0 : later.longAt(sharedCount - 1, MAIN);
-    return later.countUntraced(lastingKeys(shared, revision));
+    long[] traced = later.keysOf(IntStream.range(0, later.count));
+    return new Gone(
+        Arrays.stream(lastingKeys(shared, revision))
+            .filter(key -> Arrays.binarySearch(traced, key) < 0)
+            .count(),
+        lastingKeys(0, revision).length,
+        sharedCount > 0);
   }
 
   /// {@return the keys without a lease that live at a revision, and were put after `from`}
@@ -339,11 +336,6 @@ public final class RowLedger implements AutoCloseable {
             .filter(i -> longAt(i, MAIN) > from && longAt(i, LEASE) == 0)
             // The row that a bump leaves has no key.
             .filter(i -> intAt(i, LENGTH) > RevisionKey.PUT_LENGTH));
-  }
-
-  private long countUntraced(long[] keys) {
-    long[] traced = keysOf(IntStream.range(0, count));
-    return Arrays.stream(keys).filter(key -> Arrays.binarySearch(traced, key) < 0).count();
   }
 
   /// What is kept of a row.

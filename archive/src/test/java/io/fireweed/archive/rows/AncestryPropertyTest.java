@@ -121,6 +121,53 @@ class AncestryPropertyTest {
         });
   }
 
+  /// No row is left to compare: the key that both sides have put last is all there is.
+  @Test
+  void theVersionOfAKeyShowsAForkAfterACompaction() throws IOException {
+    List<Write> common = puts(List.of(), "beat");
+    List<Write> saved = puts(common, "paid", "beat", "beat");
+
+    assertThat(fitsByKeys(saved, puts(saved, "beat", "beat"))).isTrue();
+    assertThat(fitsByKeys(saved, puts(common, "beat", "beat", "beat", "beat", "beat"))).isFalse();
+    assertThat(fitsByKeys(saved, puts(common, "job", "job", "job", "job", "beat"))).isFalse();
+    assertThat(fitsByKeys(saved, puts(common, "beat", "paid", "beat", "beat", "paid"))).isFalse();
+  }
+
+  private boolean fitsByKeys(List<Write> saved, List<Write> later) throws IOException {
+    try (SnapshotImage backups = db("saved", saved, 0);
+        SnapshotImage cluster = db("later", later, later.size());
+        ReadTx before = backups.db().read();
+        ReadTx after = cluster.db().read();
+        RowLedger ledger = new RowLedger()) {
+      ledger.addAll(before);
+      boolean fits = ledger.hadKeysOf(after, saved.size() + 1);
+      assertThat(Ancestry.of(before, after, Optional.empty()) != Ancestry.DIFFERS).isEqualTo(fits);
+      return fits;
+    }
+  }
+
+  private static List<Write> puts(List<Write> past, String... keys) {
+    List<Write> writes = new ArrayList<>(past);
+    for (String name : keys) {
+      Bytes key = Bytes.ofUtf8(name);
+      writes.add(
+          new Write(
+              key, Optional.of(next(key, living(writes, writes.size()), writes.size() + 2, key))));
+    }
+    return writes;
+  }
+
+  private static KeyValue next(Bytes key, Map<Bytes, KeyValue> living, long revision, Bytes value) {
+    Optional<KeyValue> old = Optional.ofNullable(living.get(key));
+    return new KeyValue(
+        key,
+        old.map(KeyValue::createRevision).orElse(revision),
+        revision,
+        old.map(KeyValue::version).orElse(0L) + 1,
+        value,
+        0);
+  }
+
   /// The head is moved on in segments of any size, from a base that may be compacted.
   @Test
   void theLastWritesOfAHeadRefuteACopyWithAnOldRowAndNeverTheClusterThatWentOn() {
@@ -191,18 +238,9 @@ class AncestryPropertyTest {
     List<Write> writes = new ArrayList<>(past);
     for (int left = 1 + random.nextInt(most); left > 0; left--) {
       Bytes key = Bytes.ofUtf8("k" + random.nextInt(keyCount));
-      long revision = writes.size() + 2;
-      Optional<KeyValue> old = Optional.ofNullable(living.get(key));
-      KeyValue put =
-          new KeyValue(
-              key,
-              old.map(KeyValue::createRevision).orElse(revision),
-              revision,
-              old.map(KeyValue::version).orElse(0L) + 1,
-              Bytes.ofLong(random.nextLong()),
-              0);
-      writes.add(
-          new Write(key, Optional.of(put).filter(_ -> old.isEmpty() || random.nextInt(3) > 0)));
+      KeyValue put = next(key, living, writes.size() + 2, Bytes.ofLong(random.nextLong()));
+      boolean isPut = !living.containsKey(key) || random.nextInt(3) > 0;
+      writes.add(new Write(key, Optional.of(put).filter(_ -> isPut)));
       living.compute(key, (_, _) -> writes.getLast().put().orElse(null));
     }
     return writes;
