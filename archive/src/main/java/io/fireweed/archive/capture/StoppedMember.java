@@ -1,6 +1,9 @@
 package io.fireweed.archive.capture;
 
+import static io.fireweed.format.schema.KeyValue.decode;
+
 import io.fireweed.api.rpc.mvcc.KeyValue;
+import io.fireweed.archive.rows.KeyLives;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
@@ -61,16 +64,38 @@ public record StoppedMember(long id, List<Row> rows) {
     return rows.isEmpty() ? 0 : rows.getFirst().main();
   }
 
-  /// {@return whether a member is shown to lack one of the rows} Compacted ones show nothing.
+  /// {@return whether a member is shown to lack one of the rows}
   boolean isAheadOf(AnsweringMember serving) {
-    return serving.revision() < revision()
-        || rows.stream()
-            .anyMatch(
-                row ->
-                    serving
-                        .findKey(row.userKey(), row.main())
-                        .filter(found -> !has(found, row))
-                        .isPresent());
+    long now = serving.revision();
+    if (now < revision()) {
+      return true;
+    }
+    Set<Bytes> seen = new HashSet<>();
+    for (Row row : rows) {
+      boolean isLastOfKey = seen.add(row.userKey());
+      Optional<List<KeyValue>> then = serving.findKey(row.userKey(), row.main());
+      if (then.isPresent()
+          ? !has(then.get(), row)
+          : isLastOfKey && hasOtherLife(serving, row, now)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// {@return whether a key cannot have become what it is from a row that is compacted there}
+  private boolean hasOtherLife(AnsweringMember serving, Row row, long now) {
+    Origin where = new Origin("revision " + row.main(), 0);
+    return serving.findKey(row.userKey(), now).stream()
+        .flatMap(List::stream)
+        .anyMatch(
+            found ->
+                found.getModRevision() <= revision()
+                    ? !has(List.of(found), row)
+                    : !KeyLives.mayLeadTo(
+                        decode(row.value(), where),
+                        revision(),
+                        decode(Bytes.of(found.toByteArray()).segment(), where)));
   }
 
   private static boolean has(List<KeyValue> found, Row row) {

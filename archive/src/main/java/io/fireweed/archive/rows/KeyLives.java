@@ -82,16 +82,19 @@ public final class KeyLives {
         continue;
       }
       KeyValue then = untraced.remove(Bytes.of(now.key()));
-      isContradicted |= then != null && !mayLeadTo(then, now);
+      isContradicted |= then != null && !mayLeadTo(then, revision, now.toKeyValue());
     }
   }
 
+  /// {@return whether the row of a key at a revision fits one that was put after that}
+  ///
   /// A key keeps its create revision, and gains at most one version in a revision.
-  private boolean mayLeadTo(KeyValue then, KeyValueView now) {
+  public static boolean mayLeadTo(KeyValue then, long revision, KeyValue now) {
     long gained = now.version() - then.version();
-    return now.createRevision() == then.createRevision()
-        && gained > 0
-        && gained <= now.modRevision() - revision;
+    return now.createRevision() > revision
+        || (now.createRevision() == then.createRevision()
+            && gained > 0
+            && gained <= now.modRevision() - revision);
   }
 
   private static Cursor keys(ReadTx db) {

@@ -45,6 +45,8 @@ class CompactedAwayIT extends Scenarios {
     IntStream.range(0, 4).forEach(i -> m1.put("paid-" + i));
     m1.put("beat");
     m1.noteCommitted();
+    // A hash commits the batch.
+    m1.ask(client -> client.hashKv(m1.endpoint(), 0));
     if (isSaved) {
       site.backup(m2);
     }
@@ -90,6 +92,13 @@ class CompactedAwayIT extends Scenarios {
   }
 
   @Test
+  void aBackupBesideTheTrueDiskTells() {
+    part(false, Load.HEARTBEAT);
+
+    m1.fireweed("backup").ends(3, "is stopped, and has writes");
+  }
+
+  @Test
   void aKeyWithTooManyVersionsBeginsANewHistory() {
     part(true, Load.HEARTBEAT);
 
@@ -100,7 +109,7 @@ class CompactedAwayIT extends Scenarios {
   @Test
   void keysThatAreGoneAfterAnElectionAreTold() {
     part(true, Load.LOCKS);
-    m3.put("beat");
+    m3.put("beat", "beat");
     m3.compact();
 
     Call saved = m2.fireweed("backup").ends(3, "found 4 of them gone");
@@ -122,6 +131,7 @@ class CompactedAwayIT extends Scenarios {
     m1.put("job");
     passAndCompact(m1, Load.HEARTBEAT);
 
+    m3.fireweed("backup").ends(0);
     m3.node("start").ends(0);
     site.backup();
   }
