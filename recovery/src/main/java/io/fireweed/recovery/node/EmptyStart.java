@@ -64,7 +64,7 @@ public record EmptyStart(Machine machine) {
       throw new Flaw(
               "%s: expected a member, or addresses without backups, found no data, and that %s was backed up at cluster.endpoints"
                   .formatted(machine.place().dataDir(), Bytes.ofUtf8(former.get())),
-              "correct cluster.name. For a new cluster, without the data of that one: fireweed node start --accept-other-history")
+              "correct cluster.name. To start a new cluster, and give up the data of that one: fireweed node start --accept-other-history")
           .refusal();
     }
   }
