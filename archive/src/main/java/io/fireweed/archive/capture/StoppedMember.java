@@ -2,9 +2,12 @@ package io.fireweed.archive.capture;
 
 import static io.fireweed.format.schema.KeyValue.decode;
 
+import com.google.protobuf.ByteString;
+import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.mvcc.KeyValue;
 import io.fireweed.archive.rows.KeyLives;
 import io.fireweed.archive.rows.Row;
+import io.fireweed.client.Rpc;
 import io.fireweed.format.bbolt.Bucket;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
@@ -71,6 +74,7 @@ public record StoppedMember(long id, List<Row> rows) {
       return true;
     }
     Set<Bytes> seen = new HashSet<>();
+    boolean isCompacted = false;
     for (Row row : rows) {
       boolean isLastOfKey = seen.add(row.userKey());
       Optional<List<KeyValue>> then = serving.findKey(row.userKey(), row.main());
@@ -79,8 +83,34 @@ public record StoppedMember(long id, List<Row> rows) {
           : isLastOfKey && hasOtherLife(serving, row, now)) {
         return true;
       }
+      isCompacted |= then.isEmpty();
     }
-    return false;
+    return isCompacted && serving.isSmall() && hasOtherKeys(serving);
+  }
+
+  /// {@return whether a key was last put at the revisions of the rows, and is none of theirs}
+  ///
+  /// That costs the member a look at all keys.
+  private boolean hasOtherKeys(AnsweringMember serving) {
+    ByteString all = ByteString.copyFrom(new byte[1]);
+    RangeRequest putThen =
+        RangeRequest.newBuilder()
+            .setKey(all)
+            .setRangeEnd(all)
+            .setKeysOnly(true)
+            // Only some rows of the oldest revision may be here.
+            .setMinModRevision(rows.getLast().main() + 1)
+            .setMaxModRevision(revision())
+            .setLimit(MAX_ROWS)
+            .build();
+    return serving.ask(Rpc.RANGE, putThen).getKvsList().stream()
+        .anyMatch(
+            found ->
+                rows.stream()
+                    .noneMatch(
+                        row ->
+                            row.main() == found.getModRevision()
+                                && row.userKey().equals(Bytes.of(found.getKey().toByteArray()))));
   }
 
   /// {@return whether a key cannot have become what it is from a row that is compacted there}

@@ -18,12 +18,18 @@ class CompactedAwayIT extends Scenarios {
   /// What clients do all the time.
   enum Load {
     HEARTBEAT,
-    LOCKS
+    LOCKS,
+    NEW_KEYS
   }
 
   private static void passAndCompact(Box box, Load load) {
     for (int i = 0; i < 20; i++) {
-      box.put(load == Load.HEARTBEAT ? "beat" : "lock");
+      box.put(
+          switch (load) {
+            case HEARTBEAT -> "beat";
+            case LOCKS -> "lock";
+            case NEW_KEYS -> "new-" + i;
+          });
       if (load == Load.LOCKS) {
         box.ask(client -> client.delete(Bytes.ofUtf8("lock")));
       }
@@ -91,9 +97,10 @@ class CompactedAwayIT extends Scenarios {
     m1.node("join").ends(4, "expected a cluster that has all writes of this directory");
   }
 
-  @Test
-  void aBackupBesideTheTrueDiskTells() {
-    part(false, Load.HEARTBEAT);
+  @ParameterizedTest
+  @EnumSource(names = {"HEARTBEAT", "NEW_KEYS"})
+  void aBackupBesideTheTrueDiskTells(Load load) {
+    part(false, load);
 
     m1.fireweed("backup").ends(3, "is stopped, and has writes");
   }

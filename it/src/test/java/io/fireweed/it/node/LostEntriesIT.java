@@ -149,6 +149,49 @@ class LostEntriesIT extends Scenarios {
     m1.node("recover").ends(3, "is this member's");
   }
 
+  @Test
+  @Slow
+  void aWriteThatALaterLeaderHasReplacedDoesNotComeBack() throws IOException {
+    site.begin();
+    Box leader = site.dieWithUncommitted("never");
+    List<Box> others = List.of(site.others(leader));
+    others.forEach(Box::start);
+    others.getFirst().header();
+    site.backup(others.getFirst());
+    others.forEach(Box::wipe);
+    site.awaitStaleBackup();
+
+    assertThat(site.recover()).contains("the backups saw a later leader");
+
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
+  void aForcedCloneDoesNotReplaceAnIdleClusterUnasked() throws IOException {
+    site.begin();
+    m1.noteCommitted();
+    site.all().forEach(Box::kill);
+    Box clone = site.add("clone");
+    clone.putBack(m1.image("copy"));
+    clone.force();
+    clone.put("staging", "more");
+    clone.kill();
+    site.all().forEach(Box::start);
+    m1.noteCommitted();
+    site.backup(m1);
+    site.all().forEach(Box::kill);
+    m1.putBack(clone.data);
+    site.awaitStaleBackup();
+    List<Call> others = List.of(m2.node("recover"), m3.node("recover"));
+
+    m1.node("recover").ends(4, "it may be a clone");
+
+    m1.node("recover --directory ignore").ends(0);
+    site.finish(others, 0);
+    site.requireRecovered();
+  }
+
   /// `m3` has missed a write, and makes a quorum with `m2`, which has started empty.
   private void goOnWithoutTheFirst() {
     site.begin();

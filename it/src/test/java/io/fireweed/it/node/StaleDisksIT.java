@@ -21,9 +21,12 @@ class StaleDisksIT extends Scenarios {
     site.backup();
     m1.putBack(old);
     m1.start();
-    for (int i = 0; i < 8; i++) {
-      m1.ask(client -> client.put(Bytes.ofUtf8("last"), Bytes.ofUtf8("hot")));
+    // No key that is left has a version that would prove the difference.
+    for (int i = 0; i < 4; i++) {
+      m1.put("lock");
+      m1.ask(client -> client.delete(Bytes.ofUtf8("lock")));
     }
+    m1.put("last", "last");
     m1.compact();
     m1.kill();
     site.awaitStaleBackup();

@@ -220,8 +220,10 @@ final class DiskSalvage {
     }
     committed = sure.offer();
     whole = committed;
+    boolean isOutlived =
+        all.limit() != certain.limit() && isOutlived(end(inquest, all), member, sure.revision());
     Found most =
-        all.limit() == certain.limit()
+        all.limit() == certain.limit() || isOutlived
             ? sure
             : salvaged(inquest, trial, all, member, committed.revision(), now);
     // Uncommitted entries that contradict the backups are those of a leader that was replaced.
@@ -244,6 +246,7 @@ final class DiskSalvage {
     most.losses().stream()
         .filter(loss -> !(loss instanceof Loss.Unproven || loss instanceof Loss.Forced))
         .filter(loss -> !(loss instanceof Loss.DbApart))
+        .filter(loss -> !(isOutlived && loss instanceof Loss.Dropped))
         .filter(loss -> !(isBaseExact && loss instanceof Loss.DoubtfulBase))
         .map(loss -> loss instanceof Loss.DoubtfulBase ? DOUBTFUL_BASE : loss.message())
         .forEach(doubts::add);
@@ -267,6 +270,32 @@ final class DiskSalvage {
               .findFirst();
     }
     apart.forEach(loss -> doubts.add(loss.message()));
+  }
+
+  /// {@return whether the backups show that a later leader has replaced the end of a log}
+  ///
+  /// A run reads after that leader's first entry, and so saves all that earlier terms will ever
+  /// commit. A forced member proves nothing by its term.
+  ///
+  /// @param certain the revision that the log knows to be committed
+  private boolean isOutlived(LogPosition end, long member, long certain) {
+    boolean isOutlived =
+        certain <= point.revision()
+            && point.line().folders().stream()
+                .flatMap(folder -> folder.head().stream())
+                .anyMatch(
+                    head ->
+                        head.clusterId() == cluster
+                            && head.term() > end.term()
+                            && head.seenRevision() <= point.revision()
+                            && head.members().listed().size() > 1
+                            && head.members().listed().containsKey(member));
+    if (isOutlived) {
+      patience.warn(
+          "the log of this member ends with entries of raft term %d that were never committed, since the backups saw a later leader without them. If other members ran on old copies then, they are in the old directory, for fireweed salvage"
+              .formatted(end.term()));
+    }
+    return isOutlived;
   }
 
   private void noteUsers(ReadTx db) {
@@ -303,11 +332,15 @@ final class DiskSalvage {
     try (Tail tail = new Tail(disk, point, trial.read())) {
       highestRevision = Math.max(highestRevision, tail.revision());
       long savedIndex = point.route().folder().head().map(Head::appliedIndex).orElse(0L);
-      Tail.Relation relation =
-          trusted(
-              tail,
-              point.surroundings().members().size() > 1
-                  && findForce(losses, how).filter(index -> index <= savedIndex).isPresent());
+      Optional<Long> earlyForce =
+          findForce(losses, how)
+              .filter(index -> index <= savedIndex && point.surroundings().members().size() > 1);
+      Tail.Relation relation = trusted(tail, earlyForce.isPresent());
+      if (earlyForce.isPresent()
+          && relation == Tail.Relation.CONTINUES
+          && tail.revision() > point.revision()) {
+        requireNotLeftBehind(tail, findTerm(inquest, earlyForce.get()).orElse(Long.MAX_VALUE));
+      }
       Offer offer = saved;
       long authRevision =
           relation == Tail.Relation.BEHIND && tail.hasLaterUsers() ? tail.authRevision() : 0;
@@ -434,14 +467,30 @@ final class DiskSalvage {
                   ? "; expected their last writes in it, found it forced before the last backup, and compacted since"
                   : "; expected their last writes in it, found those compacted")
               + (tail.lacksKeys() ? ", and it " + LACKS_KEYS : ""),
-          "look at it: fireweed ls "
-              + ShellWord.of(examined)
-              + ". If it is the cluster that you want, run the command again with --directory use, which loses what only the backups have; else with --directory ignore, which leaves its writes out");
+          howToChoose());
     }
     if (trust == Orders.Directory.USE && (isOpen || relation == Tail.Relation.CONTINUES)) {
       noteLack(tail, isOpen);
     }
     return relation == Tail.Relation.UNCOMPARED ? Tail.Relation.CONTINUES : relation;
+  }
+
+  /// Refuses the writes of a forced member, if the others have held an election without it and were
+  /// backed up. That is a clone, or one side of a split.
+  private void requireNotLeftBehind(Tail tail, long forcedTerm) {
+    long savedTerm = point.route().folder().head().map(Head::term).orElse(0L);
+    if (savedTerm > forcedTerm && trust != Orders.Directory.USE) {
+      throw new RefusedException(
+          "the data directory is at revision %d, the backups at %d; expected a member of their cluster, found one that was forced from raft term %d, while they saw the others go on in term %d: it may be a clone"
+              .formatted(tail.revision(), point.revision(), forcedTerm, savedTerm),
+          howToChoose());
+    }
+  }
+
+  private String howToChoose() {
+    return "look at it: fireweed ls "
+        + ShellWord.of(examined)
+        + ". If it is the cluster that you want, run the command again with --directory use, which loses what only the backups have; else with --directory ignore, which leaves its writes out";
   }
 
   /// The operator has vouched for the cluster, and may not know how old a snapshot it came from.
@@ -483,12 +532,14 @@ final class DiskSalvage {
   }
 
   private static LogPosition end(Inquest inquest, SalvagePlan how) throws IOException {
-    long term =
-        inquest.evidence().fragments().stream()
-            .flatMapToLong(fragment -> fragment.termAt(how.limit()).stream())
-            .max()
-            .orElse(how.base().term().orElse(0));
-    return new LogPosition(term, how.limit());
+    return new LogPosition(
+        findTerm(inquest, how.limit()).orElse(how.base().term().orElse(0)), how.limit());
+  }
+
+  private static OptionalLong findTerm(Inquest inquest, long index) throws IOException {
+    return inquest.evidence().fragments().stream()
+        .flatMapToLong(fragment -> fragment.termAt(index).stream())
+        .max();
   }
 
   private void list(Tail tail, long after) {
