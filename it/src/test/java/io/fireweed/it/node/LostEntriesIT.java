@@ -192,6 +192,35 @@ class LostEntriesIT extends Scenarios {
     site.requireRecovered();
   }
 
+  @Test
+  @Slow
+  void norDoesAForcedDiskThatABackupHasFoundApart() throws IOException {
+    site.begin();
+    m1.noteCommitted();
+    Box follower =
+        site.all().stream()
+            .filter(
+                box ->
+                    box.ask(client -> client.status(box.endpoint())).getLeader()
+                        != box.header().getMemberId())
+            .findFirst()
+            .orElseThrow();
+    follower.kill();
+    Box clone = site.add("clone");
+    clone.putBack(follower.image("copy"));
+    clone.force();
+    putIntoDb(clone, "staging");
+    clone.kill();
+    follower.putBack(clone.data);
+    site.others(follower)[0].noteCommitted();
+    follower.fireweed("backup").ends(3, "is stopped, and has writes");
+    site.all().forEach(Box::kill);
+    site.awaitStaleBackup();
+    List.of(site.others(follower)).forEach(box -> box.node("recover"));
+
+    follower.node("recover").ends(4, "it may be a clone");
+  }
+
   /// `m3` has missed a write, and makes a quorum with `m2`, which has started empty.
   private void goOnWithoutTheFirst() {
     site.begin();

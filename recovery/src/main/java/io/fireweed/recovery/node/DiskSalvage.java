@@ -281,12 +281,10 @@ final class DiskSalvage {
   private boolean isOutlived(LogPosition end, long member, long certain) {
     boolean isOutlived =
         certain <= point.revision()
-            && point.line().folders().stream()
-                .flatMap(folder -> folder.head().stream())
+            && heads()
                 .anyMatch(
                     head ->
-                        head.clusterId() == cluster
-                            && head.term() > end.term()
+                        head.term() > end.term()
                             && head.seenRevision() <= point.revision()
                             && head.members().listed().size() > 1
                             && head.members().listed().containsKey(member));
@@ -339,7 +337,8 @@ final class DiskSalvage {
       if (earlyForce.isPresent()
           && relation == Tail.Relation.CONTINUES
           && tail.revision() > point.revision()) {
-        requireNotLeftBehind(tail, findTerm(inquest, earlyForce.get()).orElse(Long.MAX_VALUE));
+        requireNotLeftBehind(
+            tail, member, findTerm(inquest, earlyForce.get()).orElse(Long.MAX_VALUE));
       }
       Offer offer = saved;
       long authRevision =
@@ -475,16 +474,28 @@ final class DiskSalvage {
     return relation == Tail.Relation.UNCOMPARED ? Tail.Relation.CONTINUES : relation;
   }
 
-  /// Refuses the writes of a forced member, if the others have held an election without it and were
-  /// backed up. That is a clone, or one side of a split.
-  private void requireNotLeftBehind(Tail tail, long forcedTerm) {
-    long savedTerm = point.route().folder().head().map(Head::term).orElse(0L);
-    if (savedTerm > forcedTerm && trust != Orders.Directory.USE) {
+  /// Refuses the writes of a forced member, if the backups saw the others go on beside it, or hold
+  /// an election without it. That is a clone, or one side of a split.
+  private void requireNotLeftBehind(Tail tail, long member, long forcedTerm) {
+    boolean isLeftBehind =
+        heads()
+            .anyMatch(
+                head ->
+                    head.members().listed().size() > 1
+                        && (head.term() > forcedTerm || head.apart().contains(member)));
+    if (isLeftBehind && trust != Orders.Directory.USE) {
       throw new RefusedException(
-          "the data directory is at revision %d, the backups at %d; expected a member of their cluster, found one that was forced from raft term %d, while they saw the others go on in term %d: it may be a clone"
-              .formatted(tail.revision(), point.revision(), forcedTerm, savedTerm),
+          "the data directory is at revision %d, the backups at %d; expected a member of their cluster, found one that was forced, while they saw the others go on without it: it may be a clone"
+              .formatted(tail.revision(), point.revision()),
           howToChoose());
     }
+  }
+
+  /// {@return those of the point's line that have saved the directory's cluster}
+  private Stream<Head> heads() {
+    return point.line().folders().stream()
+        .flatMap(folder -> folder.head().stream())
+        .filter(head -> head.clusterId() == cluster);
   }
 
   private String howToChoose() {
