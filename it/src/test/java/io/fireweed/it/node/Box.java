@@ -410,6 +410,14 @@ final class Box {
                 CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build()));
   }
 
+  /// Takes and frees a lock, which adds two revisions each time and leaves no key.
+  void lockAndUnlock(int count) {
+    for (int i = 0; i < count; i++) {
+      put("lock");
+      ask(client -> client.delete(Bytes.ofUtf8("lock")));
+    }
+  }
+
   /// Starts its member as a cluster of one.
   void force() {
     String flags = site.etcdFlags;

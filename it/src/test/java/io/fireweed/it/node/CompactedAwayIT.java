@@ -23,16 +23,10 @@ class CompactedAwayIT extends Scenarios {
   }
 
   private static void passAndCompact(Box box, Load load) {
-    for (int i = 0; i < 20; i++) {
-      box.put(
-          switch (load) {
-            case HEARTBEAT -> "beat";
-            case LOCKS -> "lock";
-            case NEW_KEYS -> "new-" + i;
-          });
-      if (load == Load.LOCKS) {
-        box.ask(client -> client.delete(Bytes.ofUtf8("lock")));
-      }
+    switch (load) {
+      case HEARTBEAT -> IntStream.range(0, 20).forEach(_ -> box.put("beat"));
+      case LOCKS -> box.lockAndUnlock(20);
+      case NEW_KEYS -> IntStream.range(0, 20).forEach(i -> box.put("new-" + i));
     }
     box.compact();
   }

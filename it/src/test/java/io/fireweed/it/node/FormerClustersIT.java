@@ -129,7 +129,8 @@ class FormerClustersIT extends Scenarios {
     site.backup(m2);
     site.lose(m2, m3);
     m1.force();
-    IntStream.range(0, 20).forEach(_ -> m1.put("last"));
+    m1.lockAndUnlock(10);
+    m1.put("last");
     m1.compact();
     m1.node("wait --all --timeout 1s").ends(6, "--force-new-cluster");
   }

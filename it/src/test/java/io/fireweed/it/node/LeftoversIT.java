@@ -84,11 +84,12 @@ class LeftoversIT extends Scenarios {
   void aCompactionDoesNotHideThatAForcedClusterLacksAWrite() {
     site.begin();
     m1.kill();
-    m2.put("paid");
+    m2.put("last");
     m2.noteCommitted();
     site.all().forEach(Box::kill);
     m1.force();
-    m1.put("last", "last", "last");
+    m1.lockAndUnlock(1);
+    m1.put("last", "last");
     m1.compact();
     m1.fireweed("backup").exitCode();
     m2.node("join --accept-other-history --peer-urls " + m2.peerUrl)

@@ -1,7 +1,6 @@
 package io.fireweed.it.node;
 
 import io.fireweed.fixtures.Slow;
-import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,10 +21,7 @@ class StaleDisksIT extends Scenarios {
     m1.putBack(old);
     m1.start();
     // No key that is left has a version that would prove the difference.
-    for (int i = 0; i < 4; i++) {
-      m1.put("lock");
-      m1.ask(client -> client.delete(Bytes.ofUtf8("lock")));
-    }
+    m1.lockAndUnlock(4);
     m1.put("last", "last");
     m1.compact();
     m1.kill();
