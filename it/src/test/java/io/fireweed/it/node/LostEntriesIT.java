@@ -168,6 +168,25 @@ class LostEntriesIT extends Scenarios {
 
   @Test
   @Slow
+  void aWriteThatALaterLeaderHasKeptIsNotCalledReplaced() throws IOException {
+    site.etcdFlags = LATE_DB;
+    site.begin();
+    put(m1, "kept");
+    site.all().forEach(Box::header);
+    site.all().forEach(Box::kill);
+    List.of(m2, m3).forEach(Box::start);
+    m2.header();
+    site.backup(m2);
+    site.lose(m2, m3);
+    site.awaitStaleBackup();
+
+    assertThat(site.recover()).doesNotContain("the backups saw a later leader");
+
+    site.requireRecovered();
+  }
+
+  @Test
+  @Slow
   void aForcedCloneDoesNotReplaceAnIdleClusterUnasked() throws IOException {
     site.begin();
     m1.noteCommitted();

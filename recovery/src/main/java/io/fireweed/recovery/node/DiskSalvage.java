@@ -19,6 +19,7 @@ import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wire.Bytes;
@@ -221,7 +222,7 @@ final class DiskSalvage {
     committed = sure.offer();
     whole = committed;
     boolean isOutlived =
-        all.limit() != certain.limit() && isOutlived(end(inquest, all), member, sure.revision());
+        all.limit() != certain.limit() && isOutlived(inquest, trial, all, member, sure.revision());
     Found most =
         all.limit() == certain.limit() || isOutlived
             ? sure
@@ -257,9 +258,10 @@ final class DiskSalvage {
       doubts.add(
           "its db is lost, and --force-new-cluster has dropped writes from its log that the db may have kept");
     }
-    // A member that was wiped and started empty has the same id; one that is behind may be such.
-    // What one of several logs has lost, its leader has sent again.
+    // A db that is apart matters most to a lone member: no leader sends again what its log has
+    // lost.
     List<Loss> apart = most.losses().stream().filter(Loss.DbApart.class::isInstance).toList();
+    // A member that was wiped and started empty has the same id; one that is behind may be such.
     if (doubts.isEmpty()
         && most.relation() == Tail.Relation.CONTINUES
         && (apart.isEmpty() || all.electorate().voters().size() > 1)) {
@@ -278,22 +280,31 @@ final class DiskSalvage {
   /// commit. A forced member proves nothing by its term.
   ///
   /// @param certain the revision that the log knows to be committed
-  private boolean isOutlived(LogPosition end, long member, long certain) {
-    boolean isOutlived =
-        certain <= point.revision()
-            && heads()
-                .anyMatch(
-                    head ->
-                        head.term() > end.term()
-                            && head.seenRevision() <= point.revision()
-                            && head.members().listed().size() > 1
-                            && head.members().listed().containsKey(member));
-    if (isOutlived) {
-      patience.warn(
-          "the log of this member ends with entries of raft term %d that were never committed, since the backups saw a later leader without them. If other members ran on old copies then, they are in the old directory, for fireweed salvage"
-              .formatted(end.term()));
+  private boolean isOutlived(
+      Inquest inquest, Salvage.Trial trial, SalvagePlan all, long member, long certain)
+      throws IOException {
+    long term = end(inquest, all).term();
+    if (certain > point.revision()
+        || heads()
+            .noneMatch(
+                head ->
+                    head.term() > term
+                        && head.seenRevision() <= point.revision()
+                        && head.members().listed().size() > 1
+                        && head.members().listed().containsKey(member))) {
+      return false;
     }
-    return isOutlived;
+    List<Loss> _ = trial.replay(all);
+    try (ReadTx tx = trial.read()) {
+      // A log notes a commit late, so its end may be what the backups have.
+      if (HashKv.currentRevision(tx) <= point.revision()) {
+        return false;
+      }
+    }
+    patience.warn(
+        "the log of this member ends with entries of raft term %d that were never committed, since the backups saw a later leader without them. If other members ran on old copies then, they are in the old directory, for fireweed salvage"
+            .formatted(term));
+    return true;
   }
 
   private void noteUsers(ReadTx db) {
