@@ -262,7 +262,7 @@ class LostEntriesIT extends Scenarios {
     m2.node("wait --timeout 1s").ends(6, "has seen it with other writes");
     m3.put("more", "most");
     m3.compact();
-    m1.fireweed("backup").ends(3, "has not answered since");
+    m1.fireweed("backup").ends(3, "expected one cluster");
 
     m1.follow(saved, "node join").ends(0);
     m1.fireweed("backup").ends(0);
