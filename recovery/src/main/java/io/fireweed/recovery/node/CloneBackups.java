@@ -69,7 +69,7 @@ record CloneBackups(Node node) {
                       here.get().lastRevision(),
                       there.get().head().orElseThrow().listedAddresses(),
                       there.get().machine()),
-              "if it has moved, run the command again with --directory ignore, which loses what only this directory has. If it is a clone, stop it, cancel any open plan, and delete its backups first: fireweed expire REPO --history %s --confirm --now"
+              "if it has moved, run the command again with --directory ignore, which loses what only this directory has. If it is a clone, stop it, cancel any open plan, and first delete its backups for good, which loses all that only they hold: fireweed expire REPO --history %s --confirm --now"
                   .formatted(ShellWord.of(there.get().id())))
           .refusal();
     }
