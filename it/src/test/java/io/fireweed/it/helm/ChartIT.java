@@ -84,6 +84,8 @@ class ChartIT {
     String layer = room.shared().resolveSibling("fireweed-layer").toString();
     room.call("kubeadm-cluster", "layer", UnpackedImage.assumePackages(folder).toString(), layer);
     room.call("kubeadm-cluster", "up", "1", layer);
+    room.call("kubeadm-cluster", "worker", "2");
+    room.call("kubeadm-cluster", "worker", "3");
   }
 
   /// Puts MinIO, the test's scripts and the chart for the node's image into `/mnt`.

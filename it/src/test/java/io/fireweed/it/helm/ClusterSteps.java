@@ -2,6 +2,7 @@ package io.fireweed.it.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.it.machines.SystemdMachine;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,7 +29,7 @@ final class ClusterSteps {
     assertThat(
             namespace.refusal(
                 "kubectl exec etcd-0 -- env -u ETCDCTL_USER -u ETCDCTL_PASSWORD etcdctl get a"))
-        .contains("user name is empty");
+        .contains("permission denied");
   }
 
   void upgrade() {
@@ -47,15 +48,22 @@ final class ClusterSteps {
     IO.println("the longest pause of the writes was " + writes.longestPauseMillis(before) + " ms");
   }
 
-  /// The evicted pod has no other node to go to, so the other two must stay.
+  /// At first the evicted pod has no node to go to, so the other two must stay.
   void drain() {
-    String drain = "kubectl drain m1 --delete-emptydir-data --pod-selector ";
-    namespace.run(drain + "statefulset.kubernetes.io/pod-name=etcd-0");
-    assertThat(namespace.refusal(drain + PODS + " --timeout 5s")).contains("disruption budget");
+    String drain = "kubectl drain --delete-emptydir-data --pod-selector " + PODS + " ";
+    String first = namespace.nodeOf("etcd-0");
+    String second = namespace.nodeOf("etcd-1");
+    List<String> members = members();
+    namespace.run("kubectl cordon m1 m2 m3; " + drain + first);
+    assertThat(namespace.refusal(drain + second + " --timeout 5s")).contains("disruption budget");
     assertThat(namespace.refusal(UPGRADE + " --set podLabels.a=b")).contains("lose the quorum");
     writes.requireAll();
-    namespace.run("kubectl uncordon m1");
+
+    namespace.run("kubectl uncordon " + second);
     requireWhole();
+    assertThat(namespace.nodeOf("etcd-0")).isEqualTo(second);
+    assertThat(members()).isEqualTo(members);
+    namespace.run("kubectl uncordon m1 m2 m3");
   }
 
   void killFireweed() {
@@ -181,15 +189,17 @@ final class ClusterSteps {
 
   /// Deletes pods and their volumes. They are frozen first, so that they cannot save anything more.
   private void destroy(String... pods) {
-    namespace.run(
-        """
-        for pod in %s; do kubectl delete pvc data-$pod --wait=false; done
-        for id in %s; do ctr -n k8s.io tasks kill --all -s STOP $id & done; wait
-        kubectl delete pods %1$s --grace-period 1
-        """
+    String names = String.join(" ", pods);
+    namespace.run("for pod in " + names + "; do kubectl delete pvc data-$pod --wait=false; done");
+    SystemdMachine.runOnAll(
+        Stream.of(pods).map(namespace::machineOf).distinct().toList(),
+        "kill -STOP $(grep -lsE '%s' /proc/[0-9]*/cgroup | cut -d/ -f3)"
             .formatted(
-                String.join(" ", pods),
-                Stream.of(pods).map(namespace::containers).collect(Collectors.joining(" "))));
+                Stream.of(pods)
+                    .map(namespace::containers)
+                    .collect(Collectors.joining(" "))
+                    .replace(' ', '|')));
+    namespace.run("kubectl delete pods --grace-period 1 " + names);
   }
 
   private void recoverAsTheLogSays() {

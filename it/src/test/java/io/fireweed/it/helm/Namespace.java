@@ -131,6 +131,14 @@ record Namespace(SystemdMachine node, String name) {
         .replace("containerd://", "");
   }
 
+  String nodeOf(String pod) {
+    return run("kubectl get pod " + pod + " -o jsonpath={.spec.nodeName}");
+  }
+
+  SystemdMachine machineOf(String pod) {
+    return node.room().machine(Integer.parseInt(nodeOf(pod).substring(1)));
+  }
+
   private void write(String file, String text) {
     run("cat >" + file + " <<'END'\n" + text + "END");
   }
