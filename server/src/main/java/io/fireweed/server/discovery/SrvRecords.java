@@ -3,14 +3,8 @@ package io.fireweed.server.discovery;
 import io.fireweed.format.fault.UnavailableException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Hashtable;
 import java.util.List;
-import javax.naming.Context;
-import javax.naming.NameNotFoundException;
-import javax.naming.NamingEnumeration;
 import javax.naming.NamingException;
-import javax.naming.directory.Attribute;
-import javax.naming.directory.InitialDirContext;
 
 /// The URLs that a domain names for a service: `etcd-client` or `etcd-server`.
 ///
@@ -23,7 +17,7 @@ import javax.naming.directory.InitialDirContext;
 /// ones come first, then the lowest priority, then the highest weight.
 public final class SrvRecords {
   /// Asks the name servers of this machine.
-  public static final SrvRecords SYSTEM = new SrvRecords("dns:");
+  public static final SrvRecords SYSTEM = new SrvRecords(DnsRecords.SYSTEM.nameServers());
 
   /// Which of them count.
   public enum Wanted {
@@ -40,13 +34,12 @@ public final class SrvRecords {
 
   private static final String RECORD = "SRV";
   private static final int RECORD_WORDS = 4;
-  private static final String FACTORY = "com.sun.jndi.dns.DnsContextFactory";
 
-  private final String nameServers;
+  private final DnsRecords dns;
 
   /// @param nameServers as a URL of the JDK's DNS provider: `dns://127.0.0.1:53`
   public SrvRecords(String nameServers) {
-    this.nameServers = nameServers;
+    this.dns = new DnsRecords(nameServers);
   }
 
   /// {@return the URLs for clients}
@@ -73,41 +66,25 @@ public final class SrvRecords {
     return List.copyOf(targets);
   }
 
-  /// Records of DNS are texts: nothing of them is turned into objects.
-  @SuppressWarnings({"BanJNDI", "JdkObsolete"})
   private List<Target> look(String scheme, String service, List<String> failures) {
-    Hashtable<String, String> environment = new Hashtable<>();
-    environment.put(Context.INITIAL_CONTEXT_FACTORY, FACTORY);
-    environment.put(Context.PROVIDER_URL, nameServers);
     try {
-      InitialDirContext context = new InitialDirContext(environment);
-      try {
-        Attribute records = context.getAttributes(service, new String[] {RECORD}).get(RECORD);
-        return records == null ? missing(service, failures) : read(scheme, records);
-      } finally {
-        context.close();
+      List<String> records = dns.find(RECORD, service);
+      if (records.isEmpty()) {
+        failures.add("lookup " + service + ": no such host");
       }
-    } catch (NameNotFoundException e) {
-      return missing(service, failures);
+      return read(scheme, records);
     } catch (NamingException | NumberFormatException e) {
       failures.add("lookup " + service + ": " + e.getMessage());
       return List.of();
     }
   }
 
-  private static List<Target> missing(String service, List<String> failures) {
-    failures.add("lookup " + service + ": no such host");
-    return List.of();
-  }
-
-  private static List<Target> read(String scheme, Attribute records) throws NamingException {
+  private static List<Target> read(String scheme, List<String> records) {
     List<Target> targets = new ArrayList<>();
-    NamingEnumeration<?> values = records.getAll();
-    while (values.hasMore()) {
-      String[] words = String.valueOf(values.next()).split(" ", -1);
+    for (String record : records) {
+      String[] words = record.split(" ", -1);
       if (words.length == RECORD_WORDS && !words[3].equals(".")) {
-        String host =
-            words[3].endsWith(".") ? words[3].substring(0, words[3].length() - 1) : words[3];
+        String host = DnsRecords.withoutLastDot(words[3]);
         targets.add(
             new Target(
                 scheme,

@@ -2,7 +2,8 @@
 ///
 /// | type | job |
 /// |---|---|
-/// | `SrvRecords` | asks DNS, for members, clients and proxies |
+/// | `DnsRecords` | asks DNS |
+/// | `SrvRecords` | makes URLs of its answers, for members, clients and proxies |
 /// | `SrvCluster` | makes members of the records |
 /// | `Meeting` | registers a member with a service and waits for the others |
 /// | `Registry` | that service: `V2Registry`, or `V3Registry` over `RegistryChannels` |

@@ -1,6 +1,7 @@
 package io.fireweed.server.transport;
 
 import io.fireweed.format.pem.CertificateNames;
+import io.fireweed.server.discovery.DnsRecords;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
@@ -36,11 +37,18 @@ final class CallerCheck {
                 name ->
                     (!called.equals(caller) && covers(name, called))
                         || (!name.startsWith("*.") && leadsTo(name, from)));
-    if (!isNamed) {
+    if (!isNamed && !hasOtherNameAmong(names, from)) {
       throw new CertificateException(
           "tls: \"%s\" does not match any of DNSNames %s"
               .formatted(caller, "[\"" + String.join("\" \"", names) + "\"]"));
     }
+  }
+
+  /// The JDK gives only the first name of an address, and Go tries all.
+  private static boolean hasOtherNameAmong(List<String> names, InetAddress from) {
+    return !from.isLoopbackAddress()
+        && DnsRecords.SYSTEM.namesOf(from).stream()
+            .anyMatch(host -> names.stream().anyMatch(name -> covers(name, host)));
   }
 
   /// Unlike in a server's certificate, a wildcard stands for any number of labels.
