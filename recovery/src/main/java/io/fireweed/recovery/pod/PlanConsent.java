@@ -8,6 +8,7 @@ import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.pod.PodFacts.Recovery;
+import io.fireweed.recovery.settings.PlanRole;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,7 +28,9 @@ record PlanConsent(Plan plan, Peer pod, PodSurvey.Local local) {
         || !hasBegun(catalog.get())) {
       return Recovery.DORMANT;
     }
-    return maySpeakForOldMember() ? Recovery.BEGUN : Recovery.NOT_CALLED_LOST;
+    return PlanRole.maySpeakForOldMember(plan, pod, local.member())
+        ? Recovery.BEGUN
+        : Recovery.NOT_CALLED_LOST;
   }
 
   private boolean hasPartLeft() throws IOException {
@@ -67,17 +70,5 @@ record PlanConsent(Plan plan, Peer pod, PodSurvey.Local local) {
             .map(Head::reached)
             .orElse(Instant.EPOCH);
     return signs.stream().anyMatch(lastQuorum.minus(GracePeriods.LATE_BACKUP)::isBefore);
-  }
-
-  /// A pod inherits the name and the address of one that was deleted by force, and that may still
-  /// run on a node which is cut off. So only its volume or the operator can show that the old
-  /// member is stopped.
-  private boolean maySpeakForOldMember() {
-    Optional<Peer> voter = plan.opening().findVoter(pod.name());
-    return !isThisPod(voter)
-        || voter.map(Peer::id).equals(local.member().map(WalMetadata::nodeId))
-        || plan.isLost(pod.name())
-        || plan.has(Step.REPORT, pod.name())
-        || plan.has(Step.POINT, "");
   }
 }

@@ -24,6 +24,7 @@ public record PlanRole(String name, Optional<Peer> voter) {
   /// {@return this machine's role} Refuses if the machine is evidently not the one that its
   /// configuration says.
   public static PlanRole determine(Node node, Plan plan) throws IOException {
+    requireNoFormerPod(node, plan);
     String name = node.machine().name();
     Opening opening = plan.opening();
     Optional<Peer> named = opening.findVoter(name);
@@ -50,6 +51,38 @@ public record PlanRole(String name, Optional<Peer> voter) {
     role.requireOwn(new IdentityCheck(node), plan, held);
     role.requireOnlyOne(node, plan);
     return role;
+  }
+
+  /// {@return whether a pod may report the old member of its name as stopped}
+  ///
+  /// A pod inherits the name and the address of one that was deleted by force, and that may still
+  /// run on a node which is cut off. So only its volume or the operator can show that the old
+  /// member is stopped.
+  public static boolean maySpeakForOldMember(Plan plan, Peer pod, Optional<WalMetadata> onVolume) {
+    Optional<Peer> voter =
+        plan.opening().findVoter(pod.name()).filter(old -> old.peerUrls().equals(pod.peerUrls()));
+    return voter.isEmpty()
+        || voter.map(Peer::id).equals(onVolume.map(WalMetadata::nodeId))
+        || plan.isLost(pod.name())
+        || plan.has(Step.REPORT, pod.name())
+        || plan.has(Step.POINT, "");
+  }
+
+  private static void requireNoFormerPod(Node node, Plan plan) throws IOException {
+    if (!node.machine().isPod()) {
+      return;
+    }
+    Peer pod = node.machine().ownPod();
+    if (!node.options().decisions().callsLost(pod)
+        && !maySpeakForOldMember(plan, pod, node.directories().findIdentity())) {
+      throw new Finding(
+              Code.WRONG_MACHINE,
+              "the volume of %s lacks its old member, so a former pod of that name may still be running"
+                  .formatted(pod.name()),
+              "if the former pod is gone for good, run the command again, and add --lost "
+                  + pod.name())
+          .refusal();
+    }
   }
 
   /// If a plan moves a member, two machines may have its name. The new machine must not report the

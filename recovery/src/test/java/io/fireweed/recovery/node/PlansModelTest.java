@@ -47,6 +47,11 @@ class PlansModelTest {
         .isGreaterThanOrEqualTo(ends.size() / 6);
   }
 
+  @Test
+  void aBlankPodDoesNotRecoverBesideItsFormerSelf() throws Exception {
+    assertThat(new PodNight(new Random(187625492348076L)).play()).isTrue();
+  }
+
   /// It has started empty, is too busy to answer, and its data directory is mistyped.
   @Test
   void aMemberThatWasRemovedSinceTheBackupIsNotStoppedUnchecked() throws Exception {

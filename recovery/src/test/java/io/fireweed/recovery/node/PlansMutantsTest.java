@@ -74,13 +74,13 @@ class PlansMutantsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "boolean maySpeakForOldMember() {, clusters that take writes",
-    "hasBegun(Catalog catalog) throws IOException {, recovers unasked"
+    "settings.PlanRole, Optional<WalMetadata> onVolume) {, clusters that take writes",
+    "pod.PlanConsent, hasBegun(Catalog catalog) throws IOException {, recovers unasked"
   })
   @Slow
-  void aPodThatFollowsWithoutConsentIsCaught(String check, String promise) throws Exception {
-    assertThat(
-            findFailure(PlayPods.class, List.of(Edit.returning("pod.PlanConsent", check, "true"))))
+  void aPodThatFollowsWithoutConsentIsCaught(String type, String check, String promise)
+      throws Exception {
+    assertThat(findFailure(PlayPods.class, List.of(Edit.returning(type, check, "true"))))
         .get()
         .asString()
         .startsWith(BROKEN_PROMISE)

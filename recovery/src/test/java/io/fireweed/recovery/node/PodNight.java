@@ -154,9 +154,8 @@ final class PodNight {
     return deletedByForce.stream().anyMatch(old -> old.machine.name.equals(pod.machine.name));
   }
 
-  /// Typing the command in a pod also says that its former pod has ended.
   private void recover(ModelPod pod) throws IOException {
-    if (hasBackups() && !hasRunningPredecessor(pod)) {
+    if (hasBackups()) {
       List<String> lost =
           pods.stream()
               .filter(one -> one.findMember().isEmpty() && !hasRunningPredecessor(one))
@@ -276,6 +275,7 @@ final class PodNight {
       pod.reachesStore = true;
       pod.isHeld = false;
     }
+    world.settle();
     boolean isPlain = world.backups.saved.voters().size() == pods.size();
     for (Plan plan : world.plans()) {
       if (plan.having(Step.BUILT).isEmpty()) {
