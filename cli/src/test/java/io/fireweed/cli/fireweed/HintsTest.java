@@ -215,6 +215,15 @@ class HintsTest {
         .isInstanceOf(AssertionError.class);
   }
 
+  @Test
+  void anEtcdctlCommandUnsetsTheVariablesThatClashWithItsFlags() {
+    String command = "etcdctl endpoint status --endpoints h:1 --cacert a";
+    Map<String, String> pod = Map.of("ETCDCTL_ENDPOINTS", "own:1", "ETCDCTL_PASSWORD", "b");
+    assertThat(hint("points r", "run: " + command)).isEqualTo("hint: run: " + command);
+    assertThat(run("points r", pod, refusing("run: etcdctl user list; then: " + command)))
+        .endsWith("run: etcdctl user list; then: env -u ETCDCTL_ENDPOINTS " + command);
+  }
+
   private static String hint(String call, String text) {
     return run(call, Map.of(), refusing(text)).replace("Error: no\n", "");
   }

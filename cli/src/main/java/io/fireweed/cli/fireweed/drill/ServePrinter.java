@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed.drill;
 
 import io.fireweed.cli.command.Terminal;
+import io.fireweed.cli.fireweed.hint.EtcdctlCommand;
 import io.fireweed.cli.fireweed.output.PointQuality;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.text.Humanize;
@@ -51,7 +52,7 @@ record ServePrinter(Terminal terminal, Entrance.Audience audience, Access access
     access    %s
     until     Ctrl-C
 
-    etcdctl --endpoints %s get --prefix '' --keys-only --limit 20\
+    %s --endpoints %s get --prefix '' --keys-only --limit 20\
     """
         .formatted(
             copy.revision(),
@@ -59,6 +60,7 @@ record ServePrinter(Terminal terminal, Entrance.Audience audience, Access access
             access == Access.SCRATCH ? "writes are thrown away at the end" : "read only",
             copy.firstRevision(),
             who(),
+            EtcdctlCommand.program(terminal.environment(), "--endpoints"),
             ShellWord.of(served.endpoint()));
   }
 

@@ -31,7 +31,7 @@ record HintRewriter(CallContext facts, Lines lines) implements UnaryOperator<Str
   private static final class Patterns {
     static final Pattern SUBJECT =
         Pattern.compile(
-            "(?<=\\s)(?:fireweed(?= )|REPO@(?:latest|proven)\\b|KIT >>CONFIGURATION\\b)");
+            "(?<=\\s)(?:(?<=: )etcdctl(?= )|fireweed(?= )|REPO@(?:latest|proven)\\b|KIT >>CONFIGURATION\\b)");
     static final Pattern LEAD =
         Pattern.compile("(?:: |  |-c fireweed -- |\\bsudo |\\bTMPDIR=DIR )\\z");
     static final Pattern JOINT = Pattern.compile("[;,.:)]? *");
@@ -41,7 +41,10 @@ record HintRewriter(CallContext facts, Lines lines) implements UnaryOperator<Str
 
   @Override
   public String apply(String text) {
-    if (!text.contains(PROGRAM + " ") && !text.contains("REPO@") && !text.contains("KIT >>")) {
+    if (!text.contains(PROGRAM + " ")
+        && !text.contains(": etcdctl ")
+        && !text.contains("REPO@")
+        && !text.contains("KIT >>")) {
       return text;
     }
     Matcher label =
@@ -64,6 +67,11 @@ record HintRewriter(CallContext facts, Lines lines) implements UnaryOperator<Str
       at = subject.end();
       if (isTyped(text, subject.start(), at)) {
         done.append(subject.group());
+        continue;
+      }
+      if (subject.group().equals("etcdctl")) {
+        String command = text.substring(subject.start()).split("[;\n]", 2)[0];
+        done.append(EtcdctlCommand.program(facts.call().terminal().environment(), command));
         continue;
       }
       if (!subject.group().equals(PROGRAM)) {
