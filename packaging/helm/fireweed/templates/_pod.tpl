@@ -53,6 +53,9 @@ spec:
     - {name: tls, secret: {secretName: {{ quote . }}}}
     {{- end }}
     {{- /* A missing Secret that only Fireweed needs must not keep etcd from starting. */}}
+    {{- with .Values.storageSecret }}
+    - {name: storage-secret, secret: {secretName: {{ quote . }}, optional: {{ $isMember }}}}
+    {{- end }}
     {{- with .Values.auth.secret }}
     - {name: auth, secret: {secretName: {{ quote . }}, optional: {{ $isMember }}}}
     {{- end }}
@@ -154,6 +157,10 @@ spec:
     - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
     - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
     - {name: TMPDIR, value: /tmp}
+    {{- if .Values.storageSecret }}
+    {{- /* envFrom misses a Secret that is created or changed after the pod has started. */}}
+    - {name: FIREWEED_ENVIRONMENT_DIR, value: /secrets/storage-secret}
+    {{- end }}
     {{- if .Values.encryption.recipients }}
     - {name: FIREWEED_IDENTITY, value: /secrets/kit/recovery-kit.txt}
     {{- end }}
@@ -168,6 +175,9 @@ spec:
     - {name: data, mountPath: /var/lib/etcd}
     - {name: configuration, mountPath: /etc/fireweed, readOnly: true}
     - {name: tmp, mountPath: /tmp}
+    {{- if .Values.storageSecret }}
+    - {name: storage-secret, mountPath: /secrets/storage-secret, readOnly: true}
+    {{- end }}
     {{- if .Values.tls.secret }}
     - {name: tls, mountPath: /secrets/tls, readOnly: true}
     {{- end }}

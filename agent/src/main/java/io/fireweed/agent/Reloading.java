@@ -1,5 +1,6 @@
 package io.fireweed.agent;
 
+import io.fireweed.archive.settings.EnvironmentFolder;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.format.fault.Fault;
@@ -59,6 +60,7 @@ final class Reloading {
     Optional.ofNullable(environment.get("HOME"))
         .ifPresent(home -> all.add(RawWords.path(home + "/.aws/credentials")));
     try {
+      all.addAll(EnvironmentFolder.sources(environment));
       all.addAll(SettingsFile.namedFiles(file, environment));
       all.addAll(KubeadmSettings.sources(KubeadmSettings.read(file, environment)));
     } catch (Fault | IOException unread) {

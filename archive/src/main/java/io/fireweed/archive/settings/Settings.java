@@ -128,20 +128,6 @@ public record Settings(
     public Member {
       pods = List.copyOf(pods);
     }
-
-    /// Describes a member outside a StatefulSet.
-    public Member(
-        String name,
-        Path dataDir,
-        Optional<Path> walDir,
-        Optional<String> start,
-        Optional<String> stop,
-        Optional<EtcdRelease> release,
-        Optional<String> founder,
-        Optional<Clients> clients,
-        Optional<Path> kubeadm) {
-      this(name, dataDir, walDir, start, stop, release, founder, clients, kubeadm, List.of());
-    }
   }
 
   /// A pod of a StatefulSet, whose member has the same name.

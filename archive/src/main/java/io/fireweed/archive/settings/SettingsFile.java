@@ -72,7 +72,8 @@ public final class SettingsFile {
   }
 
   static Section top(Path file, Map<String, String> environment) throws IOException {
-    return top(new Setting(file, environment, "", SettingsText.parse(file)));
+    return top(
+        new Setting(file, EnvironmentFolder.addTo(environment), "", SettingsText.parse(file)));
   }
 
   static Section top(Setting whole) {
@@ -367,7 +368,8 @@ public final class SettingsFile {
         own.release(),
         own.founder(),
         clients,
-        own.kubeadm());
+        own.kubeadm(),
+        own.pods());
   }
 
   private static Path kubeadm(Setting setting) {

@@ -35,6 +35,27 @@ class SettingsFileTest {
 
   @TempDir Path folder;
 
+  @Test
+  void aMountedSecretOverridesTheVariablesOfTheProcess() throws IOException {
+    Path secret = folder.resolve("secret");
+    Path file = Files.writeString(folder.resolve("f"), LEAST.replace("prod", "${NAME}"));
+    Map<String, String> process =
+        Map.of("FIREWEED_ENVIRONMENT_DIR", secret.toString(), "NAME", "old", "KEPT", "a");
+    assertThatThrownBy(() -> SettingsFile.read(file, process, ControlPlane.Reader.NONE))
+        .hasMessageContainingAll("FIREWEED_ENVIRONMENT_DIR", "not a directory");
+    Path value = Files.createDirectories(secret.resolve("..data")).resolve("NAME");
+    Files.createSymbolicLink(secret.resolve("NAME"), Files.writeString(value, "new\r\n"));
+    Files.writeString(secret.resolve("ca.crt"), "no variable");
+
+    Settings settings = SettingsFile.read(file, process, ControlPlane.Reader.NONE);
+
+    assertThat(settings.environment())
+        .containsEntry("NAME", "new")
+        .containsEntry("KEPT", "a")
+        .hasSameSizeAs(process);
+    assertThat(settings.clusters().getFirst().name()).isEqualTo("new");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE"})
   void theUsualFileIsReadAsWindowsSavesIt(String charset) throws IOException {

@@ -115,7 +115,8 @@ public final class KubeadmSettings {
             EtcdRelease.find(etcd.imageTag().replaceFirst("^v", "").replaceFirst("[-+_].*", "")),
             Optional.empty(),
             Optional.empty(),
-            Optional.of(folder.path()));
+            Optional.of(folder.path()),
+            List.of());
     return new ControlPlane(client(folder, etcd), member, files(folder, etcd));
   }
 

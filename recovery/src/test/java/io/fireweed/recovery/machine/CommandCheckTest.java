@@ -37,7 +37,8 @@ class CommandCheckTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()),
+                Optional.empty(),
+                List.of()),
             folder,
             Map.of("PATH", folder.toString()));
     List<String> flaws =

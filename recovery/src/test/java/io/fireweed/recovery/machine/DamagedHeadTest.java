@@ -43,7 +43,8 @@ class DamagedHeadTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()),
+                Optional.empty(),
+                List.of()),
             folder,
             Map.of());
     head = Files.createDirectory(folder.resolve("prod-h1-0123456789ab")).resolve(Head.NAME);

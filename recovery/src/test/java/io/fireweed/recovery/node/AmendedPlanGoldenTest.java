@@ -95,7 +95,8 @@ class AmendedPlanGoldenTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()),
+                Optional.empty(),
+                List.of()),
             folder,
             Map.of());
     assertThat(new Guard(machine).findObjection(List.of(), Instant.EPOCH)).isEmpty();

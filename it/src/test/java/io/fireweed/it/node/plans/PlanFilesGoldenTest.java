@@ -112,7 +112,8 @@ class PlanFilesGoldenTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty()),
+                    Optional.empty(),
+                    List.of()),
                 folder,
                 Map.of()));
     assertThat(guard.findObjection(List.of(plan), then.plus(Duration.ofDays(400))).orElseThrow())
