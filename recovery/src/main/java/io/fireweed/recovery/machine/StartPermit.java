@@ -6,6 +6,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -34,8 +35,9 @@ public record StartPermit(Disk disk, MemberDir place) {
   }
 
   public boolean isFor(WalMetadata member) throws IOException {
-    try {
-      return Bytes.of(Files.readAllBytes(file())).equals(textFor(member));
+    Bytes wanted = textFor(member);
+    try (InputStream in = Files.newInputStream(file())) {
+      return Bytes.of(in.readNBytes(wanted.length() + 1)).equals(wanted);
     } catch (NoSuchFileException none) {
       return false;
     }

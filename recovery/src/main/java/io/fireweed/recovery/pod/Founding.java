@@ -25,6 +25,7 @@ import io.fireweed.recovery.saved.TimedRead;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /// Creates a new cluster whose only member is the first pod.
@@ -47,6 +48,7 @@ record Founding(Disk disk, Machine machine) {
   void begin(Settings settings, Waiter waiter) throws IOException {
     requireRoot();
     requireEmptySecondRepository(settings);
+    claimRepository(settings);
     disk.createDirectories(machine.place().dataDir());
     if (!isUnfinished()) {
       disk.create(marker()).close();
@@ -59,6 +61,23 @@ record Founding(Disk disk, Machine machine) {
       waiter.pauseWithoutPlan(Code.MEMBER_NOT_READY, "for etcd to create its data directory");
     }
     permit.grant(directories.findWholeIdentity().orElseThrow());
+  }
+
+  private void claimRepository(Settings settings) throws IOException {
+    Optional<Finding> objection =
+        TimedRead.start(
+                settings,
+                settings.repository(),
+                READ_LIMIT,
+                repository -> {
+                  // This refuses wrong keys, with which there would never be a first backup.
+                  boolean _ = repository.isInitialized();
+                  return FoundingClaim.take(repository, machine.id(), Instant.now());
+                })
+            .await();
+    if (objection.isPresent()) {
+      throw objection.get().refusal();
+    }
   }
 
   private void requireRoot() {

@@ -21,7 +21,6 @@ import io.fireweed.recovery.machine.StartPermit;
 import io.fireweed.recovery.machine.Waiter;
 import io.fireweed.recovery.machine.WorkFiles;
 import io.fireweed.recovery.node.RecoveryOutcome;
-import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.pod.PodAction.Work;
 import io.fireweed.recovery.pod.PodFacts.Permit;
 import io.fireweed.recovery.pod.PodFacts.Volume;
@@ -40,7 +39,7 @@ import java.util.stream.Stream;
 
 /// Surveys the pod, does what [PodAction] chooses, and begins again. No failure ends the loop.
 ///
-/// While the member serves, a round makes two small calls over a connection that stays open, and
+/// While the member serves, a round makes one small call over a connection that stays open, and
 /// does not read the repository.
 public final class PodLoop {
   private static final Disk DISK = new LocalDisk();
@@ -67,6 +66,7 @@ public final class PodLoop {
   private final Runnable backUp;
   private final PodReporter reporter;
   private final Network network = new SocketNetwork();
+  private ClusterFlaws flaws = new ClusterFlaws(network);
   private Optional<RepositoryReader> reader = Optional.empty();
   private Optional<ClientProbe> probe = Optional.empty();
   private Optional<PodAction> lastAction = Optional.empty();
@@ -134,7 +134,7 @@ public final class PodLoop {
       if (!isStillServing(local)) {
         return surveyAndAct(settings, machine, local);
       }
-      reporter.serving(findSurplus(machine, requireOwn(local)));
+      reporter.serving(flaws.find(machine, requireOwn(local)));
       return BETWEEN_ROUNDS;
     }
   }
@@ -158,6 +158,7 @@ public final class PodLoop {
         PodSurvey.take(machine, local, network, () -> openProbe(machine), source, Instant.now());
     PodAction action = PodAction.choose(survey.facts());
     if (action == Work.SERVE && !lastAction.equals(Optional.of(action))) {
+      flaws = new ClusterFlaws(network);
       backUp.run();
     }
     lastAction = Optional.of(action);
@@ -168,7 +169,11 @@ public final class PodLoop {
       case PodAction.Wait wait -> {
         reporter.waiting(
             new WaitReasons(
-                    machine, survey, PodNote.HOLD.find(files(machine)), source.findFailure())
+                    machine,
+                    survey,
+                    PodNote.HOLD.find(files(machine)),
+                    source,
+                    probe.map(ClientProbe::describeTlsFailures).orElse(List.of()))
                 .of(wait));
         return BETWEEN_ROUNDS;
       }
@@ -182,7 +187,7 @@ public final class PodLoop {
         if (work == Work.SERVE && source.findFailure().isPresent()) {
           // A plan may have replaced this member while its pod was away, so the survey is repeated.
           closeProbe();
-          return settings.schedule().every();
+          return LONGEST_RETRY;
         }
         return work == Work.FINISH_FOUNDING ? BETWEEN_ROUNDS : AFTER_WORK;
       }
@@ -201,7 +206,7 @@ public final class PodLoop {
                 new CommandTurn(machine),
                 work == Work.FOLLOW_PLAN ? GracePeriods.OPEN_PLAN : COMMAND_LIMIT));
     switch (work) {
-      case SERVE -> reporter.serving(findSurplus(machine, requireOwn(local)));
+      case SERVE -> reporter.serving(flaws.find(machine, requireOwn(local)));
       case STOP -> {
         reporter.working("stopping etcd, because this volume has no current member");
         MemberProcess.of(machine, DISK, new DiskDirectories(DISK, machine.place()), waiter).stop();
@@ -272,22 +277,6 @@ public final class PodLoop {
         && refusal.code().filter(FINAL_REFUSALS::contains).isPresent()) {
       PodNote.HOLD.write(files(machine), Finding.of(refusal, Code.MEMBER_STOPPED, ""));
     }
-  }
-
-  /// {@return a member whose pod was scaled away} It still counts for the quorum.
-  private Optional<Finding> findSurplus(Machine machine, ClientProbe.Responder own)
-      throws IOException {
-    for (Peer voter : own.voters()) {
-      // The configuration may reach this pod later than a new pod has joined.
-      if (!Peer.names(machine.pods()).contains(voter.name()) && !network.listens(voter)) {
-        return Optional.of(
-            new Finding(
-                Code.WRONG_MEMBERS,
-                voter.name() + " has no pod any more, but still counts for the quorum",
-                "remove it: etcdctl member remove " + Long.toHexString(voter.id())));
-      }
-    }
-    return Optional.empty();
   }
 
   private static PodSurvey.Local readVolume(Machine machine) throws IOException {

@@ -21,20 +21,22 @@ public final class PodReporter {
   private static final int MAX_REMEMBERED_LINES = 200;
   private static final String READ_LOG = "read the logs of both containers of this pod";
 
+  /// How long the pod may wait for one thing without an alarm. After a restart, DNS may give the
+  /// old addresses for 30 seconds.
+  private static final Duration PATIENCE = Duration.ofSeconds(45);
+
   private final Machine machine;
   private final Consumer<String> log;
-  private final PodAlarm alarm;
+  private final PodAlarm alarm = new PodAlarm(PATIENCE, System::nanoTime);
   private final Set<String> logged = new HashSet<>();
   private String activity = "";
   private boolean isServing;
   private Optional<Finding> lastRaised = Optional.empty();
   private volatile Optional<Finding> loss = Optional.empty();
 
-  /// @param patience how long the pod may wait for one thing without an alarm
-  public PodReporter(Machine machine, Duration patience, Consumer<String> log) {
+  public PodReporter(Machine machine, Consumer<String> log) {
     this.machine = machine;
     this.log = log;
-    this.alarm = new PodAlarm(patience, System::nanoTime);
   }
 
   /// {@return the alarms that are raised} For any thread.

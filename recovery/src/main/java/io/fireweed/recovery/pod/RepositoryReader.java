@@ -1,6 +1,7 @@
 package io.fireweed.recovery.pod;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
@@ -23,12 +24,14 @@ import java.util.Optional;
 /// waits long for a storage that hangs.
 final class RepositoryReader implements PodSurvey.Source {
   private static final Duration READ_LIMIT = Duration.ofSeconds(30);
+  private static final Duration LISTING_LIFETIME = Duration.ofSeconds(10);
 
   private final Settings settings;
   private Optional<ObjectStore> store = Optional.empty();
   private Optional<Plans> plans = Optional.empty();
   private Optional<Listing> listing = Optional.empty();
   private Optional<Finding> failure = Optional.empty();
+  private Optional<Long> newBackupNanos = Optional.empty();
 
   private record Listing(Catalog catalog, boolean isInitialised, long readNanos) {}
 
@@ -55,6 +58,7 @@ final class RepositoryReader implements PodSurvey.Source {
   @Override
   public Optional<Catalog> findCatalog() {
     if (listing.filter(this::isStillGood).isEmpty()) {
+      Optional<Instant> before = findLastBackup();
       listing =
           read(
               repository ->
@@ -62,8 +66,25 @@ final class RepositoryReader implements PodSurvey.Source {
                       Catalog.readRecent(repository, ""),
                       repository.store().exists(Repository.MARK),
                       System.nanoTime()));
+      if (before.isPresent() && findLastBackup().filter(before.get()::isBefore).isPresent()) {
+        newBackupNanos = Optional.of(System.nanoTime());
+      }
     }
     return listing.map(Listing::catalog);
+  }
+
+  private Optional<Instant> findLastBackup() {
+    return listing
+        .flatMap(last -> PodSurvey.findLastHead(last.catalog(), cluster()))
+        .map(Head::reached);
+  }
+
+  /// {@return whether new backups of the cluster have been arriving while this pod waits}
+  boolean isBeingWritten() {
+    Duration longestGap = settings.schedule().every().plus(LISTING_LIFETIME.multipliedBy(2));
+    return newBackupNanos
+        .filter(seen -> System.nanoTime() - seen < longestGap.toNanos())
+        .isPresent();
   }
 
   /// An old listing never decides that a cluster is founded, or that a plan is followed.
@@ -72,7 +93,7 @@ final class RepositoryReader implements PodSurvey.Source {
         && (PodSurvey.findLastHead(last.catalog(), cluster()).isPresent()
             || !last.catalog().clusters().contains(cluster()))
         && plans.flatMap(all -> all.findOpen(Instant.now())).isEmpty()
-        && System.nanoTime() - last.readNanos() < settings.schedule().every().toNanos();
+        && System.nanoTime() - last.readNanos() < LISTING_LIFETIME.toNanos();
   }
 
   @Override

@@ -12,15 +12,31 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.probe.Network;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Says why a pod waits, and which command ends the wait.
 ///
 /// @param hold why the permit is withheld
-/// @param storageFailure why the repository was not read
+/// @param tlsFailures why members that run could not be asked
 record WaitReasons(
-    Machine machine, PodSurvey survey, Optional<Finding> hold, Optional<Finding> storageFailure) {
+    Machine machine,
+    PodSurvey survey,
+    Optional<Finding> hold,
+    RepositoryReader repository,
+    List<String> tlsFailures) {
+  /// The waits that come from members which do not answer.
+  private static final Set<PodAction.Wait> FOR_ANSWERS =
+      Set.of(PodAction.Wait.QUORUM, PodAction.Wait.OWN_MEMBER, PodAction.Wait.FOUNDER);
+
   Finding of(PodAction.Wait wait) {
+    if (FOR_ANSWERS.contains(wait) && !tlsFailures.isEmpty()) {
+      return new Finding(
+          Code.CERTIFICATE_UNUSABLE,
+          tlsFailures.getFirst(),
+          "correct the Secret with the certificate. If its authority has changed, restart the pods too");
+    }
+
     String name = machine.name();
     return switch (wait) {
       case OPERATOR -> hold.orElseThrow();
@@ -34,13 +50,14 @@ record WaitReasons(
               Code.MEMBER_NOT_READY,
               ListText.of(machine.ownPod().peerUrls()) + " does not lead to this pod yet",
               "check the cluster's DNS, and that the headless Service has publishNotReadyAddresses");
-      case QUORUM -> lostQuorum();
+      case QUORUM -> runsElsewhere() ? twinCluster() : lostQuorum();
       case STORAGE ->
-          storageFailure
+          repository
+              .findFailure()
               .orElseThrow()
               .withMessage(
                   "%s can neither join nor found a cluster without the repository: %s"
-                      .formatted(name, storageFailure.orElseThrow().message()));
+                      .formatted(name, repository.findFailure().orElseThrow().message()));
       case INITIALISATION ->
           new Finding(
               Code.BACKUPS_NOT_FOUND,
@@ -78,11 +95,28 @@ record WaitReasons(
     return survey.plan().orElseThrow().id();
   }
 
+  /// A release in another Kubernetes cluster can have the same names and addresses.
+  private boolean runsElsewhere() {
+    return survey.facts().volume() == PodFacts.Volume.BLANK
+        && podsWith(Network.Port.OPEN).isEmpty()
+        && repository.isBeingWritten();
+  }
+
+  private Finding twinCluster() {
+    return new Finding(
+        Code.REPOSITORY_IN_USE,
+        "a cluster that "
+            + machine.name()
+            + " cannot reach is still backing up to this repository"
+            + silence(),
+        "if it belongs to another release with the same names, give this release its own repository. Otherwise check the network between the pods");
+  }
+
   private Finding lostQuorum() {
     boolean isBlank = survey.facts().volume() == PodFacts.Volume.BLANK;
     List<String> lost =
         votersAmong(podsWith(Network.Port.CLOSED)).stream()
-            .filter(name -> isBlank || !name.equals(machine.name()))
+            .filter(name -> !survey.facts().volume().isStartable() || !name.equals(machine.name()))
             .toList();
     String silent = String.join(",", votersAmong(podsWith(Network.Port.SILENT)));
     return new Finding(

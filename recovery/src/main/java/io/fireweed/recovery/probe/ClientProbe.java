@@ -252,8 +252,12 @@ public final class ClientProbe implements AutoCloseable {
 
   /// {@return this probe, after a warning for each of [#tlsFailures]}
   public ClientProbe warnOfTlsFailures(Consumer<String> warnings) {
-    tlsFailures().stream().map(session.tlsFailures()::get).forEach(warnings);
+    describeTlsFailures().forEach(warnings);
     return this;
+  }
+
+  public List<String> describeTlsFailures() {
+    return tlsFailures().stream().map(session.tlsFailures()::get).toList();
   }
 
   /// @param unchecked receives a warning for each member that runs but answers at neither port

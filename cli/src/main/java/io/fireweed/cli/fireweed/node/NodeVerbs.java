@@ -340,7 +340,10 @@ public final class NodeVerbs {
         if (outcome.clients().isPresent()) {
           print(outcome.clients().get(), out);
         } else if (outcome.agreement().isPresent()) {
-          out.println("next      before clients come in: fireweed node wait --all");
+          out.println(
+              machine.isPod()
+                  ? "next      the pods become ready by themselves, once they have compared their members"
+                  : "next      before clients come in: fireweed node wait --all");
         }
       }
       case JSON -> {

@@ -262,6 +262,56 @@ class PodsIT {
     release.awaitNoAlarm();
   }
 
+  @Test
+  void ofTwoReleasesThatAreInstalledAtOnceOnlyOneFoundsACluster() throws Exception {
+    LoopbackRelease second = newRelease("second");
+    release.scale(1);
+    second.scale(1);
+    release.await("a cluster", () -> release.pod(0).isReady() || second.pod(0).isReady());
+
+    LoopbackPod loser = (second.pod(0).isReady() ? release : second).pod(0);
+    loser.awaitAlarm(Code.REPOSITORY_IN_USE, "");
+    assertThat(loser.data).doesNotExist();
+  }
+
+  /// As in another Kubernetes cluster, the twin has the same client URLs, and sees no member's peer
+  /// port.
+  @Test
+  void aTwinWithTheSameAddressesIsNotToldToRecover() throws Exception {
+    install(1);
+    LoopbackRelease twin = newRelease("twin");
+    twin.scale(1);
+    twin.stop(twin.pods());
+    Files.writeString(
+        twin.configuration,
+        Files.readString(twin.configuration)
+            .replace(twin.pod(0).clientUrl, release.pod(0).clientUrl));
+
+    twin.pod(0).start();
+
+    assertThat(twin.pod(0).awaitAlarm(Code.REPOSITORY_IN_USE, "still backing up")).isEmpty();
+    assertThat(twin.pod(0).data).doesNotExist();
+  }
+
+  @Test
+  void aPasswordWithoutAuthenticationIsAnAlarm() throws Exception {
+    install(1);
+    String login =
+        " --user root:"
+            + LoopbackRelease.ROOT.password()
+            + " --endpoints "
+            + release.pod(0).clientUrl;
+    release.etcd.etcdctl(List.of(("auth disable" + login).split(" "))).requireSuccess();
+    release.stop(release.pods());
+    release.pod(0).start();
+
+    String remedy =
+        release.pod(0).awaitAlarm(Code.WRONG_SETTING, "authentication is off").getFirst();
+
+    release.etcd.etcdctl(List.of((remedy + login).split(" "))).requireSuccess();
+    release.awaitNoAlarm();
+  }
+
   private LoopbackRelease newRelease(String name) throws IOException {
     String keys =
         Files.readAllLines(kit).stream()

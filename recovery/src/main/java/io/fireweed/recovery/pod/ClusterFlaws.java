@@ -1,0 +1,90 @@
+package io.fireweed.recovery.pod;
+
+import io.fireweed.api.rpc.AuthStatusRequest;
+import io.fireweed.client.Rpc;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.text.ListText;
+import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.probe.ClientProbe;
+import io.fireweed.recovery.probe.Network;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Finds what needs an operator in a cluster that serves.
+final class ClusterFlaws {
+  private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(15);
+
+  private final Network network;
+  private long dueNanos = System.nanoTime();
+  private Optional<Finding> last = Optional.empty();
+  private boolean hasSeenAuthentication;
+
+  ClusterFlaws(Network network) {
+    this.network = network;
+  }
+
+  /// {@return the worst flaw} A sound cluster is checked only now and then.
+  Optional<Finding> find(Machine machine, ClientProbe.Responder own) throws IOException {
+    if (last.isPresent() || System.nanoTime() - dueNanos >= 0) {
+      Map<Peer, Network.Port> ports = network.probePeers(own.voters());
+      last =
+          findMemberWithoutPod(Peer.names(machine.pods()), ports)
+              .or(() -> findDisabledAuthentication(machine, own));
+      dueNanos = System.nanoTime() + BETWEEN_CHECKS.toNanos();
+    }
+    return last;
+  }
+
+  /// A pod that runs, but whose peer port is closed, raises its own alarm.
+  static Optional<Finding> findMemberWithoutPod(List<String> pods, Map<Peer, Network.Port> ports) {
+    List<String> silent = new ArrayList<>();
+    for (Peer voter : ports.keySet().stream().sorted(Comparator.comparing(Peer::name)).toList()) {
+      // The configuration may reach this pod later than a new pod has joined.
+      if (!pods.contains(voter.name()) && ports.get(voter) != Network.Port.OPEN) {
+        return Optional.of(
+            new Finding(
+                Code.WRONG_MEMBERS,
+                voter.name() + " has no pod any more, but still counts for the quorum",
+                "remove it: etcdctl member remove " + Long.toHexString(voter.id())));
+      }
+      if (ports.get(voter) == Network.Port.SILENT) {
+        silent.add(voter.name());
+      }
+    }
+    return silent.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                Code.MEMBER_NOT_READY,
+                "the cluster still has a quorum, but there is no answer from "
+                    + ListText.of(silent),
+                "check whether that pod is pending, or on a dead node; see \"Replace a dead node\" in docs/helm.md"));
+  }
+
+  /// Only a new cluster gets authentication by itself, because in any other that could lock clients
+  /// out. The question goes through raft, so it is not repeated after a good answer.
+  private Optional<Finding> findDisabledAuthentication(Machine machine, ClientProbe.Responder own) {
+    if (hasSeenAuthentication || machine.cluster().client().login().isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Boolean> isEnabled =
+        ClientProbe.tryCall(
+            () -> own.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()).getEnabled());
+    hasSeenAuthentication = isEnabled.orElse(false);
+    return isEnabled
+        .filter(enabled -> !enabled)
+        .map(
+            _ ->
+                new Finding(
+                    Code.WRONG_SETTING,
+                    "a password is configured, but etcd's authentication is off, so clients need none",
+                    "create the user root with that password if it is missing, give your clients their logins, and run: etcdctl auth enable"));
+  }
+}
