@@ -4,7 +4,7 @@
 repository: ""
 # The cluster's folder in the repository. Keep it when you reinstall or move in.
 clusterName: etcd
-# A Secret with environment variables for the storage, such as AWS_ACCESS_KEY_ID.
+# A Secret with environment variables for the storage, such as AWS_ACCESS_KEY_ID. Changing it needs no restart.
 storageSecret: ""
 
 encryption:
@@ -92,7 +92,7 @@ priorityClassName: ""
 # With OnDelete, an upgrade changes a pod only when you delete that pod.
 updateStrategy: RollingUpdate
 
-# The name of the StatefulSet and the Service. The release's name, unless set.
+# The name of the StatefulSet and the Service. The release's name, unless set. Set it in a subchart.
 fullnameOverride: ""
 clusterDomain: cluster.local
 # An existing account, for storage that accepts a workload identity. It needs no rights in Kubernetes.
@@ -100,6 +100,7 @@ serviceAccountName: ""
 podLabels: {}
 podAnnotations: {}
 extraVolumes: []
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532

@@ -20,10 +20,25 @@
   {{- if and (not .Values.externalEndpoints) (ne .Values.auth.user "root") }}
     {{- fail "auth.user must be root, unless externalEndpoints is set" }}
   {{- end }}
+  {{- if and (not .Values.externalEndpoints) (regexMatch `/etcd:v?3\.([0-4]\.|5\.([0-9]|10)\b)` .Values.etcd.image) }}
+    {{- fail "etcd.image is too old: it lacks /readyz, so no pod would become ready. Use 3.5.24 or later" }}
+  {{- end }}
   {{- $reserved := "^(name|(data|wal)-dir|config-file|force-new-cluster|initial-cluster.*|discovery.*|.*-(client|peer|metrics)-urls|(peer-)?(auto-tls|cert-file|key-file))$" }}
   {{- range keys .Values.etcd.flags }}
     {{- if regexMatch $reserved . }}
       {{- fail (printf "etcd.flags.%s cannot be set, because the chart manages the members' names, directories, addresses and certificates" .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{/* Claims outlive their release, and other charts give theirs the same names. A claim has the labels of its pods. */}}
+{{- define "fireweed.checkClaims" }}
+  {{- range include "fireweed.podCount" . | int | until }}
+    {{- $claim := printf "data-%s-%d" (include "fireweed.name" $) . }}
+    {{- $labels := lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $claim | dig "metadata" "labels" dict }}
+    {{- $owner := coalesce (get $labels "app.kubernetes.io/name") (get $labels "app") "fireweed" }}
+    {{- if and $.Release.IsInstall (ne $owner "fireweed") }}
+      {{- fail (printf "the volume claim %s belongs to another chart, and this release would use it; nothing was changed. Choose another release name" $claim) }}
     {{- end }}
   {{- end }}
 {{- end }}
@@ -34,6 +49,9 @@
     {{- $wasCluster := eq (get .spec.selector.matchLabels "app.kubernetes.io/component") "member" }}
     {{- if ne $wasCluster (empty $.Values.externalEndpoints) }}
       {{- fail "externalEndpoints cannot be added or removed; nothing was changed. Install a new release instead" }}
+    {{- end }}
+    {{- if not (has (get .metadata.annotations "fireweed/persistence") (list "" (toJson $.Values.persistence))) }}
+      {{- fail "a StatefulSet cannot change persistence; nothing was changed. See \"Enlarge the volumes\" in docs/helm.md" }}
     {{- end }}
     {{- if $wasCluster }}
       {{- if ne (get .metadata.annotations "fireweed/member-url") (include "fireweed.ownUrl" $) }}

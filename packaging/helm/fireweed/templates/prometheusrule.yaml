@@ -7,5 +7,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- .Files.Get "alerts.yaml" | replace "journalctl -u fireweed-agent" "the log of the container fireweed" | nindent 2 }}
+  {{- /* Releases often have the same clusterName. */}}
+  {{- $rules := .Files.Get "alerts.yaml" | replace "by (cluster" "by (namespace, release, cluster" }}
+  {{- $rules | replace "journalctl -u fireweed-agent" "the log of the container fireweed" | nindent 2 }}
 {{- end }}

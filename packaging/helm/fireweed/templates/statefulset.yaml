@@ -1,4 +1,5 @@
 {{- include "fireweed.checkValues" . }}
+{{- include "fireweed.checkClaims" . }}
 {{- include "fireweed.checkUpgrade" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -7,6 +8,7 @@ metadata:
   {{- /* The next upgrade compares these. */}}
   annotations:
     fireweed/member-url: {{ include "fireweed.ownUrl" . | quote }}
+    fireweed/persistence: {{ toJson .Values.persistence | quote }}
     fireweed/pod-checksum: {{ include "fireweed.pod" . | sha256sum | quote }}
 spec:
   replicas: {{ include "fireweed.podCount" . }}

@@ -20,9 +20,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `docs/helm.md` as typed, on one node with a real kubelet, containerd, CoreDNS and MinIO.
+/// `docs/helm.md` as typed, on three nodes with a real kubelet, containerd, CoreDNS and MinIO.
 ///
-/// To work on single steps, keep the node running with `-Dmachines.keep=DIR`, and name them as in
+/// To work on single steps, keep the nodes running with `-Dmachines.keep=DIR`, and name them as in
 /// `-Dchart.steps=boot,prepareNode,install`. Each run uses the checkout's chart. The checkout is
 /// packaged for the step `boot`, unless `-Dfireweed.packages=DIR` names packages.
 @Slow
@@ -32,7 +32,7 @@ class ChartIT {
   @TempDir Path folder;
 
   @Test
-  void theGuideHoldsOnARealNode() throws IOException {
+  void theGuideHoldsOnRealNodes() throws IOException {
     assumeTrue(Files.exists(MINIO), "MinIO is not here; .ci/minio installs it");
     try (MachineRoom room = new MachineRoom(folder.resolve("machines"))) {
       room.assumePossible("kubeadm-cluster");
@@ -72,9 +72,14 @@ class ChartIT {
     steps.put("loseAllVolumes", cluster::loseAllVolumes);
     steps.put("loseNamespace", cluster::loseNamespace);
     steps.put("restartWithoutBucket", cluster::restartWithoutBucket);
+    steps.put("loseNode", cluster::loseNode);
+    steps.put("changeStoragePassword", cluster::changeStoragePassword);
+    steps.put("enlargeVolumes", cluster::enlargeVolumes);
+    steps.put("installWithWrongCertificate", cluster::installWithWrongCertificate);
     steps.put("installSecondRelease", cluster::installSecondRelease);
     steps.put("growAndShrink", cluster::growAndShrink);
     steps.put("goBackInTime", cluster::goBackInTime);
+    steps.put("switchToOurServer", cluster::switchToOurServer);
     steps.put("requireNoAlarm", cluster::requireNoAlarm);
     steps.put("runOurServer", cluster::runOurServer);
     return steps;

@@ -35,7 +35,8 @@ class ChartTemplatesIT {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "replicas=1",
+        "replicas=1,storageSecret=a,etcd.image=localhost/etcd:3.5.24-0",
+        "settings.backup.every=1m30s,settings.backup.tick=off,settings.backup.spool=2GiB,settings.drill=false,settings.pins.deletes=50,settings.notify.webhook=${HOOK}",
         "replicas=5,tls.secret=a,auth.secret=b,monitoring.podMonitor=true,monitoring.rules=true,monitoring.labels.a=b",
         "externalEndpoints={https://a:2379},tls.secret=a,tls.clientCertificates=false,auth.secret=b,auth.user=c",
         "repository=file:/share/etcd,extraVolumes[0].name=a,fireweed.volumeMounts[0].name=a,fireweed.volumeMounts[0].mountPath=/share",
@@ -60,6 +61,15 @@ class ChartTemplatesIT {
     "encryption.recipients={age1short}, recipients",
     "settings.machine-id=a, machine-id",
     "settings.keep.dayly=7, dayly",
+    "settings.backup.every=30, every",
+    "settings.backup.tick=fast, tick",
+    "settings.backup.spool=1, spool",
+    "settings.notify.webhok=https://a, webhok",
+    "settings.notify.heartbeat=a.example.org, heartbeat",
+    "settings.drill=daily, drill",
+    "settings.pins.for=7, for",
+    "settings.ui.port=80, port",
+    "etcd.image=localhost/etcd:v3.5.9, etcd.image",
     "etcd.flags.force-new-cluster=true, etcd.flags.force-new-cluster",
     "etcd.flags.initial-cluster-state=new, etcd.flags.initial-cluster-state",
     "persistence.size=8GB, size",
@@ -81,6 +91,7 @@ class ChartTemplatesIT {
     List<String> rules =
         Files.readAllLines(Checkout.root().resolve("packaging/monitoring/alerts.yaml")).stream()
             .filter(line -> !line.contains("journalctl"))
+            .map(line -> line.replace("by (cluster", "by (namespace, release, cluster"))
             .toList();
 
     assertThat(render("monitoring.rules=true")).contains(rules).doesNotContain("journalctl");

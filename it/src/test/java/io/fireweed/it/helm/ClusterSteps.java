@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /// ready members that hold the recorded writes.
 final class ClusterSteps {
   private static final String PODS = "app.kubernetes.io/instance=etcd";
-  private static final String UPGRADE = Namespace.commands("Upgrade", "helm");
+  private static final String UPGRADE = Namespace.commands("Upgrade", "helm upgrade");
 
   private final Namespace namespace;
   private final RecordedWrites writes;
@@ -35,17 +35,8 @@ final class ClusterSteps {
   void upgrade() {
     assertThat(namespace.refusal(UPGRADE + " --set replicas=1")).contains("lose the quorum");
     assertThat(namespace.refusal(UPGRADE + " --set tls.secret=")).contains("members' addresses");
-    List<String> members = members();
-    String containers = namespace.containers("etcd-0");
-    RecordedWrites.Write before = writes.awaitNext();
-
     namespace.run("echo 'etcd: {flags: {quota-backend-bytes: \"3000000000\"}}' >>cluster.yaml");
-    namespace.follow("Upgrade");
-
-    requireWhole();
-    assertThat(namespace.containers("etcd-0")).isNotEqualTo(containers);
-    assertThat(members()).isEqualTo(members);
-    IO.println("the longest pause of the writes was " + writes.longestPauseMillis(before) + " ms");
+    roll();
   }
 
   /// At first the evicted pod has no node to go to, so the other two must stay.
@@ -126,6 +117,74 @@ final class ClusterSteps {
     writes.awaitStored("etcd-0");
   }
 
+  /// The volume follows its pod to another node, as a network disk does.
+  void loseNode() {
+    SystemdMachine node = namespace.node().room().machine(3);
+    String listPods = "kubectl get pods -o name --field-selector spec.nodeName=m3 -l " + PODS;
+    String pod = namespace.run(listPods);
+    assertThat(pod).hasLineCount(1);
+    List<String> members = members();
+
+    node.cutPower();
+    writes.requireAll();
+    namespace.run("NODE=m3\n" + Namespace.commands("Replace a dead node", ""));
+    namespace.await("kubectl get " + pod + " -o jsonpath={.spec.nodeName} | grep 'm[12]'");
+
+    requireWhole();
+    assertThat(members()).isEqualTo(members);
+    node.start();
+    namespace.run("kubectl taint node m3 node.kubernetes.io/out-of-service-");
+  }
+
+  void changeStoragePassword() {
+    String containers = namespace.containers("etcd-0");
+    namespace.run(
+        """
+        sed -i s/only-for-tests/new-only-for-tests/ storage.env /etc/systemd/system/minio.service
+        systemctl daemon-reload
+        systemctl restart minio
+        kubectl create secret generic storage --from-env-file storage.env --dry-run=client -o yaml | kubectl replace -f -
+        """);
+    namespace.follow("Unlock the backups", "kubectl annotate");
+
+    writes.awaitStored("etcd-0");
+    namespace.run("kubectl exec etcd-0 -- fireweed points");
+    assertThat(namespace.containers("etcd-0")).isEqualTo(containers);
+  }
+
+  /// The test's volumes cannot grow, so only the StatefulSet changes.
+  void enlargeVolumes() {
+    String containers = namespace.containers("etcd-2");
+    namespace.run("echo 'persistence: {size: 20Gi}' >>cluster.yaml");
+    assertThat(namespace.refusal(UPGRADE)).contains("Enlarge the volumes");
+
+    namespace.follow("Enlarge the volumes", "kubectl delete");
+    namespace.follow("Upgrade");
+
+    requireWhole();
+    assertThat(namespace.containers("etcd-2")).isEqualTo(containers);
+  }
+
+  /// Another release gets the certificate of this one, which lacks its names.
+  void installWithWrongCertificate() {
+    namespace.run(
+        """
+        (set -a; . ./storage.env; fireweed init s3://backups/other)
+        helm install other fireweed-*.tgz --set replicas=1,repository=s3://backups/other,storageSecret=storage,tls.secret=etcd-tls
+        """);
+    namespace.awaitLog("other-0", "member.*certificate-unusable");
+    assertThat(namespace.run("kubectl logs other-0")).doesNotContain("node recover");
+    namespace.run("helm uninstall other");
+  }
+
+  void switchToOurServer() {
+    namespace.run(
+        "sed -i \"s,^etcd: {,&image: '$(ctr -n k8s.io images ls -q name~=fireweed:)'\\, ,\" cluster.yaml");
+    roll();
+    assertThat(namespace.run("kubectl exec etcd-0 -- pidof java").split(" ")).hasSize(2);
+    loseOneVolume();
+  }
+
   void installSecondRelease() {
     namespace.run("helm install twin fireweed-*.tgz -f values.yaml --set replicas=1");
     namespace.awaitLog("twin-0", "repository-in-use");
@@ -165,6 +224,7 @@ final class ClusterSteps {
   }
 
   /// Another release: one member of Fireweed's server, without TLS, authentication or encryption.
+  /// It then grows to three.
   void runOurServer() {
     namespace.run(
         "helm install ours fireweed-*.tgz --set replicas=1,repository=s3://backups/ours,storageSecret=storage,etcd.image=$(ctr -n k8s.io images ls -q name~=fireweed:)");
@@ -178,12 +238,39 @@ final class ClusterSteps {
         """);
     namespace.await("kubectl wait --for condition=Ready pod/ours-0");
     assertThat(namespace.await("kubectl exec ours-0 -- etcdctl get a")).endsWith("kept");
-    namespace.run("helm test ours --logs; helm uninstall ours --wait");
+    namespace.run(
+        """
+        helm upgrade ours fireweed-*.tgz --reuse-values --set replicas=3
+        kubectl rollout status statefulset/ours
+        kubectl exec ours-2 -- etcdctl get a | grep kept
+        helm test ours --logs
+        helm uninstall ours --wait
+        """);
+  }
+
+  /// Applies values that restart the pods. At no moment may two of them be unready.
+  private void roll() {
+    List<String> members = members();
+    String containers = namespace.containers("etcd-0");
+    RecordedWrites.Write before = writes.awaitNext();
+    namespace.run(
+        "systemd-run --same-dir -E KUBECONFIG --unit ready -p StandardOutput=truncate:$PWD/ready kubectl get statefulset etcd --watch --no-headers");
+
+    namespace.follow("Upgrade");
+
+    assertThat(namespace.run("systemctl stop ready; cat ready"))
+        .contains("2/3")
+        .doesNotContain("1/3", "0/3");
+    requireWhole();
+    assertThat(namespace.containers("etcd-0")).isNotEqualTo(containers);
+    assertThat(members()).isEqualTo(members);
+    IO.println("the longest pause of the writes was " + writes.longestPauseMillis(before) + " ms");
   }
 
   private void scale(int replicas) {
     namespace.run("sed -i 's/^replicas: .*/replicas: " + replicas + "/' cluster.yaml");
-    namespace.follow("Upgrade");
+    namespace.run(UPGRADE);
+    namespace.follow("Upgrade", "kubectl rollout");
     namespace.awaitReady(replicas);
   }
 

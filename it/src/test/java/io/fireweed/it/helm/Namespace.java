@@ -15,7 +15,7 @@ import java.util.Map;
 record Namespace(SystemdMachine node, String name) {
   private static final Page GUIDE = Page.of("docs/helm.md");
 
-  /// All pods share one node and its few cores.
+  /// All nodes share a few cores, and five members share three nodes.
   private static final String CROWDED =
       """
       separateNodes: preferred
