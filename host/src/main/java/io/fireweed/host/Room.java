@@ -2,12 +2,16 @@ package io.fireweed.host;
 
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /// Asks a disk for room before it is filled: a member may live on it.
+///
+/// Java finds a file system through the mount table, which does not list the root of a chroot. So
+/// no method here fails for lack of an entry in that table.
 public final class Room {
   /// A member takes this much for the next segment of its log.
   private static final long SPARE_BYTES = 64L << 20;
@@ -18,7 +22,7 @@ public final class Room {
 
   /// {@return whether so much fits at a place, which need not exist yet}
   public static boolean fits(Path place, long bytes) throws IOException {
-    return disk(place).getUsableSpace() - SPARE_BYTES >= bytes;
+    return freeBytes(place) - SPARE_BYTES >= bytes;
   }
 
   /// @throws RefusedException if it does not fit
@@ -31,17 +35,43 @@ public final class Room {
                   place,
                   what,
                   Math.ceilDiv(bytes + SPARE_BYTES, MEGABYTE),
-                  disk(place).getUsableSpace() / MEGABYTE),
+                  freeBytes(place) / MEGABYTE),
           hint);
     }
   }
 
-  /// {@return the file system on which a place is, or would be made}
-  public static FileStore disk(Path place) throws IOException {
+  /// {@return the space that this process may use at a place} It is unlimited if the system cannot
+  /// say, so that only a write that really fails stops a command.
+  public static long freeBytes(Path place) {
+    Path existing = nearestExisting(place);
+    try {
+      return Files.getFileStore(existing).getUsableSpace();
+    } catch (IOException unlisted) {
+      // A File needs no mount table, but cannot hold every name, and reports a failure as 0.
+      File file = existing.toFile();
+      return file.getTotalSpace() > 0 ? file.getUsableSpace() : Long.MAX_VALUE;
+    }
+  }
+
+  /// {@return the number of the device on which a place is, or would be made}
+  public static long device(Path place) throws IOException {
+    return (Long) Files.getAttribute(nearestExisting(place), "unix:dev");
+  }
+
+  /// {@return the type of a place's file system, such as `tmpfs`, if the mount table has it}
+  public static Optional<String> findType(Path place) {
+    try {
+      return Optional.of(Files.getFileStore(nearestExisting(place)).type());
+    } catch (IOException unlisted) {
+      return Optional.empty();
+    }
+  }
+
+  private static Path nearestExisting(Path place) {
     Path at = place.toAbsolutePath();
     while (at.getParent() != null && !Files.exists(at)) {
       at = at.getParent();
     }
-    return Files.getFileStore(at);
+    return at;
   }
 }

@@ -31,7 +31,6 @@ import io.fireweed.host.Room;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Roster;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -314,7 +313,7 @@ public final class DiskDirectories implements Directories {
           "restore this member by hand: fireweed restore REPO@latest --members MEMBERS --output-dir NEW");
     }
     long size = Math.max(dbBytes, disk.exists(place.db()) ? Files.size(place.db()) : 0);
-    Map<FileStore, Long> needed = new HashMap<>();
+    Map<Long, Long> needed = new HashMap<>();
     for (Map.Entry<Path, Long> part :
         List.of(
             Map.entry(place.dataDir(), size),
@@ -322,7 +321,7 @@ public final class DiskDirectories implements Directories {
             Map.entry(scratch, size))) {
       Room.require(
           part.getKey(),
-          needed.merge(Room.disk(part.getKey()), part.getValue(), Long::sum),
+          needed.merge(Room.device(part.getKey()), part.getValue(), Long::sum),
           "the new member beside the old one; nothing was stopped",
           "free some; TMPDIR names the disk for temporary files");
     }

@@ -43,12 +43,7 @@ public final class ScratchFolders {
 
   /// Room there is the machine's memory, which etcd may need.
   private static boolean isMemory(Path folder) {
-    try {
-      String type = Files.getFileStore(folder).type();
-      return type.equals("tmpfs") || type.equals("ramfs");
-    } catch (IOException absent) {
-      return false;
-    }
+    return Room.findType(folder).filter(List.of("tmpfs", "ramfs")::contains).isPresent();
   }
 
   /// {@return those that can be written to, the best first}
@@ -62,8 +57,7 @@ public final class ScratchFolders {
         folders.isEmpty() ? Path.of(System.getProperty("java.io.tmpdir")) : folders.getFirst();
     if (!isNamed) {
       for (Path folder : folders) {
-        best =
-            Room.disk(folder).getUsableSpace() > Room.disk(best).getUsableSpace() ? folder : best;
+        best = Room.freeBytes(folder) > Room.freeBytes(best) ? folder : best;
       }
     }
     return new Scratch(best);

@@ -14,6 +14,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.host.Progress;
+import io.fireweed.host.Room;
 import io.fireweed.recovery.packed.PackedContent;
 import io.fireweed.recovery.packed.Packing;
 import java.io.IOException;
@@ -121,7 +122,7 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
   private Target target(Path path, Packing packing, long expected) throws IOException {
     List<String> looked = new ArrayList<>();
     for (Path folder : folders) {
-      long free = Files.getFileStore(folder).getUsableSpace();
+      long free = Room.freeBytes(folder);
       if (free - SPARE_BYTES >= expected) {
         listener.hear(new PointRemark.Unpacking(path, packing, folder, expected));
         Path name = Files.createTempFile(folder, ".fireweed-", ".unpacked");
@@ -177,8 +178,7 @@ public final class UnpackingDisk extends LayeredDisk implements AutoCloseable {
                 .formatted(target.path(), target.packing().word(), limit, target.expected()),
             "no etcd wrote that; use another snapshot");
       }
-      if (done % SPARE_BYTES < count
-          && Files.getFileStore(target.folder()).getUsableSpace() < SPARE_BYTES) {
+      if (done % SPARE_BYTES < count && Room.freeBytes(target.folder()) < SPARE_BYTES) {
         throw new IOException(
             "%s: %s is full after %s of it were unpacked there\nhint: name another: TMPDIR=DIR fireweed ..."
                 .formatted(target.path(), target.folder(), Humanize.bytes(done)));

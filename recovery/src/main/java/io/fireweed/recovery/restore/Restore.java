@@ -14,7 +14,6 @@ import io.fireweed.host.Room;
 import io.fireweed.host.Waiting;
 import io.fireweed.host.verify.Examination;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,14 +109,14 @@ public final class Restore {
 
   /// Refuses a plan whose members do not fit on their disks, each with a db and a segment of log.
   public static void requireRoom(RestorePlan plan, long dbBytes) throws IOException {
-    Map<FileStore, Long> needed = new HashMap<>();
+    Map<Long, Long> needed = new HashMap<>();
     for (Placement placement : plan.placements()) {
       MemberDir places = placement.places();
       for (Map.Entry<Path, Long> part :
           List.of(Map.entry(places.dataDir(), dbBytes), Map.entry(places.walDir(), LOG_BYTES))) {
         Room.require(
             part.getKey(),
-            needed.merge(Room.disk(part.getKey()), part.getValue(), Long::sum),
+            needed.merge(Room.device(part.getKey()), part.getValue(), Long::sum),
             "the members up to " + placement.member().name(),
             "free some, or restore to another disk");
       }

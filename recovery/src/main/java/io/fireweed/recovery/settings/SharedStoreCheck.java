@@ -25,13 +25,13 @@ public final class SharedStoreCheck {
 
   private SharedStoreCheck() {}
 
-  /// {@return whether the repository is a folder on a local file system}
+  /// {@return whether the repository is a folder that is not known to be on a network disk}
   static boolean isOnOwnDisk(Repository repository) throws IOException {
     String location = repository.store().location();
     return location.startsWith("file:")
-        && !OF_NETWORK
-            .matcher(Room.disk(Path.of(location.substring("file:".length()))).type())
-            .matches();
+        && Room.findType(Path.of(location.substring("file:".length())))
+            .filter(OF_NETWORK.asMatchPredicate())
+            .isEmpty();
   }
 
   /// {@return whether the repository is local, and no second machine has written to it}
