@@ -15,6 +15,7 @@ import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.cluster.Member;
 import io.fireweed.it.served.Ask;
@@ -55,6 +56,18 @@ class HistoriesIT {
       assertThat(report.base()).isEmpty();
       assertThat(report.stored().getLast().name().has(Witness.Verdict.OPEN)).isTrue();
       assertThat(saver.contents("@latest").pairs()).containsExactly("a=1", "b=1");
+    }
+  }
+
+  @Test
+  @Slow
+  void aSecondMachineSkipsNoCheckOfAClusterThatWasNeverWrittenTo() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      new Saver(folder, site.urls()).backup();
+      Saver second = new Saver(folder, site.urls());
+      second.id = "two";
+
+      assertThat(second.command().requireSuccess().err()).doesNotContain(Code.CHECK_SKIPPED.tag());
     }
   }
 

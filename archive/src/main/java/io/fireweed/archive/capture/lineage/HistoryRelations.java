@@ -39,7 +39,7 @@ public final class HistoryRelations {
   private final boolean isParentAdopted;
   private final List<Finding> problems = new ArrayList<>();
   private final List<String> agrees = new ArrayList<>();
-  private final List<String> uncompared = new ArrayList<>();
+  private final List<Folder> uncompared = new ArrayList<>();
   private final Map<String, Long> contradicts = new HashMap<>();
 
   /// The histories whose newest rows the cluster has. That proves no agreement, since a restored
@@ -194,7 +194,7 @@ public final class HistoryRelations {
     } else if (isSame.isPresent()) {
       contradict(folder);
     } else {
-      uncompared.add(folder.id());
+      uncompared.add(folder);
     }
   }
 
@@ -333,7 +333,13 @@ public final class HistoryRelations {
 
   /// {@return a note if the cluster could not be compared with any earlier backup}
   public Optional<String> findDoubt() {
-    List<String> open = uncompared.stream().filter(id -> !contradicts.containsKey(id)).toList();
+    // A history that ends at revision 1 has no key that the cluster could lack.
+    List<String> open =
+        uncompared.stream()
+            .filter(folder -> folder.lastRevision() > 1)
+            .map(Folder::id)
+            .filter(id -> !contradicts.containsKey(id))
+            .toList();
     return open.isEmpty() || !alike.isEmpty()
         ? Optional.empty()
         : Optional.of(
