@@ -4,7 +4,6 @@ import io.fireweed.api.rpc.AuthStatusRequest;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.compare.Budget;
 import io.fireweed.archive.object.Head;
-import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.SavedEnd;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Users;
@@ -15,7 +14,6 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.format.wal.WalMetadata;
-import io.fireweed.host.Room;
 import io.fireweed.recovery.compare.RestoreGraph;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.Node;
@@ -30,7 +28,6 @@ import io.fireweed.recovery.salvage.UncommittedTail;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.FormerAddresses;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
@@ -55,16 +52,25 @@ abstract sealed class DiskComparison implements DbOperations.Later {
   static final class WithPoint extends DiskComparison {
     private final Plan plan;
     private final Verdict verdict;
+    private final Optional<ClusterSnapshot> standIn;
 
-    WithPoint(LocalDbOperations dbOperations, Plan plan, Verdict verdict) {
+    /// @param standIn of the plan's cluster, to be read instead of the backups
+    WithPoint(
+        LocalDbOperations dbOperations,
+        Plan plan,
+        Verdict verdict,
+        Optional<ClusterSnapshot> standIn) {
       super(dbOperations);
       this.plan = plan;
       this.verdict = verdict;
+      this.standIn = standIn;
     }
 
     @Override
     public Optional<Ancestry> of(MemberDir place, UncommittedTail tail) throws IOException {
-      BuiltPoint point = backups.build(plan, verdict.offer());
+      Path point =
+          standIn.isPresent() ? standIn.get().fetch() : backups.build(plan, verdict.offer()).file();
+      long pointRevision = verdict.offer().revision();
       Line saved = dbOperations.node().lineOf(plan);
       Node node = dbOperations.node();
       long start =
@@ -73,17 +79,17 @@ abstract sealed class DiskComparison implements DbOperations.Later {
       return compare(
           place,
           tail,
-          point.file(),
+          point,
           (tx, later, passwords) -> {
             long revision = HashKv.currentRevision(tx);
             // A restored directory without later writes is ahead only by its revision bump.
-            if (revision == start && revision > point.revision()) {
+            if (revision == start && revision > pointRevision) {
               return Ancestry.hasLaterUsers(tx, later)
                       || !Users.of(tx).mayLeadTo(Users.of(later), passwords)
                   ? Ancestry.HAS_OTHER_USERS
                   : Ancestry.CONTAINED;
             }
-            if (RestoreGraph.isBumpBetween(revision, point.revision())) {
+            if (RestoreGraph.isBumpBetween(revision, pointRevision)) {
               // A directory that a join has set aside was compared then, or given up on purpose.
               return revision == start
                       || revision <= 1
@@ -91,12 +97,17 @@ abstract sealed class DiskComparison implements DbOperations.Later {
                   ? Ancestry.CONTAINED
                   : new PreRestoreDirectory(backups.catalog(), node.plans().all()).of(tx, later);
             }
-            return dbOperations.judge(
-                tx,
-                later,
-                revision <= point.revision() ? findSaved(tx, saved) : Optional.empty(),
-                passwords);
+            return revision > pointRevision
+                ? Ancestry.AHEAD
+                : dbOperations.judge(tx, later, findSaved(tx, saved), passwords);
           });
+    }
+
+    @Override
+    public void close() throws IOException {
+      if (standIn.isPresent()) {
+        standIn.get().close();
+      }
     }
   }
 
@@ -107,7 +118,7 @@ abstract sealed class DiskComparison implements DbOperations.Later {
     private final ClientProbe.Responder serving;
     private final Optional<Line> saved;
     private final boolean isSuspect;
-    private Optional<Path> snapshot = Optional.empty();
+    private final ClusterSnapshot snapshot;
 
     WithCluster(
         LocalDbOperations dbOperations,
@@ -118,17 +129,18 @@ abstract sealed class DiskComparison implements DbOperations.Later {
       this.serving = serving;
       this.saved = saved;
       this.isSuspect = isSuspect;
+      this.snapshot = new ClusterSnapshot(backups, serving);
     }
 
     @Override
     public Optional<Ancestry> of(MemberDir place, UncommittedTail tail) throws IOException {
-      if (snapshot.isEmpty() && !isSuspect) {
+      if (!snapshot.isFetched() && !isSuspect) {
         Optional<Boolean> isShown = dbOperations.findIn(place, tail, this::isShownWithoutSnapshot);
         if (isShown.orElse(true)) {
           return isShown.map(_ -> Ancestry.CONTAINED);
         }
         // Only `node start` runs without backups, and a full disk must not keep its member down.
-        if (backups.catalog().folders().isEmpty() && !hasRoom()) {
+        if (backups.catalog().folders().isEmpty() && !snapshot.fits()) {
           dbOperations
               .node()
               .waiter()
@@ -143,7 +155,7 @@ abstract sealed class DiskComparison implements DbOperations.Later {
       return compare(
           place,
           tail,
-          fetch(),
+          snapshot.fetch(),
           (tx, later, passwords) ->
               dbOperations.judge(
                   tx,
@@ -167,7 +179,7 @@ abstract sealed class DiskComparison implements DbOperations.Later {
     /// {@return whether equal counts of user changes must do, for lack of room for a snapshot}
     private boolean countsUsersOnly(ReadTx tx) throws IOException {
       boolean isEnough =
-          !hasRoom()
+          !snapshot.fits()
               && mayAskForCount()
               && ClientProbe.tryCall(
                       () -> serving.ask(Rpc.AUTH_STATUS, AuthStatusRequest.getDefaultInstance()))
@@ -194,29 +206,9 @@ abstract sealed class DiskComparison implements DbOperations.Later {
           .isPresent();
     }
 
-    private boolean hasRoom() throws IOException {
-      return Room.fits(backups.scratch().fresh("room"), serving.status().getDbSize());
-    }
-
-    private Path fetch() throws IOException {
-      if (snapshot.isEmpty()) {
-        Path file = backups.scratch().fresh("cluster.db");
-        Room.require(
-            file,
-            serving.status().getDbSize(),
-            "a snapshot, with which this machine's directory is compared",
-            "free some; TMPDIR names the disk for temporary files. To give up what only this directory has: fireweed node join --directory ignore");
-        snapshot = Optional.of(file);
-        serving.connection().save(backups.scratch().disk(), file, backups.progress());
-      }
-      return snapshot.get();
-    }
-
     @Override
     public void close() throws IOException {
-      if (snapshot.isPresent()) {
-        Files.deleteIfExists(snapshot.get());
-      }
+      snapshot.close();
     }
   }
 

@@ -234,7 +234,13 @@ public record LocalDbOperations(Node node, Backups backups, Disk disk, DiskDirec
 
   @Override
   public Later later(Plan plan, Verdict verdict) {
-    return new DiskComparison.WithPoint(this, plan, verdict);
+    return new DiskComparison.WithPoint(this, plan, verdict, Optional.empty());
+  }
+
+  @Override
+  public Later later(Plan plan, Verdict verdict, ClientProbe.Responder serving) {
+    return new DiskComparison.WithPoint(
+        this, plan, verdict, Optional.of(new ClusterSnapshot(backups, serving)));
   }
 
   @Override

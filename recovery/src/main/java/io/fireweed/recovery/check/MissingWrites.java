@@ -2,10 +2,12 @@ package io.fireweed.recovery.check;
 
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.format.datadir.MemberDir;
+import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.compare.Lack;
 import io.fireweed.recovery.compare.Policy;
@@ -26,6 +28,7 @@ import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.StoredSentences;
 import io.fireweed.recovery.plan.Verdict;
+import io.fireweed.recovery.probe.ClientProbe;
 import io.fireweed.recovery.salvage.LogPosition;
 import io.fireweed.recovery.salvage.UncommittedTail;
 import java.io.IOException;
@@ -408,13 +411,8 @@ public final class MissingWrites {
   }
 
   private Optional<String> findOtherWrites(MemberDir place) throws IOException {
-    try (DbOperations.Later point = node.dbOperations().later(plan, verdict)) {
-      return new LeftoverDirectory(node, place)
-          .findLack(
-              point,
-              mayBeForced(place),
-              plan.has(Step.DROP, "") ? UncommittedTail.DROP : UncommittedTail.KEEP)
-          .map(MissingWrites::describe);
+    try {
+      return compareWithPoint(place).map(MissingWrites::describe);
     } catch (CorruptException | NotFoundException | RefusedException expired) {
       node.waiter()
           .warnSkipped(
@@ -423,6 +421,56 @@ public final class MissingWrites {
                   + FailureText.of(expired));
       return Optional.of("may have other writes than the point, which can no longer be read here");
     }
+  }
+
+  private Optional<LeftoverDirectory.Difference> compareWithPoint(MemberDir place)
+      throws IOException {
+    try (DbOperations.Later point = node.dbOperations().later(plan, verdict)) {
+      return compare(place, point);
+    } catch (RefusedException refusal) {
+      if (refusal.code().equals(Optional.of(Code.KEYS_NEEDED)) && plan.hasReplaced()) {
+        return compareWithCluster(place, refusal);
+      }
+      throw refusal;
+    }
+  }
+
+  /// Most machines have only the keys for writing, so an encrypted point is no sign of a loss. The
+  /// plan's cluster still has every key and user of the point that nobody has changed since.
+  private Optional<LeftoverDirectory.Difference> compareWithCluster(
+      MemberDir place, RefusedException encrypted) throws IOException {
+    Optional<Long> made = plan.findClusterId();
+    try (ClientProbe probe = node.probeClients(List.of(), ClientProbe.Wait.FOR_ALL)) {
+      Optional<ClientProbe.Responder> serving =
+          probe.findServing(id -> made.equals(Optional.of(id)));
+      if (serving.isEmpty()) {
+        // Waiting does not help if a restore has replaced the plan's cluster in turn.
+        throw probe.findServing(id -> !made.equals(Optional.of(id))).isPresent()
+            ? encrypted
+            : new UnavailableException(
+                Code.NO_QUORUM,
+                "cannot look for missing writes in %s: the restore point is encrypted, and the recovered cluster does not answer; that directory is unchanged"
+                    .formatted(place.dataDir()),
+                "run the command again once the cluster has a quorum, or name the recovery kit with --identity");
+      }
+      try (DbOperations.Later cluster = node.dbOperations().later(plan, verdict, serving.get())) {
+        Optional<LeftoverDirectory.Difference> difference = compare(place, cluster);
+        node.waiter()
+            .warnSkipped(
+                "%s was compared with the running cluster, because the restore point cannot be read without the recovery kit; keys and users that have changed since the recovery were not fully checked"
+                    .formatted(place.dataDir()));
+        return difference;
+      }
+    }
+  }
+
+  private Optional<LeftoverDirectory.Difference> compare(MemberDir place, DbOperations.Later later)
+      throws IOException {
+    return new LeftoverDirectory(node, place)
+        .findLack(
+            later,
+            mayBeForced(place),
+            plan.has(Step.DROP, "") ? UncommittedTail.DROP : UncommittedTail.KEEP);
   }
 
   private static String describe(LeftoverDirectory.Difference lack) {

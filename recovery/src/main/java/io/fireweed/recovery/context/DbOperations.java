@@ -76,6 +76,9 @@ public interface DbOperations {
   /// {@return the fixed point}
   Later later(Plan plan, Verdict verdict);
 
+  /// {@return what is left of the fixed point in the cluster that was built from it}
+  Later later(Plan plan, Verdict verdict, ClientProbe.Responder serving);
+
   /// {@return the cluster of a member that serves}
   ///
   /// @param saved the backups that it goes on from, which may spare it a snapshot

@@ -109,6 +109,11 @@ record ModelWorkshop(Node node, ModelMachine machine) implements DbOperations {
     return later(ModelNetwork.holdingOf(serving));
   }
 
+  @Override
+  public Later later(Plan plan, Verdict verdict, ClientProbe.Responder serving) {
+    return later(ModelNetwork.holdingOf(serving));
+  }
+
   private Later later(Holding state) {
     return (place, _) ->
         findHolding(place)
