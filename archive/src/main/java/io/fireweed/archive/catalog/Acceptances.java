@@ -65,11 +65,11 @@ public record Acceptances(Repository repository, String cluster) {
       Repository repository,
       List<ObjectStore.Entry> entries,
       List<Folder> folders,
-      Consumer<String> damage)
+      Consumer<Catalog.Damage> damage)
       throws IOException {
     for (Stored file : among(entries)) {
       Predicate<Folder> isOfCluster = folder -> folder.path().startsWith(file.clusterPath());
-      find(repository, file, damage)
+      find(repository, file, message -> damage.accept(new Catalog.Damage(file.path(), message)))
           .filter(found -> folders.stream().filter(isOfCluster).anyMatch(found::isSavedIn))
           .ifPresent(
               found ->

@@ -13,6 +13,7 @@ import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
@@ -44,7 +45,7 @@ import java.util.stream.Collectors;
 public record Catalog(
     Repository repository,
     List<Folder> folders,
-    List<String> damage,
+    List<Damage> damage,
     Map<String, LostHead> headless,
     Set<String> besideFlags) {
   /// An empty file in a history's folder: the head of its machine was removed with a later history.
@@ -63,6 +64,11 @@ public record Catalog(
     TOLD_OF_SPLIT
   }
 
+  /// A head or record that could not be read.
+  ///
+  /// @param path of the object or its folder in the store
+  public record Damage(String path, String message) {}
+
   private static final int MAX_KEY_TRIES = 20;
 
   public Catalog {
@@ -72,7 +78,7 @@ public record Catalog(
     besideFlags = Set.copyOf(besideFlags);
   }
 
-  public Catalog(Repository repository, List<Folder> folders, List<String> damage) {
+  public Catalog(Repository repository, List<Folder> folders, List<Damage> damage) {
     this(repository, folders, damage, Map.of(), Set.of());
   }
 
@@ -103,7 +109,7 @@ public record Catalog(
     SortedMap<String, NavigableMap<ObjectName, Long>> objects = new TreeMap<>();
     sort(entries, objects);
     Repository opened = confirmed(withLinkKey(repository, objects), entries);
-    List<String> damage = new ArrayList<>();
+    List<Damage> damage = new ArrayList<>();
     Map<String, Head> heads = new TreeMap<>();
     for (ObjectStore.Entry entry : entries) {
       if (Folder.lastName(entry.name()).equals(Head.NAME)) {
@@ -116,12 +122,14 @@ public record Catalog(
                   () -> {
                     if (entry.tier() == ObjectStore.Tier.ARCHIVED) {
                       damage.add(
-                          opened.where(entry.name())
-                              + ": this head is archived and cannot be read");
+                          new Damage(
+                              entry.name(),
+                              opened.where(entry.name())
+                                  + ": this head is archived and cannot be read"));
                     }
                   });
         } catch (CorruptException damaged) {
-          damage.add(String.valueOf(damaged.getMessage()));
+          damage.add(new Damage(entry.name(), FailureText.of(damaged)));
         }
       }
     }
@@ -303,7 +311,7 @@ public record Catalog(
   }
 
   private static Optional<HistoryRecord> findRecord(
-      Repository repository, String path, Set<ObjectName> names, List<String> damage)
+      Repository repository, String path, Set<ObjectName> names, List<Damage> damage)
       throws IOException {
     List<ObjectName> listed =
         names.stream().filter(name -> name.kind() == ObjectKind.HISTORY).toList();
@@ -311,14 +319,14 @@ public record Catalog(
         "%s: the history has %s records of how it began, but must have one"
             .formatted(repository.where(path), listed.size());
     if (listed.size() != 1) {
-      damage.add(told);
+      damage.add(new Damage(path, told));
     }
     List<HistoryRecord> records = new ArrayList<>();
     for (ObjectName name : listed) {
       try {
         records.add(HistoryRecord.of(repository.label(path, name)));
       } catch (CorruptException | NotFoundException damaged) {
-        damage.add(String.valueOf(damaged.getMessage()));
+        damage.add(new Damage(path + name, FailureText.of(damaged)));
       }
     }
     Optional<HistoryRecord> own =
@@ -435,6 +443,10 @@ public record Catalog(
     return folders.stream().filter(folder -> !folder.isGivenUp()).toList();
   }
 
+  public List<String> damageMessages() {
+    return damage.stream().map(Damage::message).toList();
+  }
+
   public List<String> clusters() {
     return folders.stream().map(Folder::cluster).distinct().sorted().toList();
   }
@@ -472,13 +484,13 @@ public record Catalog(
         folders.stream().filter(folder -> fitting.contains(folder.cluster())).toList(),
         damage.stream()
             .filter(
-                text ->
+                damaged ->
                     all.stream()
                         .noneMatch(
                             other ->
                                 !fitting.getFirst().startsWith(other + "/")
                                     && !fitting.contains(other)
-                                    && text.startsWith(repository.where(other + "/"))))
+                                    && damaged.path().startsWith(other + "/")))
             .toList(),
         headless,
         besideFlags);

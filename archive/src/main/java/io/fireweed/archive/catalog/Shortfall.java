@@ -23,12 +23,13 @@ public final class Shortfall {
           .thenComparingLong(route -> route.folder().head().map(Head::appliedIndex).orElse(0L))
           .thenComparingLong(Route::provenByNames);
 
-  private static final String ACCOUNTS = "users or roles changed after revision ";
+  // Recovery plans store and recognize the next three texts, so none may be reworded.
+  public static final String ACCOUNTS = "users or roles changed after revision ";
 
-  private static final String LOCKED_OUT =
+  public static final String LOCKED_OUT =
       "a later run was asked for a login, so users may have changed, and authentication may be off in this point; set cluster.user";
 
-  static final String UNKNOWN_DATA =
+  public static final String UNKNOWN_DATA =
       "this point lacks data of a newer etcd that the backups could not read; "
           + NewerEtcdException.UPGRADE;
 
@@ -173,16 +174,6 @@ public final class Shortfall {
         .filter(head -> head.base().equals(route.base()))
         .flatMap(Head::findBaseUsers)
         .map(users -> Math.max(1, users.authRevision()));
-  }
-
-  /// {@return whether some of these losses may tell of missing revisions, and not only of users}
-  public static boolean tellsOfRevisions(List<String> losses) {
-    return losses.stream()
-        .anyMatch(
-            loss ->
-                !loss.startsWith(ACCOUNTS)
-                    && !loss.equals(LOCKED_OUT)
-                    && !loss.equals(UNKNOWN_DATA));
   }
 
   public static String toldAccounts(Route route) {

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,7 +26,7 @@ import javax.crypto.Mac;
 ///
 /// @param files in the order of their paths
 /// @param lacks what could not be saved, and why
-public record FileSet(List<SavedFile> files, List<String> lacks, FileSource source) {
+public record FileSet(List<SavedFile> files, List<FileLack> lacks, FileSource source) {
   /// Fifty times what a control plane has, and little enough for one label.
   static final int MAX_FILES = 2000;
 
@@ -54,7 +53,11 @@ public record FileSet(List<SavedFile> files, List<String> lacks, FileSource sour
       leftBytes -= files.getLast().content().length();
     }
     object.finish();
-    FileSet set = new FileSet(files, object.label().all("lacks"), FileSource.of(object.label()));
+    FileSet set =
+        new FileSet(
+            files,
+            object.label().all("lacks").stream().map(FileLack::new).toList(),
+            FileSource.of(object.label()));
     if (keys.hasLinkKey() && !set.digest(keys).equals(object.label().bytes("link"))) {
       throw new CorruptException(
           object.where() + ": the saved files do not match the checksum in their label");
@@ -74,35 +77,29 @@ public record FileSet(List<SavedFile> files, List<String> lacks, FileSource sour
     return new FileSet(List.copyOf(all.values()), lacks, source);
   }
 
-  /// A lack begins with its path, if it has one. With a manifest, the files that it names are
-  /// unknown too.
+  /// If a manifest is lacking, the files that it names are unknown too.
   private boolean mayLack(Path path) {
     Optional<Path> pods = source.manifests().map(FileSource.Manifests::running);
     return lacks.size() == MAX_LACKS
         || lacks.stream()
             .anyMatch(
                 lack ->
-                    !lack.startsWith("/")
-                        || isAbout(lack, path)
-                        || pods.filter(
-                                folder -> lack.startsWith(folder + "/") && !path.startsWith(folder))
+                    !lack.hasPath()
+                        || lack.isAtOrAbove(path)
+                        || pods.filter(folder -> lack.isBelow(folder) && !path.startsWith(folder))
                             .isPresent());
   }
 
-  private static boolean isAbout(String lack, Path path) {
-    return Stream.iterate(path, Objects::nonNull, Path::getParent)
-        .anyMatch(above -> lack.startsWith(above + ":"));
-  }
-
   /// {@return what was not saved, and is not in this either}
-  public List<String> stillLacking() {
+  public List<FileLack> stillLacking() {
     return lacks.stream()
         .filter(
             lack ->
                 files.stream()
                     .noneMatch(
                         file ->
-                            file.type() != SavedFile.Type.DIRECTORY && isAbout(lack, file.path())))
+                            file.type() != SavedFile.Type.DIRECTORY
+                                && lack.isAtOrAbove(file.path())))
         .toList();
   }
 
@@ -121,7 +118,7 @@ public record FileSet(List<SavedFile> files, List<String> lacks, FileSource sour
         .into(label)
         .with("link", digest(keys))
         .with("verdict", lacks.isEmpty() ? StoredSet.WHOLE : "part")
-        .withAll("lacks", lacks)
+        .withAll("lacks", lacks.stream().map(FileLack::text).toList())
         .withAll("file", files.stream().map(SavedFile::line).toList());
   }
 

@@ -1,10 +1,12 @@
 package io.fireweed.archive.files;
 
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -32,7 +34,7 @@ final class FileWalk {
   private final FileSelection selection;
   private final List<Path> tops;
   private final SortedMap<Path, SavedFile> files = new TreeMap<>();
-  private final SequencedSet<String> lacks = new LinkedHashSet<>();
+  private final SequencedSet<FileLack> lacks = new LinkedHashSet<>();
   private long sizeBytes;
 
   FileWalk(FileSelection selection) {
@@ -44,7 +46,7 @@ final class FileWalk {
   }
 
   FileSet run() {
-    lacks.addAll(selection.doubts());
+    selection.doubts().forEach(doubt -> lacks.add(new FileLack(doubt)));
     // What is named by itself comes before a large directory can use up the limits.
     tops.stream()
         .sorted(Comparator.comparing(Files::isDirectory))
@@ -54,9 +56,8 @@ final class FileWalk {
         .manifests()
         .ifPresent(pods -> visit(pods.stopped(), pods.running(), List.of()));
     for (Path path : tops.subList(0, selection.needed().size())) {
-      if (!files.containsKey(path)
-          && lacks.stream().noneMatch(text -> text.startsWith(path + ":"))) {
-        lacks.add(path + ": " + (Files.exists(path) ? "no regular file" : "no such file"));
+      if (!files.containsKey(path) && lacks.stream().noneMatch(lack -> lack.isAt(path))) {
+        lacks.add(FileLack.of(path, Files.exists(path) ? "no regular file" : "no such file"));
       }
     }
     return new FileSet(List.copyOf(files.values()), List.copyOf(lacks), selection.source());
@@ -72,14 +73,18 @@ final class FileWalk {
       }
     } catch (NoSuchFileException gone) {
       // Told if it is needed.
+    } catch (AccessDeniedException denied) {
+      lacks.add(FileLack.of(path, "no permission"));
+    } catch (FileSystemException unread) {
+      lacks.add(FileLack.of(path, FailureText.reason(unread)));
     } catch (IOException unread) {
-      lacks.add(path + ": " + (unread instanceof AccessDeniedException ? "no permission" : unread));
+      lacks.add(FileLack.of(path, FailureText.of(unread)));
     }
   }
 
   private void read(Path path, Path name, List<Object> above) throws IOException {
     if (!Files.exists(Path.of(path.toString()), LinkOption.NOFOLLOW_LINKS) && Files.exists(path)) {
-      lacks.add(path + ": a name that is not UTF-8");
+      lacks.add(FileLack.of(path, "a name that is not UTF-8"));
     } else if (isInnerLink(path) || enablesUnit(path)) {
       add(name, SavedFile.Type.LINK, path, Bytes.ofUtf8(Files.readSymbolicLink(path).toString()));
     } else {
@@ -97,7 +102,7 @@ final class FileWalk {
 
   private void readDirectory(Path path, Path name, List<Object> above) throws IOException {
     if (above.size() > MAX_DEPTH) {
-      lacks.add(path + ": more than " + MAX_DEPTH + " levels of directories");
+      lacks.add(FileLack.of(path, "more than " + MAX_DEPTH + " levels of directories"));
       return;
     }
     add(name, SavedFile.Type.DIRECTORY, path, Bytes.EMPTY);
@@ -126,14 +131,14 @@ final class FileWalk {
 
   private boolean isFull() {
     if (files.size() >= FileSet.MAX_FILES) {
-      lacks.add("more than " + FileSet.MAX_FILES + " files");
+      lacks.add(new FileLack("more than " + FileSet.MAX_FILES + " files"));
     }
     return files.size() >= FileSet.MAX_FILES;
   }
 
   private boolean hasRoom(Path path, long moreBytes) {
     if (sizeBytes + moreBytes > FileSet.MAX_BYTES) {
-      lacks.add(path + ": beyond " + (FileSet.MAX_BYTES >> 20) + " MiB for all files");
+      lacks.add(FileLack.of(path, "beyond " + (FileSet.MAX_BYTES >> 20) + " MiB for all files"));
     }
     return sizeBytes + moreBytes <= FileSet.MAX_BYTES;
   }

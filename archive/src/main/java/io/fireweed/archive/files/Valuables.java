@@ -48,7 +48,7 @@ public record Valuables(SortedSet<Path> paths) {
         Stream.concat(
                 set.lacks().stream(),
                 losses.entrySet().stream()
-                    .map(loss -> loss.getKey() + ": " + loss.getValue() + HINT))
+                    .map(loss -> FileLack.of(loss.getKey(), loss.getValue() + HINT)))
             .toList(),
         set.source());
   }
@@ -71,8 +71,7 @@ public record Valuables(SortedSet<Path> paths) {
     for (Path path : paths) {
       Optional<SavedFile> found = set.find(path);
       if (found.isEmpty()) {
-        if (hasPublicPart(path, set)
-            && set.lacks().stream().noneMatch(lack -> lack.startsWith(path + ": "))) {
+        if (hasPublicPart(path, set) && set.lacks().stream().noneMatch(lack -> lack.isAt(path))) {
           losses.put(path, "gone without its certificate");
         }
       } else if (found.get().type() == SavedFile.Type.DIRECTORY

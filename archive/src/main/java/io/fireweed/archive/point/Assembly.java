@@ -219,7 +219,7 @@ record Assembly(
   private List<String> warnings(Made made, Hearing hearing) throws IOException {
     Line line = choice.line();
     Route route = made.way().route();
-    List<String> warnings = new ArrayList<>(catalog.damage());
+    List<String> warnings = new ArrayList<>(catalog.damageMessages());
     if (request.history().isEmpty()) {
       warnings.addAll(lines.doubts(line));
     }

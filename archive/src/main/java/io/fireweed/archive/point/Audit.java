@@ -277,7 +277,7 @@ public final class Audit {
 
   /// {@return what is wrong outside the folders of histories}
   public List<String> findings() throws IOException {
-    List<String> findings = new ArrayList<>(catalog.damage());
+    List<String> findings = new ArrayList<>(catalog.damageMessages());
     try {
       Optional<Label> _ = catalog.repository().findLabel(Repository.MARK, Repository.MARK);
     } catch (CorruptException damaged) {

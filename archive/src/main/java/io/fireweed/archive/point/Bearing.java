@@ -54,7 +54,7 @@ public record Bearing(Line line, long revision, List<String> losses, List<String
       losses.add(
           "the revisions after " + found + " are missing, and " + time + " may lie among them");
     }
-    List<String> warnings = new ArrayList<>(catalog.damage());
+    List<String> warnings = new ArrayList<>(catalog.damageMessages());
     if (plain.history().isEmpty()) {
       warnings.addAll(lines.doubts(line));
     }

@@ -50,17 +50,27 @@ final class StoreErrors {
           "InvalidArgument",
           "InvalidQueryParameterValue");
 
+  /// The cause of a fault whose answer no store would give. It passes through a client library
+  /// unwrapped, because Azure's library replaces an exception with its cause.
+  private static final class NotAStoreException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    NotAStoreException(String message) {
+      super(message);
+    }
+  }
+
   private StoreErrors() {}
 
   /// {@return whether nothing has answered, or something that is no store}
   static boolean isWithoutStoresAnswer(Setback setback) {
-    return hasHintAtEndpoint(setback.fault())
+    return isFromOtherServer(setback.fault())
         || (setback.fault() instanceof UnavailableException && setback.answer().isEmpty());
   }
 
   /// {@return whether a store answers like that when the path of a request makes no sense to it}
   static boolean mayBeMisaddressed(Setback setback) {
-    return hasHintAtEndpoint(setback.fault())
+    return isFromOtherServer(setback.fault())
         || setback
             .answer()
             .filter(
@@ -76,8 +86,13 @@ final class StoreErrors {
     return setback.answer().equals(Optional.of(new Setback.Answer(404, "NoSuchKey")));
   }
 
-  private static boolean hasHintAtEndpoint(Fault fault) {
-    return fault.hint().equals(Optional.of(CHECK_ENDPOINT));
+  private static boolean isFromOtherServer(Fault fault) {
+    return fault.getCause() instanceof NotAStoreException;
+  }
+
+  private static Fault fromOtherServer(Fault fault) {
+    fault.initCause(new NotAStoreException(FailureText.of(fault)));
+    return fault;
   }
 
   /// {@return what an error of the server means}
@@ -132,6 +147,9 @@ final class StoreErrors {
           "the object is archived and cannot be read (" + code + ")",
           "have the store fetch it back, then run this again");
     }
+    if (code.isEmpty() && (status == 400 || status == 404 || status / 100 == 3)) {
+      return fromOtherServer(new RefusedException(text, CHECK_ENDPOINT));
+    }
     return switch (code) {
       case "NoSuchBucket", "ContainerNotFound" ->
           new RefusedException(text, "check the name of the bucket or container, or make it");
@@ -159,10 +177,7 @@ final class StoreErrors {
           status >= 500 || status == 408 || status == 429
               ? new UnavailableException(text)
               : new RefusedException(
-                  text,
-                  code.isEmpty() && (status == 400 || status == 404 || status / 100 == 3)
-                      ? CHECK_ENDPOINT
-                      : "check the location, the credentials and their permissions");
+                  text, "check the location, the credentials and their permissions");
     };
   }
 
@@ -179,9 +194,8 @@ final class StoreErrors {
             .isPresent()
         && status < 500
         && !List.of(407, 408, 413, 429).contains(status)) {
-      throw new RefusedException(
-          "the endpoint answered with a web page with status " + status + ", not as a store",
-          CHECK_ENDPOINT);
+      throw new NotAStoreException(
+          "the endpoint answered with a web page with status " + status + ", not as a store");
     }
   }
 
@@ -197,6 +211,9 @@ final class StoreErrors {
     for (Throwable cause : causes) {
       if (cause instanceof Fault told) {
         return told;
+      }
+      if (cause instanceof NotAStoreException) {
+        return fromOtherServer(new RefusedException(FailureText.of(cause), CHECK_ENDPOINT));
       }
       if (cause instanceof CertificateException) {
         return new RefusedException(
@@ -228,8 +245,9 @@ final class StoreErrors {
     if (has(causes, XMLStreamException.class)
         ? !has(causes, SocketException.class) && !has(causes, InterruptedIOException.class)
         : !has(causes, IOException.class) && !has(causes, TimeoutException.class)) {
-      return new UnavailableException(
-          "the answer is truncated, or comes from another kind of server", CHECK_ENDPOINT);
+      return fromOtherServer(
+          new UnavailableException(
+              "the answer is truncated, or comes from another kind of server", CHECK_ENDPOINT));
     }
     return new UnavailableException(silence(causes, words));
   }

@@ -208,7 +208,7 @@ public record NewMachine(
                             set.stillLacking().contains(lack)
                                 ? "no backup has this, so copy it from another machine if it is needed: "
                                 : "this comes from an earlier backup than the last: ")
-                        + lack));
+                        + lack.text()));
     holdBlankMember(folder);
     for (FileRestore.Item item : missing) {
       Optional<Path> _ = restore.write(item);

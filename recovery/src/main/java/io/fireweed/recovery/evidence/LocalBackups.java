@@ -2,7 +2,6 @@ package io.fireweed.recovery.evidence;
 
 import io.fireweed.archive.capture.workdir.KeptHead;
 import io.fireweed.archive.catalog.Folder;
-import io.fireweed.archive.catalog.Shortfall;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.StandbyPoint;
@@ -17,6 +16,7 @@ import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.plan.StoredSentences;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.point.PointCheck;
 import io.fireweed.recovery.saved.BackupView;
@@ -45,7 +45,7 @@ public record LocalBackups(Node node, Plan plan) {
   ///
   /// Without a disk that may have those writes, this refuses instead.
   public Optional<Lack> findForReport(BackupView.Saved saved) throws IOException {
-    if (Shortfall.tellsOfRevisions(saved.losses())
+    if (StoredSentences.mayConcernRevisions(saved.losses())
         || node.options().access() != NodeOptions.Access.SHARED) {
       return Optional.empty();
     }

@@ -2,7 +2,6 @@ package io.fireweed.recovery.evidence;
 
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Lines;
-import io.fireweed.archive.catalog.Shortfall;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Label;
@@ -15,6 +14,7 @@ import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.ReplacedBackups;
 import io.fireweed.recovery.plan.Report;
 import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.plan.StoredSentences;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.probe.ClientProbe;
 import java.io.IOException;
@@ -154,7 +154,7 @@ public record RestartedMembers(Node node, Plan plan) {
     Offer point = verdict.get().offer();
     return Optional.of(node.lineOf(plan).lastRevision())
         .filter(saved -> saved > verdict.get().reachedRevision())
-        .filter(_ -> !Shortfall.tellsOfRevisions(point.losses()));
+        .filter(_ -> !StoredSentences.mayConcernRevisions(point.losses()));
   }
 
   /// A clone that the operator has excluded with `--history` may still be backed up. Histories have

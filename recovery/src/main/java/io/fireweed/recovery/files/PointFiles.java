@@ -82,7 +82,7 @@ public record PointFiles(String machine, StoredSet stored, FileSet set, List<Str
                     (set.stillLacking().contains(lack)
                             ? "not saved then, nor earlier: "
                             : "not saved then, and taken from earlier: ")
-                        + lack));
+                        + lack.text()));
     return new PointFiles(machine.machine(), stored, set, remarks);
   }
 

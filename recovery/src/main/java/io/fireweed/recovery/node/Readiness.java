@@ -680,7 +680,7 @@ public final class Readiness {
                     State.FAILED,
                     new Finding(
                         Code.FILES_NOT_SAVED,
-                        "not every file can be saved: " + lack,
+                        "not every file can be saved: " + lack.text(),
                         "put it there, or correct files:")));
     Optional<MachineFiles> own =
         MachineFiles.all(catalog, new Lines(catalog).choose(new Moment.Latest(), history)).stream()

@@ -1,7 +1,9 @@
 package io.fireweed.recovery.plan;
 
+import io.fireweed.archive.catalog.Shortfall;
 import io.fireweed.format.wire.Bytes;
 import java.nio.file.Path;
+import java.util.List;
 
 /// Writes and parses the sentences that are part of the stored format of plans.
 ///
@@ -34,6 +36,16 @@ public final class StoredSentences {
 
   public static boolean isOfKeptDirectory(Report report) {
     return report.disk().startsWith(KEPT);
+  }
+
+  /// {@return whether some losses of a point may concern revisions, and not only users}
+  public static boolean mayConcernRevisions(List<String> losses) {
+    return losses.stream()
+        .anyMatch(
+            loss ->
+                !loss.startsWith(Shortfall.ACCOUNTS)
+                    && !loss.equals(Shortfall.LOCKED_OUT)
+                    && !loss.equals(Shortfall.UNKNOWN_DATA));
   }
 
   /// {@return a loss as a verdict lists it}

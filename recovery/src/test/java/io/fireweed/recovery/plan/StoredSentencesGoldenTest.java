@@ -2,7 +2,6 @@ package io.fireweed.recovery.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.archive.catalog.Shortfall;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.recovery.salvage.LogPosition;
@@ -87,12 +86,12 @@ class StoredSentencesGoldenTest {
   @Test
   void aStoredLossOfUsersIsNoLossOfRevisions() {
     assertThat(
-            Shortfall.tellsOfRevisions(
+            StoredSentences.mayConcernRevisions(
                 List.of(
                     "users or roles changed after revision 7, and no base with that change can be read")))
         .isFalse();
     assertThat(
-            Shortfall.tellsOfRevisions(
+            StoredSentences.mayConcernRevisions(
                 List.of("the cluster reached revision 9, but only 7 can be restored")))
         .isTrue();
   }

@@ -2,6 +2,7 @@ package io.fireweed.archive.capture.save;
 
 import io.fireweed.archive.capture.job.BackupJob;
 import io.fireweed.archive.capture.run.BackupRun;
+import io.fireweed.archive.files.FileLack;
 import io.fireweed.archive.files.FileSet;
 import io.fireweed.archive.files.SavedFile;
 import io.fireweed.archive.files.StoredSet;
@@ -93,7 +94,7 @@ public record FileSaver(BackupRun run) {
               + " files beside the data");
     }
     run.workspace().keep(SAVED, Bytes.ofUtf8(state + "\n" + path + "\n" + head.revision()));
-    return set.lacks();
+    return set.lacks().stream().map(FileLack::text).toList();
   }
 
   /// `fireweed save` is the operator's word that the files are as they should be.

@@ -78,7 +78,7 @@ public final class PointsVerb {
               .filter(pin -> access.cluster().isEmpty() || all.clusters().contains(pin.cluster()))
               .filter(pin -> !pin.isExpired(Instant.now()))
               .flatMap(pin -> Pins.findLack(all, pin).map(lack -> told(pin, lack)).stream());
-      Stream.of(all.damage().stream(), pins.damage().stream(), lacks)
+      Stream.of(all.damageMessages().stream(), pins.damage().stream(), lacks)
           .flatMap(texts -> texts)
           .forEach(text -> call.terminal().err().println("warning: " + text));
       if (call.arguments().isEmpty() && access.cluster().isEmpty()) {

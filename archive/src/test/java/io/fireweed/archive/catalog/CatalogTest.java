@@ -1,0 +1,44 @@
+package io.fireweed.archive.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CatalogTest {
+  @Test
+  void oneClusterHasAllDamageExceptThatOfOtherClusters(@TempDir Path root) throws IOException {
+    Catalog.Damage own = new Catalog.Damage("prod/m1/head", "unreadable");
+    Catalog.Damage other = new Catalog.Damage("pro/m1/head", "unreadable");
+    Catalog.Damage unassigned = new Catalog.Damage("unknown/m1/head", "unreadable");
+    try (ObjectStore store = Stores.openDisposable(root)) {
+      Catalog all =
+          new Catalog(
+              new Repository(store, Keys.NONE),
+              List.of(folderOf("prod"), folderOf("pro")),
+              List.of(own, other, unassigned));
+
+      assertThat(all.ofCluster(Optional.of("prod")).damage()).containsExactly(own, unassigned);
+    }
+  }
+
+  private static Folder folderOf(String cluster) {
+    String id = "0123456789abcdef";
+    return new Folder(
+        cluster + "/m1/" + id + "/",
+        id,
+        new TreeMap<>(ObjectName.ORDER),
+        Optional.empty(),
+        Optional.empty());
+  }
+}
