@@ -413,11 +413,11 @@ public class WrongSettingsIT extends Scenarios {
     site.begin();
     backUpEverywhere(site.all());
     site.lose(m3);
-    Eventually.within(Site.PATIENCE, site::lastWords, () -> m3.fireweed("backup").exitCode() == 0);
+    Eventually.within(Site.PATIENCE, site::lastWords, () -> m3.onMachine("backup").exitCode() == 0);
 
     assertThat(
             List.of(
-                m3.fireweed("doctor").ends(3),
+                m3.onMachine("doctor").ends(3),
                 m1.fireweed("doctor").ends(3),
                 m1.fireweed("status").ends(3)))
         .allSatisfy(

@@ -214,7 +214,12 @@ public final class Box {
 
   /// Begins `fireweed node`, in the form of the site.
   public Call node(String words) {
-    return host.isPresent() ? process(List.of(), "node " + words) : fireweed("node " + words);
+    return onMachine("node " + words);
+  }
+
+  /// Begins `fireweed` where it has this machine's address.
+  public Call onMachine(String words) {
+    return host.isPresent() ? process(List.of(), words) : fireweed(words);
   }
 
   /// Begins `fireweed` inside this process.
