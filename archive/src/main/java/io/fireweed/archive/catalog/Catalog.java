@@ -356,9 +356,18 @@ public record Catalog(
         .allMatch(chain -> chain.endsBefore(moment));
   }
 
-  /// {@return this if it reaches a moment, and else this in full}
+  /// {@return this with the chains that a moment may need} For a moment in the unlisted past, that
+  /// is all of them.
   public Catalog reaching(Moment moment) throws IOException {
-    return reaches(moment) ? this : inFull();
+    if (reaches(moment)) {
+      return this;
+    }
+    boolean isRecentTime =
+        moment instanceof Moment.AtTime(Instant time)
+            && folders.stream()
+                .flatMap(folder -> folder.unlisted().stream())
+                .allMatch(chain -> chain.next().time().isBefore(time));
+    return isRecentTime ? withChains(chain -> !chain.endsBefore(moment)) : inFull();
   }
 
   /// {@return this with the chains of so long a time before its newest backup}

@@ -8,8 +8,8 @@ import java.util.List;
 
 /// The segments and hashes between two bases, which a [ShortListing] has skipped.
 public record UnlistedChain(ObjectName base, ObjectName next) {
-  /// A time this close after a chain may be dated by it, if clocks differ.
-  private static final Duration CLOCK_MARGIN = Duration.ofHours(1);
+  /// A time this close after a chain may be dated by it, if a clock was in the wrong time zone.
+  private static final Duration CLOCK_MARGIN = Duration.ofHours(14);
 
   /// {@return whether one of its objects may hold a revision, or go on from it}
   public boolean touches(long revision) {

@@ -163,7 +163,7 @@ class LongHistoryTest extends ModelScene {
     prod.splits = List.of("m2 has other keys");
     startChain(a);
     witness(a, Witness.Verdict.ALONE);
-    site.pass(Duration.ofHours(2));
+    site.pass(Duration.ofHours(15));
     advance(a, 1);
     Moment during = new Moment.AtTime(site.now);
     site.pass(Duration.ofSeconds(30));

@@ -114,6 +114,11 @@ class RepositoryModelPropertyTest {
     play(new Random(333), folder, Bases.FREQUENT);
   }
 
+  @Test
+  void aShortListHasTheChainInWhichAClockWasSetBack() throws IOException {
+    play(new Random(198263748367968L), folder, Bases.FREQUENT);
+  }
+
   static void play(Random random, Path below) throws IOException {
     play(random, below, Bases.RARE);
   }
