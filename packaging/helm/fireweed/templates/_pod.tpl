@@ -14,7 +14,7 @@ metadata:
     {{- end }}
 spec:
   {{- include "fireweed.podSettings" . | nindent 2 }}
-  terminationGracePeriodSeconds: 40
+  terminationGracePeriodSeconds: 55
   {{- with .Values.topologySpreadConstraints }}
   topologySpreadConstraints: {{ toJson . }}
   {{- end }}
@@ -104,6 +104,12 @@ spec:
     - {name: client, containerPort: 2379}
     - {name: peer, containerPort: 2380}
     - {name: etcd-metrics, containerPort: 2381}
+  {{- /*
+  DNS may give a restarted pod's old address for 30 seconds. Without this pause, a rolling upgrade or a drain
+  stops the third member before the other two have found each other. Clients leave the pod meanwhile.
+  */}}
+  lifecycle:
+    preStop: {exec: {command: [/tools/busybox, sleep, "12"]}}
   {{- /* There is no liveness probe: a member may have to wait for a recovery for hours. */}}
   readinessProbe:
     exec:
@@ -146,6 +152,9 @@ spec:
         sleep 10 &
         wait $!
       done
+  {{- /* The agent outlives the member, and saves its last writes. */}}
+  lifecycle:
+    preStop: {exec: {command: [sleep, "14"]}}
   {{- end }}
   {{- /* put-back writes its plans into the current directory. */}}
   workingDir: /tmp
