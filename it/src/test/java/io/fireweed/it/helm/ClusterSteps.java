@@ -254,7 +254,7 @@ final class ClusterSteps {
     String containers = namespace.containers("etcd-0");
     RecordedWrites.Write before = writes.awaitNext();
     namespace.run(
-        "systemd-run --same-dir -E KUBECONFIG --unit ready -p StandardOutput=truncate:$PWD/ready kubectl get statefulset etcd --watch --no-headers");
+        "systemd-run --collect --same-dir -E KUBECONFIG --unit ready -p StandardOutput=truncate:$PWD/ready kubectl get statefulset etcd --watch --no-headers");
 
     namespace.follow("Upgrade");
 
