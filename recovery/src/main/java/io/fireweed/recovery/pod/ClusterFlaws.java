@@ -22,24 +22,40 @@ final class ClusterFlaws {
   private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(15);
 
   private final Network network;
+  private final Runnable reconnect;
   private long dueNanos = System.nanoTime();
   private Optional<Finding> last = Optional.empty();
   private boolean hasSeenAuthentication;
 
-  ClusterFlaws(Network network) {
+  /// @param reconnect is called if a member runs that the probe has no connection to
+  ClusterFlaws(Network network, Runnable reconnect) {
     this.network = network;
+    this.reconnect = reconnect;
   }
 
   /// {@return the worst flaw} A sound cluster is checked only now and then.
-  Optional<Finding> find(Machine machine, ClientProbe.Responder own) throws IOException {
+  Optional<Finding> find(Machine machine, ClientProbe probe, ClientProbe.Responder own)
+      throws IOException {
     if (last.isPresent() || System.nanoTime() - dueNanos >= 0) {
-      Map<Peer, Network.Port> ports = network.probePeers(own.voters());
+      // etcd 3.5 logs a warning for each test of its peer port, so the open connections come first.
+      Map<Peer, Network.Port> ports =
+          network.probePeers(
+              own.voters().stream()
+                  .filter(voter -> probe.find(voter.id()).filter(ClusterFlaws::answers).isEmpty())
+                  .toList());
       last =
           findMemberWithoutPod(Peer.names(machine.pods()), ports)
               .or(() -> findDisabledAuthentication(machine, own));
       dueNanos = System.nanoTime() + BETWEEN_CHECKS.toNanos();
+      if (ports.containsValue(Network.Port.OPEN)) {
+        reconnect.run();
+      }
     }
     return last;
+  }
+
+  private static boolean answers(ClientProbe.Responder member) {
+    return !member.members().isEmpty();
   }
 
   /// A pod that runs, but whose peer port is closed, raises its own alarm.

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 
 /// Surveys the pod, does what [PodAction] chooses, and begins again. No failure ends the loop.
 ///
-/// While the member serves, a round makes one small call over a connection that stays open, and
+/// While the member serves, a round makes a few small calls over connections that stay open, and
 /// does not read the repository.
 public final class PodLoop {
   private static final Disk DISK = new LocalDisk();
@@ -66,7 +66,7 @@ public final class PodLoop {
   private final Runnable backUp;
   private final PodReporter reporter;
   private final Network network = new SocketNetwork();
-  private ClusterFlaws flaws = new ClusterFlaws(network);
+  private ClusterFlaws flaws = new ClusterFlaws(network, this::closeProbe);
   private Optional<RepositoryReader> reader = Optional.empty();
   private Optional<ClientProbe> probe = Optional.empty();
   private Optional<PodAction> lastAction = Optional.empty();
@@ -134,7 +134,7 @@ public final class PodLoop {
       if (!isStillServing(local)) {
         return surveyAndAct(settings, machine, local);
       }
-      reporter.serving(flaws.find(machine, requireOwn(local)));
+      reporter.serving(flaws.find(machine, probe.orElseThrow(), requireOwn(local)));
       return BETWEEN_ROUNDS;
     }
   }
@@ -158,7 +158,7 @@ public final class PodLoop {
         PodSurvey.take(machine, local, network, () -> openProbe(machine), source, Instant.now());
     PodAction action = PodAction.choose(survey.facts());
     if (action == Work.SERVE && !lastAction.equals(Optional.of(action))) {
-      flaws = new ClusterFlaws(network);
+      flaws = new ClusterFlaws(network, this::closeProbe);
       backUp.run();
     }
     lastAction = Optional.of(action);
@@ -206,7 +206,7 @@ public final class PodLoop {
                 new CommandTurn(machine),
                 work == Work.FOLLOW_PLAN ? GracePeriods.OPEN_PLAN : COMMAND_LIMIT));
     switch (work) {
-      case SERVE -> reporter.serving(flaws.find(machine, requireOwn(local)));
+      case SERVE -> reporter.serving(flaws.find(machine, probe.orElseThrow(), requireOwn(local)));
       case STOP -> {
         reporter.working("stopping etcd, because this volume has no current member");
         MemberProcess.of(machine, DISK, new DiskDirectories(DISK, machine.place()), waiter).stop();
