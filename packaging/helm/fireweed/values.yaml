@@ -52,7 +52,7 @@ imagePullSecrets: []
 fireweed:
   # There is no memory limit, because a container that exceeds it is killed, which makes the pod unready.
   resources:
-    requests: {cpu: 100m, memory: 256Mi}
+    requests: {cpu: 100m, memory: 384Mi}
   env: []
   # Mounts of extraVolumes, such as a share for a file: repository, rclone.conf or the storage's CA.
   volumeMounts: []
@@ -66,7 +66,7 @@ etcd:
     auto-compaction-retention: 1h
   resources:
     # On a busy node, the CPU requests let the member go before its backup.
-    requests: {cpu: 250m, memory: 128Mi}
+    requests: {cpu: 250m, memory: 256Mi}
   volumeMounts: []
 
 # Each pod's volume. Allow five times the size of the db, plus 2 GB. Uninstalling keeps the volumes.
