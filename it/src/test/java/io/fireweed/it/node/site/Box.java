@@ -1,5 +1,6 @@
 package io.fireweed.it.node.site;
 
+import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.AuthUserAddRequest;
 import io.fireweed.api.rpc.AuthUserDeleteRequest;
 import io.fireweed.api.rpc.CompactionRequest;
@@ -7,6 +8,7 @@ import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.api.rpc.ResponseHeader;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.fireweed.Fireweed;
+import io.fireweed.client.CallWords;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.RangeQuery;
@@ -17,6 +19,7 @@ import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.PrintedHint;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.durability.LoopDisk;
@@ -393,17 +396,32 @@ public final class Box {
   }
 
   public void addUser(String user) {
-    ask(
-        client ->
-            client.ask(
-                Rpc.USER_ADD,
-                AuthUserAddRequest.newBuilder().setName(user).setPassword("x").build()));
+    change(
+        Rpc.USER_ADD,
+        AuthUserAddRequest.newBuilder().setName(user).setPassword("x").build(),
+        EtcdError.USER_ALREADY_EXISTS);
   }
 
   public void deleteUser(String user) {
+    change(
+        Rpc.USER_DELETE,
+        AuthUserDeleteRequest.newBuilder().setName(user).build(),
+        EtcdError.USER_NOT_FOUND);
+  }
+
+  /// @param ifDone the answer if an earlier try has timed out, but was applied
+  private <Q, A> void change(Rpc<Q, A> rpc, Q request, EtcdError ifDone) {
     ask(
-        client ->
-            client.ask(Rpc.USER_DELETE, AuthUserDeleteRequest.newBuilder().setName(user).build()));
+        client -> {
+          try {
+            return Optional.of(client.ask(rpc, request));
+          } catch (Fault failure) {
+            if (!CallWords.isAbout(failure, ifDone)) {
+              throw failure;
+            }
+            return Optional.<A>empty();
+          }
+        });
   }
 
   /// With another entry, the logs note that all before it are committed.
@@ -414,11 +432,10 @@ public final class Box {
   /// Up to its revision.
   public void compact() {
     long revision = header().getRevision();
-    ask(
-        client ->
-            client.ask(
-                Rpc.COMPACT,
-                CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build()));
+    change(
+        Rpc.COMPACT,
+        CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build(),
+        EtcdError.COMPACTED);
   }
 
   /// Takes and frees a lock, which adds two revisions each time and leaves no key.
