@@ -172,6 +172,7 @@ spec:
     {{- end }}
     {{- if .Values.encryption.recipients }}
     - {name: FIREWEED_IDENTITY, value: /secrets/kit/recovery-kit.txt}
+    - {name: FIREWEED_KIT_SECRET, value: {{ quote .Values.encryption.kitSecret }}}
     {{- end }}
     {{- include "fireweed.etcdctlVariables" (dict "Values" .Values "url" (printf "%s:2379" (include "fireweed.ownUrl" .))) | nindent 4 }}
     {{- range .Values.fireweed.env }}

@@ -77,8 +77,17 @@ final class Post {
     standby.ifPresent(StandbyLoop::wake);
   }
 
+  private boolean isWaitingForMember() {
+    return capture.isEmpty() && place.setup().captures();
+  }
+
+  /// An operator who asks a pod without a member wants to know what the repository has.
+  private Coverage forOperator(Coverage own) {
+    return isWaitingForMember() ? lookout.coverage().with(own.troubles()) : own;
+  }
+
   Coverage coverage() {
-    if (capture.isEmpty() && place.setup().captures()) {
+    if (isWaitingForMember()) {
       // A pod whose member has not served yet says why in an alarm of its own.
       return RepositoryFacts.nothing(place.cluster(), lookout.coverage().repository());
     }
@@ -107,7 +116,7 @@ final class Post {
               .answer()
               .accept(
                   lookout.hasLooked() || place.setup().captures()
-                      ? Answers.of(status.get())
+                      ? Answers.of(forOperator(status.get()))
                       : Answers.declined());
         } else if (capture.isPresent()) {
           capture.get().answer(letter);

@@ -224,6 +224,23 @@ class HintsTest {
         .endsWith("run: etcdctl user list; then: env -u ETCDCTL_ENDPOINTS " + command);
   }
 
+  @Test
+  void aPodWithoutTheKitIsToldOfItsSecret() throws IOException {
+    Path kit = folder.resolve("kit.txt");
+    Map<String, String> pod =
+        Map.of(
+            "FIREWEED_IDENTITY",
+            kit.toString(),
+            "FIREWEED_KIT_SECRET",
+            "kit",
+            "POD_NAMESPACE",
+            "shop");
+    assertThat(run("points r", pod, refusing("add --identity FILE")))
+        .endsWith(": kubectl create secret generic kit -n shop --from-file recovery-kit.txt");
+    Files.createFile(kit);
+    assertThat(run("points r", pod, refusing("add --identity FILE"))).endsWith("FILE");
+  }
+
   private static String hint(String call, String text) {
     return run(call, Map.of(), refusing(text)).replace("Error: no\n", "");
   }

@@ -72,6 +72,7 @@ public final class PodLoop {
   private Optional<PodAction> lastAction = Optional.empty();
   private Retry retry = Retry.doubling(BETWEEN_ROUNDS, LONGEST_RETRY);
   private boolean hasEnabledAuthentication;
+  private final CrashLoop crashes = new CrashLoop();
 
   /// The configuration as it is now, and the `fireweed node` commands.
   public interface Commands {
@@ -157,6 +158,8 @@ public final class PodLoop {
     PodSurvey survey =
         PodSurvey.take(machine, local, network, () -> openProbe(machine), source, Instant.now());
     PodAction action = PodAction.choose(survey.facts());
+    crashes.observe(
+        survey.facts(), survey.ports().getOrDefault(machine.ownPod(), Network.Port.SILENT));
     if (action == Work.SERVE && !lastAction.equals(Optional.of(action))) {
       flaws = new ClusterFlaws(network, this::closeProbe);
       backUp.run();
@@ -173,6 +176,7 @@ public final class PodLoop {
                     survey,
                     PodNote.HOLD.find(files(machine)),
                     source,
+                    crashes,
                     probe.map(ClientProbe::describeTlsFailures).orElse(List.of()))
                 .of(wait));
         return BETWEEN_ROUNDS;

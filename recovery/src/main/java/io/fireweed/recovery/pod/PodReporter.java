@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
@@ -20,6 +21,8 @@ import java.util.stream.Stream;
 public final class PodReporter {
   private static final int MAX_REMEMBERED_LINES = 200;
   private static final String READ_LOG = "read the logs of both containers of this pod";
+  private static final String CORRECT_PASSWORD =
+      "put root's password into the Secret that auth.secret names; a recovered cluster has the password of its restore point";
 
   /// How long the pod may wait for one thing without an alarm. After a restart, DNS may give the
   /// old addresses for 30 seconds.
@@ -27,16 +30,17 @@ public final class PodReporter {
 
   private final Machine machine;
   private final Consumer<String> log;
-  private final PodAlarm alarm = new PodAlarm(PATIENCE, System::nanoTime);
+  private final PodAlarm alarm;
   private final Set<String> logged = new HashSet<>();
   private String activity = "";
   private boolean isServing;
-  private Optional<Finding> lastRaised = Optional.empty();
+
   private volatile Optional<Finding> loss = Optional.empty();
 
-  public PodReporter(Machine machine, Consumer<String> log) {
+  public PodReporter(Machine machine, LongSupplier nanoTime, Consumer<String> log) {
     this.machine = machine;
     this.log = log;
+    this.alarm = new PodAlarm(PATIENCE, nanoTime);
   }
 
   /// {@return the alarms that are raised} For any thread.
@@ -69,6 +73,7 @@ public final class PodReporter {
 
   /// The agent logs only the beginning of an alarm, so a later change of its reason is logged here.
   private void note(Finding reason) {
+    Optional<Finding> lastRaised = alarm.find();
     alarm.note(reason);
     Optional<Finding> raised = alarm.find();
     if (lastRaised.isPresent()
@@ -76,7 +81,6 @@ public final class PodReporter {
         && raised.equals(Optional.of(reason))) {
       log.accept("warning: " + fromOutside(reason).printed());
     }
-    lastRaised = raised;
   }
 
   /// Work that is tried again keeps its last failure as the reason of the alarm.
@@ -94,11 +98,13 @@ public final class PodReporter {
     Finding cause = Finding.of(failure, Code.COMMAND_FAILED, READ_LOG);
     boolean isExpected = failure instanceof Fault || failure instanceof IOException;
     Finding reason =
-        cause.withMessage(
-            "%s has failed: %s"
-                .formatted(
-                    activity.isEmpty() ? "checking the member" : activity,
-                    isExpected ? cause.message() : FailureText.ofDefect(failure)));
+        cause
+            .withHint(cause.code() == Code.LOGIN_REFUSED ? CORRECT_PASSWORD : cause.hint())
+            .withMessage(
+                "%s has failed: %s"
+                    .formatted(
+                        activity.isEmpty() ? "checking the member" : activity,
+                        isExpected ? cause.message() : FailureText.ofDefect(failure)));
     alarm.note(reason);
     progress("warning: " + fromOutside(reason).printed());
   }

@@ -24,7 +24,10 @@ record WaitReasons(
     PodSurvey survey,
     Optional<Finding> hold,
     RepositoryReader repository,
+    CrashLoop crashes,
     List<String> tlsFailures) {
+  private static final String NEXT_HINT = "\nhint: ";
+
   /// The waits that come from members which do not answer.
   private static final Set<PodAction.Wait> FOR_ANSWERS =
       Set.of(PodAction.Wait.QUORUM, PodAction.Wait.OWN_MEMBER, PodAction.Wait.FOUNDER);
@@ -42,9 +45,13 @@ record WaitReasons(
       case OPERATOR -> hold.orElseThrow();
       case OWN_MEMBER ->
           new Finding(
-              Code.MEMBER_NOT_READY,
-              "the cluster has a quorum, but " + name + " does not serve",
-              "read the log of the container etcd. If its data is damaged, delete this pod with its volume claim, and the new pod joins by itself");
+              crashes.isLikely() ? Code.COMMAND_FAILED : Code.MEMBER_NOT_READY,
+              "the cluster has a quorum, but "
+                  + (crashes.isLikely()
+                      ? "etcd keeps exiting in " + name
+                      : name + " does not serve"),
+              readEtcdLog()
+                  + "if its data is damaged, delete this pod with its volume claim, and the new pod joins by itself");
       case OWN_ADDRESS ->
           new Finding(
               Code.MEMBER_NOT_READY,
@@ -91,6 +98,13 @@ record WaitReasons(
     };
   }
 
+  private String readEtcdLog() {
+    return "read etcd's log: kubectl logs -n %s %s -c etcd"
+            .formatted(
+                machine.environment().getOrDefault("POD_NAMESPACE", "default"), machine.name())
+        + NEXT_HINT;
+  }
+
   private String planId() {
     return survey.plan().orElseThrow().id();
   }
@@ -123,9 +137,14 @@ record WaitReasons(
         Code.RECOVERY_NEEDED,
         "the cluster has no quorum"
             + (isBlank ? ", and the volume of " + machine.name() + " is blank" : "")
+            + (crashes.isLikely() ? ", and etcd keeps exiting in " + machine.name() : "")
             + silence()
             + survey.plan().map(WaitReasons::describe).orElse(""),
-        "it comes back by itself if most volumes are intact. If they are lost, and no deleted pod still runs on an unreachable node, run this once: fireweed node recover"
+        (crashes.isLikely() ? readEtcdLog() : "")
+            + KitSecret.findHint(machine.environment())
+                .map(hint -> "before a recovery, " + hint + NEXT_HINT)
+                .orElse("")
+            + "the quorum comes back by itself if most volumes are intact. If they are lost, and no deleted pod still runs on an unreachable node, run this once: fireweed node recover"
             + (lost.isEmpty() ? "" : " --lost " + String.join(",", lost))
             + (silent.isEmpty()
                 ? ""

@@ -24,9 +24,12 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +79,21 @@ class PodVolumeGoldenTest {
     assertThat(drawn).matches("etcd-0-[0-9a-f]{8}");
     assertThat(file).hasContent(drawn);
     assertThat(ThisMachine.findConfiguredId(settings("start: a"))).isEmpty();
+  }
+
+  @Test
+  void aHintThatChangesJustAfterItsAlarmIsLogged() throws IOException {
+    AtomicLong nanos = new AtomicLong();
+    List<String> log = new ArrayList<>();
+    PodReporter reporter = new PodReporter(machine(), nanos::get, log::add);
+    Finding first = new Finding(Code.RECOVERY_NEEDED, "no quorum", "--lost etcd-1");
+    reporter.waiting(first);
+    nanos.set(Duration.ofMinutes(1).toNanos());
+    assertThat(reporter.alarms()).containsExactly(first);
+
+    reporter.waiting(first.withHint("--lost etcd-1,etcd-2"));
+
+    assertThat(log.getLast()).endsWith("--lost etcd-1,etcd-2");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed.hint;
 import io.fireweed.cli.command.PrintedCommand;
 import io.fireweed.cli.command.PrintedCommand.PlainWords;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.pod.KitSecret;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
 /// has a `REPO` or is a whole call at the end of a clause; if not, it is a name in a sentence.
 record HintRewriter(CallContext facts, Lines lines) implements UnaryOperator<String> {
   private static final String PROGRAM = "fireweed";
+  private static final String IDENTITY_FLAG = " --identity";
 
   /// The labels with which advice begins.
   enum Lines {
@@ -44,7 +46,8 @@ record HintRewriter(CallContext facts, Lines lines) implements UnaryOperator<Str
     if (!text.contains(PROGRAM + " ")
         && !text.contains(": etcdctl ")
         && !text.contains("REPO@")
-        && !text.contains("KIT >>")) {
+        && !text.contains("KIT >>")
+        && !text.contains(IDENTITY_FLAG)) {
       return text;
     }
     Matcher label =
@@ -98,7 +101,12 @@ record HintRewriter(CallContext facts, Lines lines) implements UnaryOperator<Str
         done.append(newLine);
       }
     }
-    return done.append(text, at, text.length()).toString();
+    done.append(text, at, text.length());
+    if (done.indexOf(IDENTITY_FLAG) >= 0) {
+      KitSecret.findHint(facts.call().terminal().environment())
+          .ifPresent(hint -> done.append(newLine).append("Instead of --identity, ").append(hint));
+    }
+    return done.toString();
   }
 
   private Optional<PrintedCommand> findCommand(String text, int start, boolean isLed) {

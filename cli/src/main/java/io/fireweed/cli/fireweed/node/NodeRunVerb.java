@@ -62,7 +62,8 @@ record NodeRunVerb(Invocation call) implements PodLoop.Commands {
     } catch (RefusedException mistake) {
       throw Configuration.usage(mistake);
     }
-    PodReporter reporter = new PodReporter(machine(settings), call.terminal().err()::println);
+    PodReporter reporter =
+        new PodReporter(machine(settings), System::nanoTime, call.terminal().err()::println);
     Agent agent = RunVerb.agent(call, settings);
     PodLoop loop = new PodLoop(this, agent::backUpNow, reporter);
     Thread thread = Thread.ofPlatform().daemon().name("member").unstarted(loop::run);

@@ -238,6 +238,10 @@ public final class NodeVerbs {
     KubeadmFileRestore.ifNeeded(call, call.findText("from"));
     Machine machine = controlledMachine(call);
     try (Closeable _ = new CommandTurn(machine).takeForOperator()) {
+      if (machine.isPod() && role == NodeOptions.Verb.RECOVER) {
+        waiter.say(
+            "note: once a plan is open, the pods follow it even if you interrupt this command. To end it: fireweed recover cancel REPO");
+      }
       RecoveryOutcome outcome = withRecovery(call, machine, role, waiter, NodeRecovery::carryOut);
       print(machine, outcome, format, call.terminal().out());
       return outcome.hasLostWrites() ? ExitCode.DAMAGED : ExitCode.DONE;

@@ -33,6 +33,7 @@ final class LoopbackPod {
   final String clientUrl = "http://127.0.0.1:" + FreePorts.one();
   final String peerUrl = "http://127.0.0.1:" + FreePorts.one();
   final Path data;
+  final List<String> moreFlags = new ArrayList<>();
   private final LoopbackRelease release;
   private final Path volume;
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
@@ -59,18 +60,21 @@ final class LoopbackPod {
       script =
           Optional.of(
               LoggedProcess.start(
-                  List.of(
-                      "busybox",
-                      "sh",
-                      SCRIPT,
-                      "run",
-                      release.etcd.etcd().toString(),
-                      "--name=" + name,
-                      "--bcrypt-cost=4",
-                      "--listen-client-urls=" + clientUrl,
-                      "--advertise-client-urls=" + clientUrl,
-                      "--listen-peer-urls=" + peerUrl,
-                      "--initial-advertise-peer-urls=" + peerUrl),
+                  Stream.concat(
+                          Stream.of(
+                              "busybox",
+                              "sh",
+                              SCRIPT,
+                              "run",
+                              release.etcd.etcd().toString(),
+                              "--name=" + name,
+                              "--bcrypt-cost=4",
+                              "--listen-client-urls=" + clientUrl,
+                              "--advertise-client-urls=" + clientUrl,
+                              "--listen-peer-urls=" + peerUrl,
+                              "--initial-advertise-peer-urls=" + peerUrl),
+                          moreFlags.stream())
+                      .toList(),
                   release.folder.resolve(name + ".log"),
                   release.folder,
                   scriptEnvironment()));

@@ -312,6 +312,19 @@ class PodsIT {
     release.awaitNoAlarm();
   }
 
+  @Test
+  void aMemberThatKeepsExitingIsAnAlarmAndItsPodStillShowsTheBackups() throws Exception {
+    install(3);
+    LoopbackPod last = release.pod(2);
+    release.stop(List.of(last));
+    last.moreFlags.add("--no-such-flag");
+
+    last.start();
+
+    last.awaitAlarm(Code.COMMAND_FAILED, "kubectl logs -n shop etcd-2 -c etcd");
+    assertThat(last.exec("status").out()).contains("stored    revision 2");
+  }
+
   private LoopbackRelease newRelease(String name) throws IOException {
     String keys =
         Files.readAllLines(kit).stream()
