@@ -84,7 +84,7 @@ final class ClusterSteps {
         .contains(survivor.key());
     destroy("etcd-1", "etcd-2");
     namespace.run("systemctl start minio");
-    namespace.awaitLog("etcd-0", "node recover --lost etcd-1,etcd-2");
+    namespace.awaitLog("etcd-0", "node recover --lost etcd-1,etcd-2$");
     recover(Namespace.commands("Recover a lost quorum", ""));
     writes.forgiveAfter(survivor);
   }

@@ -8,52 +8,67 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.host.Retry;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.machine.Waiter;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/// Lets an operator's command in a pod go before the work of `fireweed node run`.
+/// Lets an operator's command in a pod go before `fireweed node run`, and before an earlier
+/// command.
 ///
-/// Whoever acts holds the lock `.turn`. The operator first takes the lock `.operator`, at which the
-/// loop gives up what it waits for. Both locks end with their process.
+/// Whoever acts holds the lock `.turn`. An operator who wants it holds the lock `.operator`, at
+/// which the other gives up what it waits for. Both locks end with their process.
 public record CommandTurn(Machine machine) {
   private static final String TURN = ".turn";
   private static final String OPERATOR = ".operator";
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /// The loop holds the operator's lock for a moment whenever it tests it.
+  /// Whoever acts holds the operator's lock for a moment whenever it tests it.
   private static final Duration TEST_LIMIT = Duration.ofSeconds(3);
 
-  /// The loop gives way only between two steps, and one step may build a whole db.
+  /// A command gives way only between two steps, and one step may build a whole db.
   private static final Duration STEP_LIMIT = Duration.ofMinutes(10);
 
-  /// {@return the turn, once the loop has given it up} Outside a pod, this takes no lock.
+  /// {@return the turn, once its holder has given it up} Outside a pod, this takes no lock.
   public Closeable takeForOperator() throws IOException {
     if (!machine.isPod()) {
       return () -> {};
     }
-    Closeable wish = await(OPERATOR, TEST_LIMIT);
-    try {
-      Closeable turn = await(TURN, STEP_LIMIT);
-      return () -> {
-        try (wish) {
-          turn.close();
-        }
-      };
-    } catch (IOException | RuntimeException failure) {
-      wish.close();
-      throw failure;
+    try (Closeable _ = await(OPERATOR, TEST_LIMIT)) {
+      return await(TURN, STEP_LIMIT);
     }
+  }
+
+  /// {@return the waiter for an operator's command that has the turn}
+  ///
+  /// In a pod it gives way to the next command, because a command goes on when its
+  /// `kubectl exec` is interrupted.
+  public Waiter waiter(Duration limit, Consumer<String> say) {
+    return machine.isPod()
+        ? new Waiter(limit, say, new GivingWay.Clock(this, ChronoUnit.FOREVER.getDuration()))
+        : new Waiter(limit, say);
   }
 
   /// {@return the turn, unless an operator has it or wants it}
   Optional<Closeable> tryForLoop() throws IOException {
-    return isWantedByOperator() ? Optional.empty() : tryLock(TURN);
+    Optional<Closeable> turn = tryLock(TURN);
+    boolean mayKeep = false;
+    try {
+      mayKeep = turn.isPresent() && !isWantedByOperator();
+      return mayKeep ? turn : Optional.empty();
+    } finally {
+      if (turn.isPresent() && !mayKeep) {
+        turn.get().close();
+      }
+    }
   }
 
+  /// Only the holder of the turn may ask, because it would take another's test for a wish.
   boolean isWantedByOperator() throws IOException {
     Optional<Closeable> free = tryLock(OPERATOR);
     if (free.isPresent()) {

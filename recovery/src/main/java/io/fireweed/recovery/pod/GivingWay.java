@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/// Ends a command of the [PodLoop] at one of its pauses, from which it can be resumed.
+/// Ends a command in a pod at one of its pauses, from which it can be resumed.
 final class GivingWay extends InterruptedIOException {
   private static final long serialVersionUID = 1L;
 
   private GivingWay() {
-    super("the command has given way");
+    super("a newer fireweed node command in this pod has taken over");
   }
 
   /// Gives way when an operator wants the turn, or when the command has waited long enough.
@@ -37,7 +37,7 @@ final class GivingWay extends InterruptedIOException {
       if (left.isNegative() || turn.isWantedByOperator()) {
         throw new GivingWay();
       }
-      // Each poll logs in anew, and nobody is waiting at a terminal.
+      // Each poll logs in anew, which is costly for etcd.
       Duration longer = Collections.max(List.of(length, Duration.ofSeconds(1)));
       left = left.minus(longer);
       Waiting.pause(longer);

@@ -10,10 +10,12 @@ import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.probe.Network;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Says why a pod waits, and which command ends the wait.
 ///
@@ -51,6 +53,7 @@ record WaitReasons(
                       ? "etcd keeps exiting in " + name
                       : name + " does not serve"),
               readEtcdLog()
+                  + NEXT_HINT
                   + "if its data is damaged, delete this pod with its volume claim, and the new pod joins by itself");
       case OWN_ADDRESS ->
           new Finding(
@@ -100,9 +103,7 @@ record WaitReasons(
 
   private String readEtcdLog() {
     return "read etcd's log: kubectl logs -n %s %s -c etcd"
-            .formatted(
-                machine.environment().getOrDefault("POD_NAMESPACE", "default"), machine.name())
-        + NEXT_HINT;
+        .formatted(machine.environment().getOrDefault("POD_NAMESPACE", "default"), machine.name());
   }
 
   private String planId() {
@@ -128,11 +129,16 @@ record WaitReasons(
 
   private Finding lostQuorum() {
     boolean isBlank = survey.facts().volume() == PodFacts.Volume.BLANK;
-    List<String> lost =
-        votersAmong(podsWith(Network.Port.CLOSED)).stream()
-            .filter(name -> !survey.facts().volume().isStartable() || !name.equals(machine.name()))
-            .toList();
-    String silent = String.join(",", votersAmong(podsWith(Network.Port.SILENT)));
+    List<String> hints = new ArrayList<>();
+    if (crashes.isLikely()) {
+      hints.add(readEtcdLog());
+    }
+    if (survey.plan().flatMap(plan -> plan.opening().at()).isPresent()) {
+      hints.add("to keep the writes after that revision, first: fireweed recover cancel REPO");
+    }
+    KitSecret.findHint(machine.environment())
+        .ifPresent(hint -> hints.add("before a recovery, " + hint));
+    hints.add(howToRecover());
     return new Finding(
         Code.RECOVERY_NEEDED,
         "the cluster has no quorum"
@@ -140,16 +146,29 @@ record WaitReasons(
             + (crashes.isLikely() ? ", and etcd keeps exiting in " + machine.name() : "")
             + silence()
             + survey.plan().map(WaitReasons::describe).orElse(""),
-        (crashes.isLikely() ? readEtcdLog() : "")
-            + KitSecret.findHint(machine.environment())
-                .map(hint -> "before a recovery, " + hint + NEXT_HINT)
-                .orElse("")
-            + "the quorum comes back by itself if most volumes are intact. If they are lost, and no deleted pod still runs on an unreachable node, run this once: fireweed node recover"
-            + (lost.isEmpty() ? "" : " --lost " + String.join(",", lost))
-            + (silent.isEmpty()
-                ? ""
-                : ". To go on without the pods that do not answer, and lose the writes that only they have, add --lost %s --without %1$s"
-                    .formatted(silent)));
+        String.join(NEXT_HINT, hints));
+  }
+
+  /// A recovery waits for every pod that it is not told to leave out.
+  private String howToRecover() {
+    List<String> silent = votersAmong(podsWith(Network.Port.SILENT));
+    String lost =
+        Stream.concat(votersAmong(podsWith(Network.Port.CLOSED)).stream(), silent.stream())
+            .filter(name -> !survey.facts().volume().isStartable() || !name.equals(machine.name()))
+            .sorted()
+            .collect(Collectors.joining(","));
+    String command = "fireweed node recover" + (lost.isEmpty() ? "" : " --lost " + lost);
+    if (silent.isEmpty()) {
+      return "the quorum comes back by itself if most volumes are intact. If they are lost, and no deleted pod still runs on an unreachable node, run this once: "
+          + command;
+    }
+    String advice =
+        "get the pods that do not answer running, on blank volumes if need be; this log then says what to do";
+    return silent.contains(machine.name())
+        ? advice
+        : advice
+            + ". Only if they are stopped and cannot come back, go on without them, and lose the writes that only they have: %s --without %s"
+                .formatted(command, String.join(",", silent));
   }
 
   private static String describe(Plan plan) {

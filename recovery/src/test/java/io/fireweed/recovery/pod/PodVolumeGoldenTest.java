@@ -29,6 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,13 +98,23 @@ class PodVolumeGoldenTest {
   }
 
   @Test
-  void theLoopGivesWayToAnOperator() throws IOException {
+  void theLoopAndAnEarlierCommandGiveWayToAnOperator() throws Exception {
     CommandTurn turn = new CommandTurn(machine());
+    Waiter earlier = turn.waiter(Duration.ofMinutes(5), _ -> {});
+    FutureTask<Closeable> later = new FutureTask<>(turn::takeForOperator);
     try (Closeable _ = turn.takeForOperator()) {
       assertThat(turn.tryForLoop()).isEmpty();
-      assertThatThrownBy(() -> new GivingWay.Clock(turn, Duration.ofDays(1)).pause(Duration.ZERO))
+      assertThat(turn.isWantedByOperator()).isFalse();
+      Thread.startVirtualThread(later);
+      assertThatThrownBy(
+              () -> {
+                while (!later.isDone()) {
+                  earlier.pause("for a flag");
+                }
+              })
           .isInstanceOf(GivingWay.class);
     }
+    later.get().close();
     turn.tryForLoop().orElseThrow().close();
   }
 

@@ -232,11 +232,16 @@ public final class NodeVerbs {
     return new Waiter(call.duration(TIMEOUT), call.terminal().err()::println);
   }
 
+  /// {@return the waiter for a command that takes the [CommandTurn]}
+  static Waiter waiter(Invocation call, Machine machine) {
+    return new CommandTurn(machine).waiter(call.duration(TIMEOUT), call.terminal().err()::println);
+  }
+
   private static ExitCode run(Invocation call, NodeOptions.Verb role) throws IOException {
     WriteOut format = WriteOut.of(call);
-    Waiter waiter = waiter(call);
     KubeadmFileRestore.ifNeeded(call, call.findText("from"));
     Machine machine = controlledMachine(call);
+    Waiter waiter = waiter(call, machine);
     try (Closeable _ = new CommandTurn(machine).takeForOperator()) {
       if (machine.isPod() && role == NodeOptions.Verb.RECOVER) {
         waiter.say(

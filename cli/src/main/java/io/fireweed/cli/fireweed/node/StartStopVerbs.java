@@ -99,7 +99,8 @@ final class StartStopVerbs {
     WriteOut format = WriteOut.of(call);
     Machine machine = NodeVerbs.controlledMachine(call);
     try (Closeable _ = new CommandTurn(machine).takeForOperator()) {
-      NodeVerbs.print(start(call, machine, NodeVerbs.waiter(call)), format, call.terminal().out());
+      NodeVerbs.print(
+          start(call, machine, NodeVerbs.waiter(call, machine)), format, call.terminal().out());
     }
     return ExitCode.DONE;
   }

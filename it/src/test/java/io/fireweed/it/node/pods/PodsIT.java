@@ -12,6 +12,7 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.RangeQuery;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.LocalDisk;
@@ -32,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -122,7 +124,16 @@ class PodsIT {
     install(3);
     release.loseVolumes(release.pods().subList(1, 3));
     Files.copy(kit, release.identity);
-    recoverAsPrinted(release.pod(0), "--lost etcd-1,etcd-2");
+    // This lacks --lost, and waits until the right command takes over.
+    FutureTask<ProgramRun> mistaken =
+        new FutureTask<>(() -> release.pod(0).exec("node recover --timeout 4m"));
+    String printed =
+        release.pod(0).awaitAlarm(Code.RECOVERY_NEEDED, "--lost etcd-1,etcd-2").getFirst();
+    Thread.startVirtualThread(mistaken);
+    release.await(
+        "an open plan", () -> release.pod(1).log().contains("whose volume lacks that member"));
+    release.pod(0).exec(printed + " --timeout 4m").requireSuccess();
+    assertThat(mistaken.get().out()).contains("has taken over");
     verify("two volumes lost");
 
     release.pod(0).exec("backup").requireSuccess();
@@ -135,7 +146,12 @@ class PodsIT {
     release.pod(0).exec("recover --at rev:" + revision).requireSuccess();
     release.pod(2).exec("node stop").requireSuccess();
     release.pod(1).exec("node stop").requireSuccess();
-    release.pod(0).awaitAlarm(Code.RECOVERY_NEEDED, "goes back to revision " + revision);
+    assertThat(
+            release
+                .pod(0)
+                .awaitAlarm(Code.RECOVERY_NEEDED, "goes back to revision " + revision)
+                .getFirst())
+        .startsWith("recover cancel");
     assertThat(release.pod(0).exec("node status").out()).doesNotContain(" reported ", " down ");
     release.pod(0).exec("node stop").requireSuccess();
     release.pod(0).exec("node recover --timeout 4m").requireSuccess();
