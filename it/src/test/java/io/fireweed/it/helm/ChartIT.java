@@ -1,68 +1,22 @@
 package io.fireweed.it.helm;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
-import io.fireweed.it.Checkout;
-import io.fireweed.it.machines.MachineRoom;
 import io.fireweed.it.machines.SystemdMachine;
-import io.fireweed.it.packages.UnpackedImage;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/// `docs/helm.md` as typed, on three nodes with a real kubelet, containerd, CoreDNS and MinIO.
-///
-/// To work on single steps, keep the nodes running with `-Dmachines.keep=DIR`, and name them as in
-/// `-Dchart.steps=boot,prepareNode,install`. Each run uses the checkout's chart. The checkout is
-/// packaged for the step `boot`, unless `-Dfireweed.packages=DIR` names packages.
+/// A cluster of upstream etcd through its changes and disasters.
 @Slow
-class ChartIT {
-  private static final Path MINIO = Checkout.root().resolve(".fireweed/minio/bin/minio");
-
-  @TempDir Path folder;
-
+class ChartIT extends ChartStory {
   @Test
   void theGuideHoldsOnRealNodes() throws IOException {
-    assumeTrue(Files.exists(MINIO), "MinIO is not here; .ci/minio installs it");
-    try (MachineRoom room = new MachineRoom(folder.resolve("machines"))) {
-      room.assumePossible("kubeadm-cluster");
-      Map<String, Runnable> steps = steps(room.machine(1));
-      List<String> chosen =
-          List.of(System.getProperty("chart.steps", String.join(",", steps.keySet())).split(","));
-      assertThat(chosen).isSubsetOf(steps.keySet());
-      for (String name : chosen) {
-        Instant began = Instant.now();
-        if (!name.equals("boot")) {
-          deliverFiles(room);
-        }
-        steps.get(name).run();
-        IO.println(
-            name + " passed in " + Duration.between(began, Instant.now()).toSeconds() + " s");
-      }
-    }
+    play();
   }
 
-  private Map<String, Runnable> steps(SystemdMachine node) {
-    ExistingEtcdSteps existing = new ExistingEtcdSteps(new Namespace(node, "moving"));
+  @Override
+  void addSteps(SystemdMachine node, Map<String, Runnable> steps) {
     ClusterSteps cluster = new ClusterSteps(new Namespace(node, "shop"));
-    Map<String, Runnable> steps = new LinkedHashMap<>();
-    steps.put("boot", () -> boot(node.room()));
-    steps.put("prepareNode", () -> node.run("bash /mnt/helm/prepare-node"));
-    steps.put("startOldEtcd", existing::startOldEtcd);
-    steps.put("backUp", existing::backUp);
-    steps.put("undo", existing::undo);
-    steps.put("openPage", existing::openPage);
-    steps.put("moveIn", existing::moveIn);
     steps.put("install", cluster::install);
     steps.put("upgrade", cluster::upgrade);
     steps.put("drain", cluster::drain);
@@ -79,35 +33,6 @@ class ChartIT {
     steps.put("installSecondRelease", cluster::installSecondRelease);
     steps.put("growAndShrink", cluster::growAndShrink);
     steps.put("goBackInTime", cluster::goBackInTime);
-    steps.put("switchToOurServer", cluster::switchToOurServer);
     steps.put("requireNoAlarm", cluster::requireNoAlarm);
-    steps.put("runOurServer", cluster::runOurServer);
-    return steps;
-  }
-
-  private void boot(MachineRoom room) {
-    String layer = room.shared().resolveSibling("fireweed-layer").toString();
-    room.call("kubeadm-cluster", "layer", UnpackedImage.assumePackages(folder).toString(), layer);
-    room.call("kubeadm-cluster", "up", "1", layer);
-    room.call("kubeadm-cluster", "worker", "2");
-    room.call("kubeadm-cluster", "worker", "3");
-  }
-
-  /// Puts MinIO, the test's scripts and the chart for the node's image into `/mnt`.
-  private static void deliverFiles(MachineRoom room) {
-    String version =
-        room.machine(1).run("ctr -n k8s.io images ls -q name~=fireweed: | cut -d: -f2");
-    ProgramRun.of(
-            List.of(
-                "sh",
-                "-ec",
-                "cd \"$0\"; cp -ru \"$1\" it/src/test/resources/helm \"$3\"; packaging/helm/package \"$2\" \"$3\"",
-                Checkout.root().toString(),
-                MINIO.toString(),
-                version,
-                room.shared().toString()),
-            Map.of(),
-            Duration.ofMinutes(5))
-        .requireSuccess();
   }
 }

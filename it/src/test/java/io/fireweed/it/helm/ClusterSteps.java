@@ -179,7 +179,7 @@ final class ClusterSteps {
 
   void switchToOurServer() {
     namespace.run(
-        "sed -i \"s,^etcd: {,&image: '$(ctr -n k8s.io images ls -q name~=fireweed:)'\\, ,\" cluster.yaml");
+        "echo \"etcd: {image: '$(ctr -n k8s.io images ls -q name~=fireweed:)'}\" >>cluster.yaml");
     roll();
     assertThat(namespace.run("kubectl exec etcd-0 -- pidof java").split(" ")).hasSize(2);
     loseOneVolume();
