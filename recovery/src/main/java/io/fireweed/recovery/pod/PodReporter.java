@@ -34,7 +34,7 @@ public final class PodReporter {
   private final Set<String> logged = new HashSet<>();
   private String activity = "";
   private boolean isServing;
-
+  private Optional<Finding> lastRaised = Optional.empty();
   private volatile Optional<Finding> loss = Optional.empty();
 
   public PodReporter(Machine machine, LongSupplier nanoTime, Consumer<String> log) {
@@ -73,7 +73,7 @@ public final class PodReporter {
 
   /// The agent logs only the beginning of an alarm, so a later change of its reason is logged here.
   private void note(Finding reason) {
-    Optional<Finding> lastRaised = alarm.find();
+    lastRaised = lastRaised.or(alarm::find);
     alarm.note(reason);
     Optional<Finding> raised = alarm.find();
     if (lastRaised.isPresent()
@@ -81,6 +81,7 @@ public final class PodReporter {
         && raised.equals(Optional.of(reason))) {
       log.accept("warning: " + fromOutside(reason).printed());
     }
+    lastRaised = raised;
   }
 
   /// Work that is tried again keeps its last failure as the reason of the alarm.

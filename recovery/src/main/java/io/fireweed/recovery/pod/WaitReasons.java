@@ -162,8 +162,7 @@ record WaitReasons(
       return "the quorum comes back by itself if most volumes are intact. If they are lost, and no deleted pod still runs on an unreachable node, run this once: "
           + command;
     }
-    String advice =
-        "get the pods that do not answer running, on blank volumes if need be; this log then says what to do";
+    String advice = "bring back the pods that do not answer; this log then says what to do";
     return silent.contains(machine.name())
         ? advice
         : advice

@@ -83,7 +83,7 @@ class PodVolumeGoldenTest {
   }
 
   @Test
-  void aHintThatChangesJustAfterItsAlarmIsLogged() throws IOException {
+  void everyChangeOfARaisedAlarmIsLogged() throws IOException {
     AtomicLong nanos = new AtomicLong();
     List<String> log = new ArrayList<>();
     PodReporter reporter = new PodReporter(machine(), nanos::get, log::add);
@@ -95,6 +95,12 @@ class PodVolumeGoldenTest {
     reporter.waiting(first.withHint("--lost etcd-1,etcd-2"));
 
     assertThat(log.getLast()).endsWith("--lost etcd-1,etcd-2");
+
+    Finding other = new Finding(Code.STORAGE_UNREACHABLE, "no bucket", "check it");
+    reporter.waiting(other);
+    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+    reporter.waiting(other);
+    assertThat(log.getLast()).endsWith("check it");
   }
 
   @Test
