@@ -3,6 +3,7 @@
 # Where the backups go, such as s3://backups/etcd. Required. Give each release its own.
 repository: ""
 # The cluster's folder in the repository. Keep it when you reinstall or move in.
+# The alert rules tell two releases in one namespace apart only by this name.
 clusterName: etcd
 # A Secret with environment variables for the storage, such as AWS_ACCESS_KEY_ID. Changing it needs no restart.
 storageSecret: ""

@@ -13,11 +13,7 @@ spec:
   {{- /* The alerts expect the job fireweed, and the agent's own label cluster. */}}
   jobLabel: app.kubernetes.io/name
   podMetricsEndpoints:
-    - port: metrics
-      interval: 15s
-      honorLabels: true
-      relabelings:
-        - {action: replace, targetLabel: release, replacement: {{ include "fireweed.name" . | quote }}}
+    - {port: metrics, interval: 15s, honorLabels: true}
     {{- if not .Values.externalEndpoints }}
     - port: etcd-metrics
       relabelings:

@@ -8,6 +8,6 @@ metadata:
     {{- end }}
 spec:
   {{- /* Releases often have the same clusterName. */}}
-  {{- $rules := .Files.Get "alerts.yaml" | replace "by (cluster" "by (namespace, release, cluster" }}
+  {{- $rules := .Files.Get "alerts.yaml" | replace "by (cluster" "by (namespace, cluster" }}
   {{- $rules | replace "journalctl -u fireweed-agent" "the log of the container fireweed" | nindent 2 }}
 {{- end }}

@@ -91,7 +91,7 @@ class ChartTemplatesIT {
     List<String> rules =
         Files.readAllLines(Checkout.root().resolve("packaging/monitoring/alerts.yaml")).stream()
             .filter(line -> !line.contains("journalctl"))
-            .map(line -> line.replace("by (cluster", "by (namespace, release, cluster"))
+            .map(line -> line.replace("by (cluster", "by (namespace, cluster"))
             .toList();
 
     assertThat(render("monitoring.rules=true")).contains(rules).doesNotContain("journalctl");
