@@ -68,7 +68,7 @@ public record CommandTurn(Machine machine) {
     }
   }
 
-  /// Only the holder of the turn may ask, because it would take another's test for a wish.
+  /// Only the holder of the turn may ask, because asking takes the operator's lock for a moment.
   boolean isWantedByOperator() throws IOException {
     Optional<Closeable> free = tryLock(OPERATOR);
     if (free.isPresent()) {
