@@ -201,7 +201,11 @@ final class Lookout {
     Pin pin;
     try {
       pin =
-          new Pinning(open, new ScratchFolders(Map.of(), List.of(place.workspace())), place.log())
+          new Pinning(
+                  open,
+                  new ScratchFolders(Map.of(), List.of(place.workspace())),
+                  place.log(),
+                  place.host().clock())
               .pin(
                   new Pinning.Wish(
                       new Moment.AtRevision(burst.revision()),

@@ -33,7 +33,7 @@ final class Post {
       throws IOException {
     this.place = place;
     this.mailbox = new Mailbox(place.workspace());
-    this.presence = mailbox.open();
+    this.presence = mailbox.open(place.now());
     this.lookout = new Lookout(place, repository, events);
 
     this.drills = new DrillLoop(place, lookout, drillTurn);
@@ -135,7 +135,7 @@ final class Post {
       return false;
     }
     try (Closeable _ = presence) {
-      presence = mailbox.open();
+      presence = mailbox.open(place.now());
       place.log().accept("note: the work directory was gone, and is made anew");
       return true;
     } catch (Fault | IOException failure) {

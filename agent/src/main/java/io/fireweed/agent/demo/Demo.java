@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,8 @@ public final class Demo implements Closeable {
   private final Agent agent;
   private final Thread thread;
 
-  private Demo(PlayCluster cluster, Path etcd, Consumer<String> log, Progress progress)
+  private Demo(
+      PlayCluster cluster, Path etcd, Consumer<String> log, Progress progress, InstantSource clock)
       throws IOException {
     this.cluster = cluster;
     this.file = cluster.directory().resolve("fireweed.yaml");
@@ -61,31 +61,27 @@ public final class Demo implements Closeable {
     try (ObjectStore store = backup.open(settings.repository(), log);
         EtcdClient client = EtcdClient.open(backup.cluster().client())) {
       BackupJob job = backup.job(settings.repository(), store, BackupJob.Scope.WHAT_IS_DUE);
-      boolean _ = job.repository().initialize(Instant.now());
-      new Story(client).play(job, progress);
+      boolean _ = job.repository().initialize(clock.instant());
+      new Story(client, clock).play(job, progress);
     }
     this.agent =
         new Agent(
             file,
             settings,
             new Agent.Host(
-                machine,
-                Map.of(),
-                Optional.of(etcd),
-                InstantSource.system(),
-                (_, _) -> {},
-                (_, _, hint) -> hint));
+                machine, Map.of(), Optional.of(etcd), clock, (_, _) -> {}, (_, _, hint) -> hint));
     this.thread = Thread.ofPlatform().daemon().name("demo-agent").start(() -> backUp(log));
   }
 
   /// @param etcd the program that comes with this one
   /// @param parent where its directory is made
-  public static Demo start(Path etcd, Path parent, Consumer<String> log, Progress progress)
+  public static Demo start(
+      Path etcd, Path parent, Consumer<String> log, Progress progress, InstantSource clock)
       throws IOException {
     progress.update("starting three members", 0, 0, Progress.Unit.ITEMS);
     PlayCluster cluster = PlayCluster.start(new DrillPlan.EtcdChoice.Given(etcd), parent);
     try {
-      return new Demo(cluster, etcd, log, progress);
+      return new Demo(cluster, etcd, log, progress, clock);
     } catch (IOException | RuntimeException failure) {
       cluster.close();
       throw failure;

@@ -37,14 +37,16 @@ final class Story {
           new Application("shop-test", "web", 1));
 
   private final EtcdClient client;
+  private final InstantSource present;
   private final Random chance = new Random(1);
   private volatile Instant now;
 
   private record Application(String namespace, String name, int replicas) {}
 
-  Story(EtcdClient client) {
+  Story(EtcdClient client, InstantSource present) {
     this.client = client;
-    this.now = Instant.now().minus(SCENE.multipliedBy(SCENES));
+    this.present = present;
+    this.now = present.instant().minus(SCENE.multipliedBy(SCENES));
   }
 
   void play(BackupJob job, Progress progress) throws IOException {
@@ -64,7 +66,7 @@ final class Story {
           BackupReport _ = backups.step();
         }
       }
-      now = Instant.now();
+      now = present.instant();
       BackupReport _ = backups.step();
     }
   }

@@ -69,8 +69,8 @@ final class Api implements Closeable {
 
   Api(List<Shelf> shelves, Page.Options options) {
     this.options = options;
-    this.listings = new Listings(shelves, Listings.Depth.LAST_DAY, lists);
-    this.fullListings = new Listings(shelves, Listings.Depth.WHOLE_PAST, lists);
+    this.listings = new Listings(shelves, Listings.Depth.LAST_DAY, lists, options.clock());
+    this.fullListings = new Listings(shelves, Listings.Depth.WHOLE_PAST, lists, options.clock());
     Values values = new Values(options.secrets());
     this.moments = new MomentViews(new Visits(options.folders()), values, discoveries);
     this.activities = new ActivityViews(options.folders(), values, discoveries);
@@ -85,7 +85,7 @@ final class Api implements Closeable {
   /// Answers at once or later, from any thread.
   void ask(HttpHead head, Consumer<HttpAnswer> reply) {
     String name = head.path().substring(PREFIX.length());
-    Query query = new Query(head.query());
+    Query query = new Query(head.query(), options.clock());
     Optional<Route> route = findRoute(name);
     if (route.isEmpty()) {
       reply.accept(Failure.plain(404, "no such question", "load the page again").answer());
@@ -108,7 +108,8 @@ final class Api implements Closeable {
           case "timeline" ->
               new Route(quick, (listing, query, _) -> TimelineView.of(listing, query));
           case "recovery" ->
-              new Route(quick, (listing, _, _) -> RecoveryView.of(listing, Instant.now()));
+              new Route(
+                  quick, (listing, _, _) -> RecoveryView.of(listing, options.clock().instant()));
           case "activity" -> new Route(periods, activities::activity);
           case "versions" -> new Route(periods, activities::versions);
           case "moment" -> new Route(dbs, moments::moment);
@@ -182,11 +183,13 @@ final class Api implements Closeable {
   private OverviewView overview() {
     List<ClusterView> clusters =
         listings.recent().stream()
-            .map(listing -> ClusterView.of(listing, discoveries.of(listing), Instant.now()))
+            .map(
+                listing ->
+                    ClusterView.of(listing, discoveries.of(listing), options.clock().instant()))
             .toList();
     return new OverviewView(
         options.version(),
-        Instant.now(),
+        options.clock().instant(),
         options.subject() == Page.Subject.DEMO,
         options.secrets() == StoredValue.Secrets.SHOWN,
         clusters);

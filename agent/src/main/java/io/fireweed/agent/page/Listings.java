@@ -3,7 +3,7 @@ package io.fireweed.agent.page;
 import io.fireweed.archive.catalog.Catalog;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +27,7 @@ final class Listings {
   private final List<Shelf> shelves;
   private final Executor reader;
   private final Depth depth;
+  private final InstantSource clock;
   private volatile Optional<Taken> last = Optional.empty();
   private CompletableFuture<Taken> next;
 
@@ -49,8 +50,9 @@ final class Listings {
   }
 
   /// Begins the first list, unless it is of the whole past, which few visitors need.
-  Listings(List<Shelf> shelves, Depth depth, Executor reader) {
+  Listings(List<Shelf> shelves, Depth depth, Executor reader, InstantSource clock) {
     this.depth = depth;
+    this.clock = clock;
     this.shelves = List.copyOf(shelves);
     this.reader = reader;
     this.next =
@@ -139,7 +141,12 @@ final class Listings {
       try {
         listings.add(
             Listing.read(
-                id, name, shelf, all.ofCluster(Optional.of(name)), findBefore(id), Instant.now()));
+                id,
+                name,
+                shelf,
+                all.ofCluster(Optional.of(name)),
+                findBefore(id),
+                clock.instant()));
       } catch (IOException | RuntimeException failure) {
         listings.add(Listing.failed(id, name, shelf, findBefore(id), failure));
       }

@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -66,7 +67,8 @@ public final class Page implements Closeable {
       StoredValue.Secrets secrets,
       ScratchFolders folders,
       String version,
-      Subject subject) {
+      Subject subject,
+      InstantSource clock) {
     public Options {
       hosts = List.copyOf(hosts);
     }

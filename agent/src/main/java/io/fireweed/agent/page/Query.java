@@ -7,12 +7,13 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.browse.Place;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /// The parameters of one question, checked as they are taken. An empty one is absent.
-record Query(Map<String, List<String>> parameters) {
+record Query(Map<String, List<String>> parameters, InstantSource clock) {
   private static final String IN = " in ";
   private static final int MAX_BUCKETS = 4000;
   private static final int USUAL_BUCKETS = 240;
@@ -57,7 +58,7 @@ record Query(Map<String, List<String>> parameters) {
   }
 
   Moment moment(String name) {
-    return Moment.parse(find(name).orElse("latest").split(IN, 2)[0])
+    return Moment.parse(find(name).orElse("latest").split(IN, 2)[0], clock.instant())
         .orElseThrow(
             () ->
                 new Failure.Told(

@@ -24,7 +24,8 @@ public record AgentCalls(MachineBackup backup, String location) {
   /// Has the agent take a step, or else takes one.
   ///
   /// @param waits hears whom it waits for
-  public BackupReport backUp(BackupJob.Scope scope, Progress progress, Consumer<String> waits)
+  public BackupReport backUp(
+      BackupJob.Scope scope, Progress progress, Consumer<String> waits, InstantSource clock)
       throws IOException {
     try (ObjectStore store = backup.open(location, waits)) {
       BackupJob job = backup.job(location, store, scope);
@@ -37,7 +38,7 @@ public record AgentCalls(MachineBackup backup, String location) {
       Optional<BackupReport> report =
           answer.isPresent() ? Answers.report(answer.get()) : Optional.empty();
       if (report.isEmpty()) {
-        return Backup.run(job, InstantSource.system(), progress);
+        return Backup.run(job, clock, progress);
       }
       if (Answers.hasOtherEndpoints(answer.orElseThrow(), job.cluster().client())) {
         requireSameCluster(job);

@@ -75,15 +75,15 @@ public final class Mailbox {
   /// Makes this process the agent. {@return what ends that}
   ///
   /// @throws RefusedException if another is
-  public Closeable open() throws IOException {
+  public Closeable open(Instant now) throws IOException {
     try {
-      return lock();
+      return lock(now);
     } catch (IOException failure) {
       throw WorkDiskErrors.explained(workspace, failure);
     }
   }
 
-  private Closeable lock() throws IOException {
+  private Closeable lock(Instant now) throws IOException {
     disk.createDirectories(folder);
     Path name = folder.resolve("lock");
     DiskFile lock = disk.exists(name) ? disk.openWrite(name) : disk.create(name);
@@ -98,7 +98,7 @@ public final class Mailbox {
             "see its state with: fireweed status -c FILE");
       }
     }
-    Files.setLastModifiedTime(name, FileTime.from(Instant.now()));
+    Files.setLastModifiedTime(name, FileTime.from(now));
     for (Path left : disk.list(folder)) {
       if (left.toString().endsWith(ANSWER)) {
         disk.delete(left);

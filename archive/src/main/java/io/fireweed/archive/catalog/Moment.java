@@ -47,8 +47,9 @@ public sealed interface Moment {
 
   /// {@return the moment that a text names, if it names one}
   ///
-  static Optional<Moment> parse(String text) {
-    return parse(text, Instant.now(), LocalZone::rules);
+  /// @param now the time from which "5 minutes ago" and "yesterday" are counted
+  static Optional<Moment> parse(String text, Instant now) {
+    return parse(text, now, LocalZone::rules);
   }
 
   /// @param local the zone of a time that has none

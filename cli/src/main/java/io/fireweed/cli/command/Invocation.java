@@ -5,6 +5,8 @@ import io.fireweed.format.text.RawWords;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +85,14 @@ public record Invocation(
   }
 
   /// {@return the program this runs in}
+  public InstantSource clock() {
+    return terminal.clock();
+  }
+
+  public Instant now() {
+    return clock().instant();
+  }
+
   public Command program() {
     return path.getFirst();
   }

@@ -7,32 +7,50 @@ import java.io.FileOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.Map;
 
-/// The outside of a program: its streams, those of text always UTF-8, and its environment.
+/// The outside of a program: its streams, those of text always UTF-8, its environment and clock.
 ///
 /// @param in what is piped or typed into the program
 /// @param err the stream for progress, warnings and errors
 /// @param interactive whether a person watches `err`
+/// @param clock the time of day by which commands date what they store and judge its age; limits
+///     on waiting do not follow it
 public record Terminal(
     InputStream in,
     PrintStream out,
     PrintStream err,
     boolean interactive,
-    Map<String, String> environment) {
+    Map<String, String> environment,
+    InstantSource clock) {
   private static final int OUT_BUFFER_BYTES = 1 << 16;
 
   public Terminal {
     environment = Map.copyOf(environment);
   }
 
-  /// An outside that says nothing.
+  /// An outside with the system's clock.
+  public Terminal(
+      InputStream in,
+      PrintStream out,
+      PrintStream err,
+      boolean interactive,
+      Map<String, String> environment) {
+    this(in, out, err, interactive, environment, InstantSource.system());
+  }
+
+  /// An outside that says nothing, with the system's clock.
   public Terminal(
       PrintStream out, PrintStream err, boolean interactive, Map<String, String> environment) {
     this(InputStream.nullInputStream(), out, err, interactive, environment);
   }
 
-  /// {@return the streams and the environment of this process}
+  public Terminal withClock(InstantSource other) {
+    return new Terminal(in, out, err, interactive, environment, other);
+  }
+
+  /// {@return the streams, the environment and the clock of this process}
   public static Terminal system() {
     FileOutputStream out = new FileOutputStream(FileDescriptor.out);
     FileOutputStream err = new FileOutputStream(FileDescriptor.err);

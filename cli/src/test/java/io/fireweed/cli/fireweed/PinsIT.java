@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -163,7 +164,11 @@ class PinsIT extends TickScene {
               Optional.empty(),
               Optional.empty());
       assertThat(
-              new Pinning(access, new ScratchFolders(Map.of(), List.of(folder)), stepping)
+              new Pinning(
+                      access,
+                      new ScratchFolders(Map.of(), List.of(folder)),
+                      stepping,
+                      InstantSource.system())
                   .pin(wish)
                   .revision())
           .isEqualTo(4);

@@ -25,6 +25,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +110,8 @@ final class Visitor implements AutoCloseable {
                         Files.createDirectories(repo.root.resolveSibling("scratch")).toString()),
                     List.of()),
                 "0",
-                Page.Subject.BACKUPS));
+                Page.Subject.BACKUPS,
+                InstantSource.system()));
   }
 
   /// @param parameters names and values in turn

@@ -12,6 +12,7 @@ import static io.fireweed.it.arch.ProjectClasses.GENERATED;
 import static io.fireweed.it.arch.ProjectClasses.ROOT;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaField;
@@ -152,6 +153,34 @@ class CodeRulesTest {
         .check(ProjectClasses.all());
   }
 
+  /// They get the clock of `Terminal`, so that a test can let a backup grow old without waiting.
+  /// The stores sign requests and renew credentials, for which only the true time will do.
+  @Test
+  void backupsAndRecoveriesKnowOnlyTheClockThatTheyAreGiven() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            ROOT + "archive..",
+            ROOT + "recovery..",
+            ROOT + "agent..",
+            ROOT + "cli.fireweed..",
+            ROOT + "cli.command..")
+        .and()
+        .resideOutsideOfPackage(ROOT + "archive.store..")
+        .and()
+        .doNotHaveFullyQualifiedName(ROOT + "cli.command.Terminal")
+        .should()
+        .accessTargetWhere(uses("java.time..*", "now|dateNow"))
+        .orShould()
+        .accessTargetWhere(
+            uses("java.time.(Clock|InstantSource)", "system.*|tick(Millis|Seconds|Minutes)"))
+        .orShould()
+        .accessTargetWhere(uses("java.lang.System", "currentTimeMillis"))
+        .orShould()
+        .callConstructor("java.util.Date")
+        .check(ProjectClasses.all());
+  }
+
   @Test
   void theProductSleepsInOnePlace() {
     noClasses()
@@ -231,6 +260,12 @@ class CodeRulesTest {
 
   private static DescribedPredicate<JavaCall<?>> calls(String ownerName, String method) {
     return target(owner(nameMatching(ownerName))).and(target(nameMatching(method)));
+  }
+
+  /// Unlike [#calls], this also matches a method reference.
+  private static DescribedPredicate<JavaAccess<?>> uses(String ownerName, String method) {
+    return JavaAccess.Predicates.targetOwner(nameMatching(ownerName))
+        .and(JavaAccess.Predicates.target(nameMatching(method)));
   }
 
   private static DescribedPredicate<JavaClass> sealedOrAbstract() {

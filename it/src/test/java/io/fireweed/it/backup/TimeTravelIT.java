@@ -230,7 +230,7 @@ class TimeTravelIT {
     saver.elsewhere =
         new RecoveryRecords() {
           @Override
-          public boolean isRecovered(long clusterId, Duration patience) {
+          public boolean isRecovered(long clusterId, Duration patience, Instant now) {
             assertThat(patience).isLessThan(Duration.ofSeconds(3));
             if (isAway.get()) {
               throw new UnavailableException("no list", "wait");

@@ -50,8 +50,8 @@ public record Succession(Acceptances acceptances, long serial, Line accepted, Li
   }
 
   /// Refuses while a recovery is deciding which cluster counts.
-  public static void requireNoOpenPlan(Plans plans) {
-    Optional<Plan> open = plans.findOpen(Instant.now());
+  public static void requireNoOpenPlan(Plans plans, Instant now) {
+    Optional<Plan> open = plans.findOpen(now);
     if (open.isPresent()) {
       throw new RefusedException(
           "recovery plan %s is open in %s"
@@ -87,7 +87,11 @@ public record Succession(Acceptances acceptances, long serial, Line accepted, Li
   ///
   /// @param warnings hears what could not be read
   public static Succession of(
-      Catalog catalog, String history, ScratchFolders folders, Consumer<String> warnings)
+      Catalog catalog,
+      String history,
+      ScratchFolders folders,
+      Consumer<String> warnings,
+      Instant now)
       throws IOException {
     List<Line> lines = new Lines(catalog).dividedBy(history);
     Line accepted = lines.getFirst();
@@ -103,10 +107,7 @@ public record Succession(Acceptances acceptances, long serial, Line accepted, Li
         pin =
             Optional.of(
                 Pinning.ofEnd(
-                    catalog,
-                    line,
-                    "given-up-" + serial + "-" + (losses.size() + 1),
-                    Instant.now()));
+                    catalog, line, "given-up-" + serial + "-" + (losses.size() + 1), now));
         if (catalog.repository().keys().hasIdentity()
             || line.data().noneMatch(ObjectName::isEncrypted)) {
           try (Scratch one = folders.newScratch();

@@ -28,9 +28,9 @@ record OtherPlaces(
     Settings settings, Settings.Cluster cluster, Repository own, Optional<String> other)
     implements RecoveryRecords {
   @Override
-  public boolean isRecovered(long clusterId, Duration patience) throws IOException {
-    return hasPoint(own, clusterId)
-        || inOther(patience, repository -> hasPoint(repository, clusterId)).orElse(false);
+  public boolean isRecovered(long clusterId, Duration patience, Instant now) throws IOException {
+    return hasPoint(own, clusterId, now)
+        || inOther(patience, repository -> hasPoint(repository, clusterId, now)).orElse(false);
   }
 
   @Override
@@ -38,11 +38,11 @@ record OtherPlaces(
     return other.isPresent();
   }
 
-  private boolean hasPoint(Repository repository, long clusterId) throws IOException {
+  private boolean hasPoint(Repository repository, long clusterId, Instant now) throws IOException {
     for (Plan plan : new Plans(repository, cluster.name()).all()) {
       if (plan.opening().oldClusters().contains(clusterId)
           && (plan.hasReplaced()
-              || (plan.has(Step.POINT, "") && plan.state(Instant.now()) == Plan.State.OPEN))) {
+              || (plan.has(Step.POINT, "") && plan.state(now) == Plan.State.OPEN))) {
         return true;
       }
     }

@@ -85,9 +85,9 @@ public record NewMachine(
   }
 
   /// {@return false if no machine has saved the files of kubeadm}
-  public boolean restoreFiles() throws IOException {
+  public boolean restoreFiles(Instant now) throws IOException {
     Plans plans = new Plans(catalog.repository(), catalog.clusters().getFirst());
-    Optional<Opening> open = plans.findOpen(Instant.now()).map(Plan::opening);
+    Optional<Opening> open = plans.findOpen(now).map(Plan::opening);
     Line line =
         new Lines(catalog)
             .choose(new Moment.Latest(), history.or(() -> open.map(Opening::history)));

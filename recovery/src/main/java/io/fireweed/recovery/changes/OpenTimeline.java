@@ -54,7 +54,8 @@ public record OpenTimeline(
             opener.repositories(),
             Optional.of(point.route().folder().id()),
             opener.folders(),
-            opener.listener()),
+            opener.listener(),
+            opener.clock()),
         location,
         since,
         new Moment.AtRevision(point.revision()));

@@ -19,6 +19,7 @@ import io.fireweed.recovery.saved.FormerAddresses;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ import java.util.function.Consumer;
 /// Makes sure that no cluster runs beside the one that the operator wants to accept.
 ///
 /// @param notes receives lines about waits, and about members that could not be asked
-public record SoleCluster(Settings.Cluster cluster, Consumer<String> notes) {
+public record SoleCluster(Settings.Cluster cluster, Consumer<String> notes, InstantSource clock) {
   private static final String STOP_ONE =
       "stop the cluster that you do not want, keep its data directories, and run this command again";
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
@@ -97,7 +98,7 @@ public record SoleCluster(Settings.Cluster cluster, Consumer<String> notes) {
     Retry retry = Retry.every(LOOK).within(LONGEST_WAIT.multipliedBy(2));
     while (true) {
       Catalog catalog = Catalog.readRecent(repository, cluster.name() + "/");
-      Instant now = Instant.now();
+      Instant now = clock.instant();
       List<Folder> fresh =
           new Lines(catalog)
               .dividedBy(history).stream()

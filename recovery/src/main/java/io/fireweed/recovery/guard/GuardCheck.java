@@ -25,6 +25,7 @@ import io.fireweed.recovery.saved.TimedRead;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,7 @@ public final class GuardCheck {
   private final Settings settings;
   private final Machine machine;
   private final Consumer<Finding> notes;
+  private final InstantSource clock;
   private final Guard guard;
   private final Set<String> skipped = ConcurrentHashMap.newKeySet();
 
@@ -62,10 +64,12 @@ public final class GuardCheck {
   }
 
   /// @param notes receives each part of the check that could not be done
-  public GuardCheck(Settings settings, Machine machine, Consumer<Finding> notes) {
+  public GuardCheck(
+      Settings settings, Machine machine, Consumer<Finding> notes, InstantSource clock) {
     this.settings = settings;
     this.machine = machine;
     this.notes = notes;
+    this.clock = clock;
     Disk disk = new LocalDisk();
     this.guard =
         new Guard(
@@ -115,7 +119,7 @@ public final class GuardCheck {
 
   private Optional<Objection> findByPlans(List<Plan> plans, Map<String, Plans> byRepository)
       throws IOException {
-    Instant now = Instant.now();
+    Instant now = clock.instant();
     Optional<RefusedException> refusal = guard.findObjection(plans, now);
     if (refusal.isEmpty()) {
       if (guard.areBansDamaged(plans)) {
@@ -142,7 +146,7 @@ public final class GuardCheck {
             await(
                     start(
                         repository.getKey(),
-                        plans -> guard.findUnderOtherName(plans, Instant.now())),
+                        plans -> guard.findUnderOtherName(plans, clock.instant())),
                     "a plan under another cluster.name cannot be compared")
                 .flatMap(found -> found);
         if (refusal.isPresent()) {
@@ -196,9 +200,9 @@ public final class GuardCheck {
   private void saveBans(List<Plan> plans, boolean mayStart) {
     try {
       if (mayStart) {
-        guard.removeStaleMarks(plans, Instant.now());
+        guard.removeStaleMarks(plans, clock.instant());
       }
-      guard.remember(plans, Instant.now());
+      guard.remember(plans, clock.instant());
     } catch (IOException | RuntimeException failure) {
       notes.accept(
           new Finding(

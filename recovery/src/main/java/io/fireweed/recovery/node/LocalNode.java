@@ -33,7 +33,8 @@ public final class LocalNode {
       NodeOptions.ClusterChoice clusterChoice,
       Backups backups,
       Plans plans,
-      Waiter waiter)
+      Waiter waiter,
+      InstantSource clock)
       throws IOException {
     NodeOptions options =
         new NodeOptions(
@@ -45,8 +46,7 @@ public final class LocalNode {
             List.of(),
             NodeOptions.Access.SHARED,
             clusterChoice);
-    return new StartCheck(
-        open(new LocalDisk(), machine, options, backups, plans, waiter, InstantSource.system()));
+    return new StartCheck(open(new LocalDisk(), machine, options, backups, plans, waiter, clock));
   }
 
   /// {@return this machine as it is}

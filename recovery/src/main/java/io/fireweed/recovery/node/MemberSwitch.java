@@ -33,7 +33,6 @@ import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.recovery.settings.DirectoryCheck;
 import java.io.Closeable;
 import java.io.IOException;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +67,8 @@ public record MemberSwitch(Machine machine, Waiter waiter) {
       Keys keys,
       OtherRepository other,
       Optional<String> history,
-      NodeOptions.ClusterChoice clusterChoice)
+      NodeOptions.ClusterChoice clusterChoice,
+      InstantSource clock)
       throws IOException {
     try (Closeable _ = new WorkFiles.OnDisk(DISK, machine).lock()) {
       Directories directories = new DiskDirectories(DISK, machine.place(), waiter::warnSkipped);
@@ -76,7 +76,7 @@ public record MemberSwitch(Machine machine, Waiter waiter) {
       boolean wasDown = !directories.isInUse();
       boolean hadQuorum = wasDown && requireStartable(directories, clusterChoice);
       process().start();
-      boolean isRecovering = plans.flatMap(all -> all.findOpen(Instant.now())).isPresent();
+      boolean isRecovering = plans.flatMap(all -> all.findOpen(clock.instant())).isPresent();
       MemberWait wait =
           new MemberWait(
               machine,
@@ -95,7 +95,7 @@ public record MemberSwitch(Machine machine, Waiter waiter) {
               }
             });
       }
-      HashAgreement agreement = wait.await(plans, other, InstantSource.system());
+      HashAgreement agreement = wait.await(plans, other, clock);
       if (wasDown
           && own.isPresent()
           && agreement.names().contains(machine.name())

@@ -200,7 +200,7 @@ public final class MemberWait {
       // Clients that know the same endpoints would write to both.
       awaited = awaited.or(() -> findReplaced(probe, replaced));
       if (awaited.isEmpty() && isChecked && serving.isPresent() && wish.scope() == Scope.ALL) {
-        awaited = findLeftOut(probe, serving.get(), check);
+        awaited = findLeftOut(probe, serving.get(), check, clock);
       }
       if (awaited.isEmpty() && isChecked && serving.isPresent()) {
         awaited = findBySettings(probe, serving.get());
@@ -329,7 +329,10 @@ public final class MemberWait {
 
   /// {@return what to wait for if members run, or have writes, outside the serving cluster}
   private Optional<Pending> findLeftOut(
-      ClientProbe probe, ClientProbe.Responder serving, Optional<ClusterCheck> check)
+      ClientProbe probe,
+      ClientProbe.Responder serving,
+      Optional<ClusterCheck> check,
+      InstantSource clock)
       throws IOException {
     if (check.isPresent()) {
       Catalog catalog = check.get().lineage().catalog();
@@ -357,7 +360,7 @@ public final class MemberWait {
                     .formatted(apart.get().text(), apart.get().hint())));
       }
     }
-    return isForcedOut(serving) && probe.findSplit(serving.clusterId()).isEmpty()
+    return isForcedOut(serving, clock.instant()) && probe.findSplit(serving.clusterId()).isEmpty()
         ? Optional.of(
             new Pending(
                 Code.DATA_DIR_OUTDATED,
@@ -569,7 +572,7 @@ public final class MemberWait {
     }
   }
 
-  private boolean isForcedOut(ClientProbe.Responder serving) throws IOException {
+  private boolean isForcedOut(ClientProbe.Responder serving, Instant now) throws IOException {
     MemberDir place = machine.place();
     if (serving.members().stream()
             .anyMatch(member -> List.of("", machine.name()).contains(member.getName()))
@@ -580,7 +583,7 @@ public final class MemberWait {
             .findIdentity()
             .filter(own -> own.clusterId() == serving.clusterId())
             .isPresent()
-        && directories.isRecent(place, Instant.now())
+        && directories.isRecent(place, now)
         && LeftoverDirectory.mayBeForced(directories, place, serving.voters());
   }
 

@@ -72,6 +72,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -91,6 +92,7 @@ public final class Readiness {
   private final OtherRepository other;
   private final UnaryOperator<String> hintForOther;
   private final FileSelection files;
+  private final InstantSource clock;
   private final Instant now;
   private final Network network = new SocketNetwork();
   private final List<Item> items = new ArrayList<>();
@@ -142,13 +144,14 @@ public final class Readiness {
       OtherRepository other,
       UnaryOperator<String> hintForOther,
       FileSelection files,
-      Instant now) {
+      InstantSource clock) {
     this.other = other;
     this.hintForOther = hintForOther;
     this.files = files;
     this.machine = machine;
     this.repository = repository;
-    this.now = now;
+    this.clock = clock;
+    this.now = clock.instant();
   }
 
   /// {@return the results, sorted by part}
@@ -426,7 +429,8 @@ public final class Readiness {
               NodeOptions.ClusterChoice.OF_THE_BACKUPS,
               backups,
               new Plans(backups.repository(), machine.cluster().name()),
-              Waiter.collecting(this::warnUnlessListed))
+              Waiter.collecting(this::warnUnlessListed),
+              clock)
           .requireContained();
     }
   }

@@ -20,6 +20,7 @@ import io.fireweed.recovery.point.ScratchFolders;
 import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.OtherRepository;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,8 @@ public record StartPreflight(
     Optional<String> history,
     NodeOptions.ClusterChoice clusterChoice,
     OtherRepository other,
-    Waiter waiter) {
+    Waiter waiter,
+    InstantSource clock) {
   /// Refuses a data directory that is empty or could lose writes. If the storage fails, the
   /// directory is still compared with the cluster and with this machine's files.
   ///
@@ -53,7 +55,7 @@ public record StartPreflight(
       Backups backups = new Backups(known, name, scratch, progress, other, Optional.empty());
       Plans planned =
           catalog.isPresent() ? readAgain(plans.orElseThrow(), known) : new Plans(standIn, name);
-      LocalNode.startCheck(machine, history, clusterChoice, backups, planned, waiter)
+      LocalNode.startCheck(machine, history, clusterChoice, backups, planned, waiter, clock)
           .runSkippingUnreadable();
     } catch (UnavailableException | IOException failure) {
       if (Lookup.isInterruption(failure)) {

@@ -25,7 +25,7 @@ import io.fireweed.recovery.saved.TimedRead;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 
 /// Creates a new cluster whose only member is the first pod.
@@ -45,10 +45,10 @@ record Founding(Disk disk, Machine machine) {
   }
 
   /// Starts etcd on the blank volume, and binds the permit to the member that etcd creates.
-  void begin(Settings settings, Waiter waiter) throws IOException {
+  void begin(Settings settings, Waiter waiter, InstantSource clock) throws IOException {
     requireRoot();
     requireEmptySecondRepository(settings);
-    claimRepository(settings);
+    claimRepository(settings, clock);
     disk.createDirectories(machine.place().dataDir());
     if (!isUnfinished()) {
       disk.create(marker()).close();
@@ -63,7 +63,7 @@ record Founding(Disk disk, Machine machine) {
     permit.grant(directories.findWholeIdentity().orElseThrow());
   }
 
-  private void claimRepository(Settings settings) throws IOException {
+  private void claimRepository(Settings settings, InstantSource clock) throws IOException {
     Optional<Finding> objection =
         TimedRead.start(
                 settings,
@@ -72,7 +72,7 @@ record Founding(Disk disk, Machine machine) {
                 repository -> {
                   // This refuses wrong keys, with which there would never be a first backup.
                   boolean _ = repository.isInitialized();
-                  return FoundingClaim.take(repository, machine.id(), Instant.now());
+                  return FoundingClaim.take(repository, machine.id(), clock.instant());
                 })
             .await();
     if (objection.isPresent()) {

@@ -30,7 +30,7 @@ import io.fireweed.recovery.probe.SocketNetwork;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,6 +65,7 @@ public final class PodLoop {
   private final Commands commands;
   private final Runnable backUp;
   private final PodReporter reporter;
+  private final InstantSource clock;
   private final Network network = new SocketNetwork();
   private ClusterFlaws flaws = new ClusterFlaws(network, this::closeProbe);
   private Optional<RepositoryReader> reader = Optional.empty();
@@ -91,10 +92,11 @@ public final class PodLoop {
   }
 
   /// @param backUp is called whenever the member begins to serve
-  public PodLoop(Commands commands, Runnable backUp, PodReporter reporter) {
+  public PodLoop(Commands commands, Runnable backUp, PodReporter reporter, InstantSource clock) {
     this.commands = commands;
     this.backUp = backUp;
     this.reporter = reporter;
+    this.clock = clock;
   }
 
   /// Works until this thread is interrupted.
@@ -153,10 +155,10 @@ public final class PodLoop {
     if (reader.filter(open -> open.isFor(settings)).isEmpty()) {
       closeReader();
     }
-    RepositoryReader source = reader.orElseGet(() -> new RepositoryReader(settings));
+    RepositoryReader source = reader.orElseGet(() -> new RepositoryReader(settings, clock));
     reader = Optional.of(source);
     PodSurvey survey =
-        PodSurvey.take(machine, local, network, () -> openProbe(machine), source, Instant.now());
+        PodSurvey.take(machine, local, network, () -> openProbe(machine), source, clock.instant());
     PodAction action = PodAction.choose(survey.facts());
     crashes.observe(
         survey.facts(), survey.ports().getOrDefault(machine.ownPod(), Network.Port.SILENT));
@@ -214,7 +216,7 @@ public final class PodLoop {
       case STOP -> {
         reporter.working("stopping etcd, because this volume has no current member");
         MemberProcess.of(machine, DISK, new DiskDirectories(DISK, machine.place()), waiter).stop();
-        new Guard(machine).remember(survey.plans(), Instant.now());
+        new Guard(machine).remember(survey.plans(), clock.instant());
       }
       case START -> {
         reporter.working("starting the member on this volume");
@@ -240,7 +242,7 @@ public final class PodLoop {
       case FOUND -> {
         reporter.working("founding a new cluster");
         hasEnabledAuthentication = false;
-        founding.begin(settings, waiter);
+        founding.begin(settings, waiter, clock);
       }
       case FINISH_FOUNDING -> {
         reporter.working("making the first backup");

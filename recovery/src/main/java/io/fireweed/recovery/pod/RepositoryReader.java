@@ -17,6 +17,7 @@ import io.fireweed.recovery.saved.TimedRead;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,6 +28,7 @@ final class RepositoryReader implements PodSurvey.Source {
   private static final Duration LISTING_LIFETIME = Duration.ofSeconds(10);
 
   private final Settings settings;
+  private final InstantSource clock;
   private Optional<ObjectStore> store = Optional.empty();
   private Optional<Plans> plans = Optional.empty();
   private Optional<Listing> listing = Optional.empty();
@@ -35,8 +37,9 @@ final class RepositoryReader implements PodSurvey.Source {
 
   private record Listing(Catalog catalog, boolean isInitialised, long readNanos) {}
 
-  RepositoryReader(Settings settings) {
+  RepositoryReader(Settings settings, InstantSource clock) {
     this.settings = settings;
+    this.clock = clock;
   }
 
   @Override
@@ -92,7 +95,7 @@ final class RepositoryReader implements PodSurvey.Source {
     return !last.catalog().folders().isEmpty()
         && (PodSurvey.findLastHead(last.catalog(), cluster()).isPresent()
             || !last.catalog().clusters().contains(cluster()))
-        && plans.flatMap(all -> all.findOpen(Instant.now())).isEmpty()
+        && plans.flatMap(all -> all.findOpen(clock.instant())).isEmpty()
         && System.nanoTime() - last.readNanos() < LISTING_LIFETIME.toNanos();
   }
 

@@ -11,6 +11,7 @@ import io.fireweed.host.Retry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -68,7 +69,12 @@ public record LaterWrites(
   /// the next backup run if that is due soon.
   ///
   /// @param first the listing from before the sources were read
-  Catalog catchUp(Catalog first, String cluster, Optional<String> history, Runnable beforeWaiting)
+  Catalog catchUp(
+      Catalog first,
+      String cluster,
+      Optional<String> history,
+      Runnable beforeWaiting,
+      InstantSource clock)
       throws IOException {
     boolean isAlone = equals(NONE) && first.clusters().size() == 1;
     if (isAlone || findLagging(first, cluster, history).isEmpty()) {
@@ -76,7 +82,9 @@ public record LaterWrites(
     }
     Catalog all = Catalog.readRecent(first.repository(), "");
     Duration left =
-        findLagging(all, cluster, history).map(LaterWrites::untilNextRun).orElse(Duration.ZERO);
+        findLagging(all, cluster, history)
+            .map(line -> untilNextRun(line, clock.instant()))
+            .orElse(Duration.ZERO);
     if (left.isPositive()) {
       beforeWaiting.run();
       Retry retry = Retry.every(POLL_INTERVAL).within(left);
@@ -105,14 +113,11 @@ public record LaterWrites(
   }
 
   /// {@return zero unless a run is due soon}
-  private static Duration untilNextRun(Line line) {
+  private static Duration untilNextRun(Line line, Instant now) {
     Duration left =
         line.folders().stream()
             .flatMap(folder -> folder.head().stream())
-            .map(
-                head ->
-                    Duration.between(
-                        Instant.now(), head.reached().plus(head.run()).plus(head.every())))
+            .map(head -> Duration.between(now, head.reached().plus(head.run()).plus(head.every())))
             .filter(until -> until.compareTo(LONGEST_WAIT) <= 0)
             .max(Comparator.naturalOrder())
             .map(GracePeriods.LATE_BACKUP::plus)

@@ -27,6 +27,7 @@ import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -39,7 +40,11 @@ import java.util.stream.Stream;
 /// Makes a [Pin] of a point. Names tell what it needs, so that takes no identity.
 ///
 /// @param waits hears when it waits for an agent
-public record Pinning(OpenRepository repository, ScratchFolders folders, Consumer<String> waits) {
+public record Pinning(
+    OpenRepository repository,
+    ScratchFolders folders,
+    Consumer<String> waits,
+    InstantSource clock) {
   private static final Duration LOOK = Duration.ofSeconds(1);
 
   /// How much later than planned an agent's next segment may come.
@@ -228,7 +233,8 @@ public record Pinning(OpenRepository repository, ScratchFolders folders, Consume
                     Collections.min(
                             List.of(
                                 head.every(),
-                                Duration.between(Instant.now(), head.written().plus(head.every()))))
+                                Duration.between(
+                                    clock.instant(), head.written().plus(head.every()))))
                         .plus(SLACK))
             .orElse(Duration.ZERO);
     if (left.isPositive()) {

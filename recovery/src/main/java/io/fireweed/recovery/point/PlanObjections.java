@@ -47,13 +47,15 @@ public final class PlanObjections {
   }
 
   /// {@return why a restore of the newest point of a line would exit with 3}
-  public static Optional<String> findForMonitoring(Catalog catalog, Line line) throws IOException {
+  public static Optional<String> findForMonitoring(Catalog catalog, Line line, Instant now)
+      throws IOException {
     PlanObjections objections =
         new PlanObjections(catalog, line, line.folders().getFirst(), line.lastRevision());
     Optional<String> heir = objections.findUnsavedSuccessor(new Moment.AtTime(Instant.MAX));
     return heir.isPresent()
         ? heir
-        : objections.ofNewest(Optional.empty(), Optional.empty()).losses().stream().findFirst();
+        : objections.ofNewest(Optional.empty(), Optional.empty(), now).losses().stream()
+            .findFirst();
   }
 
   private Plans plans() throws IOException {
@@ -103,7 +105,8 @@ public final class PlanObjections {
   record Findings(List<String> losses, List<String> doubts) {}
 
   /// @param history the history that the operator has named
-  Findings ofNewest(Optional<String> history, Optional<OtherBackups> other) throws IOException {
+  Findings ofNewest(Optional<String> history, Optional<OtherBackups> other, Instant now)
+      throws IOException {
     List<String> losses = new ArrayList<>();
     List<String> doubts = new ArrayList<>();
     Optional<Folder> heir =
@@ -122,7 +125,7 @@ public final class PlanObjections {
         findOverwrittenReport().ifPresent(losses::add);
         findOutdatedRestore().ifPresent(losses::add);
       }
-      RenamedPlan.find(plans(), catalog, Optional.empty(), Instant.now())
+      RenamedPlan.find(plans(), catalog, Optional.empty(), now)
           .map(one -> one.told() + "; for that, add --cluster " + ShellWord.of(one.name()))
           .ifPresent(losses::add);
     } catch (CorruptException

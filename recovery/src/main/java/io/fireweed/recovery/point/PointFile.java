@@ -13,7 +13,6 @@ import io.fireweed.recovery.history.History;
 import io.fireweed.recovery.restore.Bump;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -126,7 +125,7 @@ public final class PointFile implements AutoCloseable {
     return switch (source) {
       case Source.Given(PointName.OnDisk name, _) -> beyondLog(name);
       case Source.Saved(RepositoryPoint point) -> {
-        AutoBump bump = AutoBump.of(point.catalog(), 0, Instant.now());
+        AutoBump bump = AutoBump.of(point.catalog(), 0, opener.clock().instant());
         opener.listener().hear(new PointRemark.BumpBeyondBackups(bump));
         yield new Bump.To(bump.revision());
       }
@@ -158,7 +157,8 @@ public final class PointFile implements AutoCloseable {
     }
     try {
       RepositoryRestore restore = new RepositoryRestore(point.catalog(), point.built());
-      restore.record(restore.describe(UNKNOWN_CLUSTER, List.of(), startRevision, 0, Instant.now()));
+      restore.record(
+          restore.describe(UNKNOWN_CLUSTER, List.of(), startRevision, 0, opener.clock().instant()));
       return true;
     } catch (Fault | IOException failure) {
       opener.listener().hear(new PointRemark.NotRecorded(failure));

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -116,19 +117,20 @@ public sealed interface PointName {
   ///
   /// @throws BadRequestException if it can name nothing
   /// @throws NotFoundException if a directory is named that is not one of a member with a db
-  static PointName of(Disk disk, String word, Default otherwise) throws IOException {
-    Optional<InRepository> name = findInRepository(word, otherwise);
+  static PointName of(Disk disk, String word, Default otherwise, Instant now) throws IOException {
+    Optional<InRepository> name = findInRepository(word, otherwise, now);
     return name.isPresent() ? name.get() : OnDisk.of(disk, word);
   }
 
   /// {@return the point that a word names, unless it is one of a file or data directory}
   ///
   /// @throws BadRequestException if it names a repository, but no moment
-  static Optional<InRepository> findInRepository(String word, Default otherwise)
+  static Optional<InRepository> findInRepository(String word, Default otherwise, Instant now)
       throws IOException {
     int mark = word.lastIndexOf('@');
     String place = mark < 0 ? word : word.substring(0, mark);
-    Optional<Moment> moment = mark < 0 ? Optional.empty() : Moment.parse(word.substring(mark + 1));
+    Optional<Moment> moment =
+        mark < 0 ? Optional.empty() : Moment.parse(word.substring(mark + 1), now);
     if (word.indexOf('\0') >= 0 || (mark >= 0 && Files.exists(RawWords.path(word)))) {
       return Optional.empty();
     }

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -47,7 +48,8 @@ public record PointOpener(
     Repositories repositories,
     Optional<String> history,
     ScratchFolders folders,
-    PointListener listener) {
+    PointListener listener,
+    InstantSource clock) {
   /// Knows the credentials, keys and cluster that go with a location.
   @FunctionalInterface
   public interface Repositories {
@@ -123,7 +125,7 @@ public record PointOpener(
           later = search.get().sources().read(catalog);
           all =
               later.catchUp(
-                  all, cluster, history, () -> listener.hear(new PointRemark.AwaitingRun()));
+                  all, cluster, history, () -> listener.hear(new PointRemark.AwaitingRun()), clock);
           moment =
               moment instanceof Moment.AtTime
                   ? present(all.ofCluster(Optional.of(cluster)))
@@ -159,7 +161,8 @@ public record PointOpener(
         }
         List<String> doubts = new ArrayList<>(built.warnings());
         if (isSearched) {
-          PlanObjections.Findings found = objections.ofNewest(history, later.other());
+          PlanObjections.Findings found =
+              objections.ofNewest(history, later.other(), clock.instant());
           built = built.lacking(found.losses());
           doubts.addAll(found.doubts());
           if (built.route().folder().machine().isEmpty() && later.other().isEmpty()) {
@@ -186,7 +189,7 @@ public record PointOpener(
   }
 
   /// All that is listed has happened by now: what was waited for, and what a clock dates later.
-  private static Moment present(Catalog catalog) {
+  private Moment present(Catalog catalog) {
     return new Moment.AtTime(
         catalog.folders().stream()
             .flatMap(
@@ -195,7 +198,7 @@ public record PointOpener(
                         Stream.of(folder.reached()),
                         folder.objects().keySet().stream().map(ObjectName::time)))
             .map(time -> time.plusMillis(1))
-            .reduce(Instant.now(), BinaryOperator.maxBy(Comparator.naturalOrder())));
+            .reduce(clock.instant(), BinaryOperator.maxBy(Comparator.naturalOrder())));
   }
 
   /// The heads of an idle cluster all name one revision, which is built once.

@@ -26,7 +26,6 @@ import io.fireweed.recovery.restore.RestoreReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -89,10 +88,7 @@ public final class PointRestore implements AutoCloseable {
           new RestoreSource(opener.disk(), point.built().file(), evidence, opener.listener());
       Restore.requireRoom(members, point.built().contents().status().sizeBytes());
       RepositoryRestore restore = restoreOf(point);
-      Bump bump =
-          given.isPresent()
-              ? given.get()
-              : beyondBackups(restore, source, members, opener.listener());
+      Bump bump = given.isPresent() ? given.get() : beyondBackups(restore, source, members, opener);
       List<String> later =
           search.filter(one -> one.concerns(point.built().line())).isPresent()
               ? source.beyond(point, opener.listener())
@@ -100,7 +96,9 @@ public final class PointRestore implements AutoCloseable {
       later.forEach(text -> opener.listener().hear(new PointRemark.Missing(text)));
       RestorePlan plan = restore.plan(members, bump);
       List<String> twin =
-          search.isPresent() ? restore.findTwin(plan, Instant.now()).stream().toList() : List.of();
+          search.isPresent()
+              ? restore.findTwin(plan, opener.clock().instant()).stream().toList()
+              : List.of();
       twin.forEach(text -> opener.listener().hear(new PointRemark.BackupInDoubt(text)));
       return new PointRestore(opener, plan, Optional.of(point.lacking(later).lacking(twin)));
     } catch (IOException | RuntimeException failure) {
@@ -213,7 +211,8 @@ public final class PointRestore implements AutoCloseable {
     try {
       NewCluster made = report.plan().cluster();
       RestoreRecord record =
-          restoreOf(point).describe(made.id(), made.members(), report.revision(), 0, Instant.now());
+          restoreOf(point)
+              .describe(made.id(), made.members(), report.revision(), 0, opener.clock().instant());
       try {
         restoreOf(point).record(record);
       } finally {
@@ -246,10 +245,14 @@ public final class PointRestore implements AutoCloseable {
   }
 
   private static Bump beyondBackups(
-      RepositoryRestore restore, RestoreSource source, RestorePlan members, PointListener listener)
+      RepositoryRestore restore, RestoreSource source, RestorePlan members, PointOpener opener)
       throws IOException {
+    PointListener listener = opener.listener();
     AutoBump bump =
-        restore.bump(members, source.hasEvidence() ? source.ceiling().proven() : 0, Instant.now());
+        restore.bump(
+            members,
+            source.hasEvidence() ? source.ceiling().proven() : 0,
+            opener.clock().instant());
     listener.hear(new PointRemark.BumpBeyondBackups(bump));
     if (members.naming() == RestorePlan.Naming.GIVEN && members.placements().size() > 1) {
       listener.hear(new PointRemark.TokenIgnoresBump());

@@ -53,13 +53,18 @@ public record RepositoryAudit(
   ///
   /// @param share of the objects, drawn at random; with 1 every link and witness is checked too
   public static RepositoryAudit of(
-      Catalog catalog, String history, double share, Scratch scratch, Progress progress)
+      Catalog catalog,
+      String history,
+      double share,
+      Scratch scratch,
+      Progress progress,
+      Instant now)
       throws IOException {
     Audit audit = new Audit(catalog, scratch, progress);
     List<Audit.Result> results = new ArrayList<>();
     SequencedSet<String> findings = new LinkedHashSet<>(audit.findings());
     // Before the reading, during which agents delete the ticks that were listed.
-    List<String> faults = history.isEmpty() ? faults(catalog) : List.of();
+    List<String> faults = history.isEmpty() ? faults(catalog, now) : List.of();
     for (Folder folder : catalog.folders()) {
       if (folder.id().startsWith(history)) {
         results.add(
@@ -75,13 +80,13 @@ public record RepositoryAudit(
         results, List.copyOf(findings), faults, lostHeads(catalog), conflicts(catalog));
   }
 
-  private static List<String> faults(Catalog catalog) throws IOException {
+  private static List<String> faults(Catalog catalog, Instant now) throws IOException {
     List<String> faults = new ArrayList<>();
     for (String cluster : catalog.clusters()) {
       String start = catalog.clusters().size() > 1 ? Bytes.ofUtf8(cluster) + ": " : "";
       Catalog own = catalog.ofCluster(Optional.of(cluster));
-      Overview.faults(own, Instant.now()).forEach(text -> faults.add(start + text));
-      ReplacedBackups.find(own, cluster, Instant.now())
+      Overview.faults(own, now).forEach(text -> faults.add(start + text));
+      ReplacedBackups.find(own, cluster, now)
           .ifPresent(replaced -> faults.add(replaced.code().tag(start + replaced.text())));
     }
     return faults;

@@ -37,6 +37,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,8 @@ class LibraryRoundTripIT {
     Path scratch = Files.createDirectory(folder.resolve("scratch"));
     PointOpener opener = opener(scratch);
     PointName.InRepository latest =
-        PointName.findInRepository(repository() + "@latest", PointName.Default.NONE).orElseThrow();
+        PointName.findInRepository(repository() + "@latest", PointName.Default.NONE, Instant.now())
+            .orElseThrow();
     lookInto(opener, latest);
     RestoreReport restored = restore(opener, latest);
     assertThat(scratch).isEmptyDirectory();
@@ -171,7 +173,8 @@ class LibraryRoundTripIT {
                 Optional.empty()),
         Optional.empty(),
         new ScratchFolders(Map.of("TMPDIR", scratch.toString()), List.of()),
-        remarks::add);
+        remarks::add,
+        InstantSource.system());
   }
 
   private BackupReport backUp() throws IOException {

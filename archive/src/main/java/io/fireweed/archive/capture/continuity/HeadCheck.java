@@ -20,7 +20,6 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.hash.HashKv;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.Optional;
 
@@ -164,8 +163,7 @@ public final class HeadCheck {
       throws IOException {
     try {
       return question.of(
-          LinearizableRead.take(
-              new AnsweringMember(client, endpoint, status), InstantSource.system()));
+          LinearizableRead.takeUndated(new AnsweringMember(client, endpoint, status)));
     } catch (MemberFailure failure) {
       throw failure.fault();
     }

@@ -18,7 +18,6 @@ import io.fireweed.format.checksum.Sha256Trailer;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -168,7 +167,7 @@ final class DivergenceSearch {
     Map<Bytes, Bytes> values = new HashMap<>();
     try (WatchRows rows =
         new WatchRows(
-            LinearizableRead.take(member, InstantSource.system()),
+            LinearizableRead.takeUndated(member),
             new Position(revision - 1, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY))) {
       rows.read(revision, row -> values.put(row.userKey(), Sha256Trailer.of(row.value())));
     }

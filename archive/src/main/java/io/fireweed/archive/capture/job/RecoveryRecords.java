@@ -22,7 +22,7 @@ public interface RecoveryRecords {
   RecoveryRecords NOTHING =
       new RecoveryRecords() {
         @Override
-        public boolean isRecovered(long clusterId, Duration patience) {
+        public boolean isRecovered(long clusterId, Duration patience, Instant now) {
           return false;
         }
 
@@ -35,7 +35,7 @@ public interface RecoveryRecords {
   /// {@return whether a plan has fixed the point from which that cluster is replaced}
   ///
   /// @param patience how long to wait for the other repository
-  boolean isRecovered(long clusterId, Duration patience) throws IOException;
+  boolean isRecovered(long clusterId, Duration patience, Instant now) throws IOException;
 
   /// {@return the clusters that the operator has given up with their writes}
   default Set<Long> abandoned(Duration patience) throws IOException {

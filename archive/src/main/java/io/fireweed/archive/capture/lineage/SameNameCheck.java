@@ -307,7 +307,7 @@ public final class SameNameCheck {
   private Optional<Finding> findPlan(Catalog catalog) throws IOException {
     long cluster = run.writer().head().clusterId();
     try {
-      if (run.job().recoveryRecords().isRecovered(cluster, PATIENCE)) {
+      if (run.job().recoveryRecords().isRecovered(cluster, PATIENCE, run.clock().instant())) {
         boolean hasOldToken = hasOldIdFromExtract(catalog, cluster);
         return Optional.of(
             new Finding(

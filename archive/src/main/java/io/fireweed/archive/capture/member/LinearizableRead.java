@@ -25,6 +25,11 @@ public record LinearizableRead(
         member, asked, revision, answered, member.status(), member.compactRevision(0));
   }
 
+  /// {@return a read that is only compared, and whose times are therefore [Instant#EPOCH]}
+  public static LinearizableRead takeUndated(AnsweringMember member) {
+    return take(member, InstantSource.fixed(Instant.EPOCH));
+  }
+
   /// {@return the member's compact revision by now}
   public long compactRevisionNow() {
     return member.compactRevision(compactRevision);

@@ -108,7 +108,8 @@ public record SpoolUpload(BackupRun run, Spool spool) {
               || (cluster.isPresent()
                   && run.job()
                       .recoveryRecords()
-                      .isRecovered(cluster.get(), RecoveryRecords.PATIENCE)))) {
+                      .isRecovered(
+                          cluster.get(), RecoveryRecords.PATIENCE, run.clock().instant())))) {
         return true;
       }
     }

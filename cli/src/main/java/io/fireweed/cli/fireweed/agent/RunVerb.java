@@ -14,7 +14,6 @@ import io.fireweed.cli.system.SignalHandler;
 import io.fireweed.format.fault.RefusedException;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.time.InstantSource;
 import java.util.List;
 
 /// `fireweed run -c FILE`.
@@ -65,7 +64,7 @@ public final class RunVerb {
             MachineFlag.id(call, settings),
             call.terminal().environment(),
             DrillVerb.ownEtcd(),
-            InstantSource.system(),
+            call.clock(),
             (cluster, text) -> err.println(cluster.isEmpty() ? text : cluster + ": " + text),
             (cluster, location, text) -> Hints.about(settings, cluster, location, call, text));
     Agent agent;

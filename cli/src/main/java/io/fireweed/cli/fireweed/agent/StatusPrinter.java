@@ -14,12 +14,13 @@ import io.fireweed.format.text.Json;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /// Prints a [Coverage]: a few lines and its alarms, or one line of JSON.
-record StatusPrinter(PrintStream out, WriteOut format) {
+record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   private static final String HINT = "hint: ";
 
   /// Who has told it.
@@ -52,10 +53,10 @@ record StatusPrinter(PrintStream out, WriteOut format) {
             + (source == Source.AGENT ? ", says this machine's agent" : ", says the repository"));
     out.println(
         "stored    "
-            + coverage.stored().map(StatusPrinter::mark).orElse("nothing")
+            + coverage.stored().map(this::mark).orElse("nothing")
             + (coverage.complete().equals(coverage.stored())
                 ? ""
-                : "; complete: " + coverage.complete().map(StatusPrinter::mark).orElse("nothing"))
+                : "; complete: " + coverage.complete().map(this::mark).orElse("nothing"))
             + coverage
                 .capture()
                 .filter(capture -> capture.spoolBytes() > 0)
@@ -65,17 +66,17 @@ record StatusPrinter(PrintStream out, WriteOut format) {
         "proven    "
             + coverage
                 .proven()
-                .map(StatusPrinter::mark)
+                .map(this::mark)
                 .orElse(
                     "nothing; no second member has confirmed a backup, which a restore does not require"));
     out.println(
         "base      "
-            + coverage.base().map(time -> Ages.old(time)).orElse("none")
+            + coverage.base().map(time -> Ages.old(time, clock.instant())).orElse("none")
             + "; "
             + Humanize.count(coverage.holeCount(), "hole")
             + ", "
             + Humanize.count(coverage.pinCount(), "pin"));
-    out.println("drill     " + coverage.drill().map(StatusPrinter::drill).orElse("never drilled"));
+    out.println("drill     " + coverage.drill().map(this::drill).orElse("never drilled"));
     coverage.standby().ifPresent(kept -> out.println("standby   " + mark(kept)));
     coverage.db().ifPresent(db -> out.println("db        " + usage(db)));
     coverage
@@ -96,14 +97,14 @@ record StatusPrinter(PrintStream out, WriteOut format) {
     }
   }
 
-  private static String mark(Coverage.Mark mark) {
-    long millis = Duration.between(mark.time(), Instant.now()).toMillis();
+  private String mark(Coverage.Mark mark) {
+    long millis = Duration.between(mark.time(), clock.instant()).toMillis();
     return "revision "
         + mark.revision()
         + ", "
         + (Math.abs(millis) < 10_000
             ? seconds(Duration.ofMillis(Math.max(0, millis))) + " old"
-            : Ages.old(mark.time()));
+            : Ages.old(mark.time(), clock.instant()));
   }
 
   private static String usage(DbUsage db) {
@@ -128,9 +129,9 @@ record StatusPrinter(PrintStream out, WriteOut format) {
     json.name("nearly_full").value(db.isNearlyFull()).end();
   }
 
-  private static String drill(DrillRecord drill) {
+  private String drill(DrillRecord drill) {
     return (drill.failure().isEmpty() ? "passed " : "failed ")
-        + Ages.ago(drill.time())
+        + Ages.ago(drill.time(), clock.instant())
         + " on "
         + StoredText.shown(drill.machine())
         + (drill.failure().isEmpty()
@@ -147,7 +148,7 @@ record StatusPrinter(PrintStream out, WriteOut format) {
     return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1e3);
   }
 
-  private static Json json(Coverage coverage, Source source, UnaryOperator<String> advice) {
+  private Json json(Coverage coverage, Source source, UnaryOperator<String> advice) {
     Json json =
         new Json()
             .beginObject()
@@ -225,7 +226,7 @@ record StatusPrinter(PrintStream out, WriteOut format) {
     return json.end().end();
   }
 
-  private static void mark(Json json, Optional<Coverage.Mark> mark) {
+  private void mark(Json json, Optional<Coverage.Mark> mark) {
     mark.ifPresentOrElse(
         known ->
             json.beginObject()
@@ -237,7 +238,7 @@ record StatusPrinter(PrintStream out, WriteOut format) {
         json::nothing);
   }
 
-  private static double age(Instant time) {
-    return Duration.between(time, Instant.now()).toMillis() / 1e3;
+  private double age(Instant time) {
+    return Duration.between(time, clock.instant()).toMillis() / 1e3;
   }
 }

@@ -21,7 +21,6 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
@@ -50,7 +49,8 @@ public final class StatusVerb {
   }
 
   private static ExitCode run(Invocation call) throws IOException {
-    StatusPrinter printer = new StatusPrinter(call.terminal().out(), WriteOut.of(call));
+    StatusPrinter printer =
+        new StatusPrinter(call.terminal().out(), WriteOut.of(call), call.clock());
     return call.arguments().isEmpty()
         ? ofConfiguration(call, printer)
         : ofRepository(call, printer);
@@ -62,7 +62,7 @@ public final class StatusVerb {
       Catalog all = access.recentCatalog();
       for (String cluster : all.clusters()) {
         Coverage coverage =
-            RepositoryFacts.of(all.ofCluster(Optional.of(cluster)), cluster, Instant.now());
+            RepositoryFacts.of(all.ofCluster(Optional.of(cluster)), cluster, call.now());
         printer.print(coverage, StatusPrinter.Source.REPOSITORY, hint -> Hints.filled(call, hint));
         worst = coverage.troubles().isEmpty() ? worst : ExitCode.DAMAGED;
       }
@@ -88,7 +88,7 @@ public final class StatusVerb {
           Coverage coverage =
               told.isPresent()
                   ? told.get()
-                  : RepositoryFacts.read(access.repository(), cluster.name(), Instant.now());
+                  : RepositoryFacts.read(access.repository(), cluster.name(), call.now());
           printer.print(
               coverage,
               told.isPresent() ? StatusPrinter.Source.AGENT : StatusPrinter.Source.REPOSITORY,

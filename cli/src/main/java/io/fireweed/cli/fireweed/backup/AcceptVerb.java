@@ -133,12 +133,12 @@ public record AcceptVerb(
 
   private void requireNoOpenPlan(List<Place> places) throws IOException {
     for (Place place : places) {
-      Succession.requireNoOpenPlan(new Plans(place.repository(), cluster.name()));
+      Succession.requireNoOpenPlan(new Plans(place.repository(), cluster.name()), call.now());
     }
   }
 
   private ExitCode accept(List<Place> places) throws IOException {
-    SoleCluster sole = new SoleCluster(cluster, call.terminal().err()::println);
+    SoleCluster sole = new SoleCluster(cluster, call.terminal().err()::println, call.clock());
     for (Place place : places) {
       Catalog catalog = Catalog.read(place.repository(), cluster.name() + "/");
       long id = sole.requireOnlyQuorum(catalog);
@@ -159,14 +159,15 @@ public record AcceptVerb(
               sole.awaitEndOfOthers(place.repository(), saved.history()),
               saved.history(),
               PointFlags.folders(call),
-              this::warn));
+              this::warn,
+              call.now()));
     }
     if (!call.isOn(CONFIRM)) {
       printer.accepted(successions);
       return ExitCode.DONE;
     }
     requireNoOpenPlan(places);
-    Instant now = Instant.now();
+    Instant now = call.now();
     for (Succession succession : successions) {
       succession.record(now);
     }
@@ -193,7 +194,7 @@ public record AcceptVerb(
             _ -> {});
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       return new AgentCalls(backup, place.location())
-          .backUp(BackupJob.Scope.WHAT_IS_DUE, progress, _ -> {});
+          .backUp(BackupJob.Scope.WHAT_IS_DUE, progress, _ -> {}, call.clock());
     }
   }
 

@@ -141,7 +141,7 @@ public final class BackupVerb {
                         + "; this could make a recovery fail, see: fireweed doctor -c FILE"));
     BackupReport report;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      report = new AgentCalls(backup, location).backUp(scope, progress, err::println);
+      report = new AgentCalls(backup, location).backUp(scope, progress, err::println, call.clock());
     }
     report.notes().forEach(text -> err.println("note: " + text));
     tell(

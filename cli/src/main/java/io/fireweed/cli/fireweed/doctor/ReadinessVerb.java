@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.math.MathContext;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -87,7 +86,7 @@ public final class ReadinessVerb {
               hint ->
                   AlternateRepository.hintForSecond(call, settings, machine.cluster().name(), hint),
               settings.files(),
-              Instant.now())
+              call.clock())
           .examine(
               catalog -> {
                 RepositoryFlags.probe(call, access.repository().store());

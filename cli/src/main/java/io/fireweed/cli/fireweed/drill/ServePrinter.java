@@ -73,7 +73,7 @@ record ServePrinter(Terminal terminal, Entrance.Audience audience, Access access
     json.name("writable").value(access == Access.SCRATCH);
     json.name("audience").value(audience.name().toLowerCase(Locale.ROOT));
     json.name("had_authentication").value(copy.hadAuthentication());
-    copy.built().ifPresent(point -> PointQuality.describe(json, point));
+    copy.built().ifPresent(point -> PointQuality.describe(json, point, terminal.clock().instant()));
     return json.end().toString();
   }
 }

@@ -60,8 +60,10 @@ public final class PeriodFlags {
 
   private static Moment moment(Invocation call, String flag) {
     String text = call.text(flag);
-    return Moment.parse(text)
-        .or(() -> Moment.parse(text + " ago").filter(_ -> !text.strip().matches("\\d+")))
+    return Moment.parse(text, call.now())
+        .or(
+            () ->
+                Moment.parse(text + " ago", call.now()).filter(_ -> !text.strip().matches("\\d+")))
         .orElseThrow(
             () ->
                 new CommandFailure(

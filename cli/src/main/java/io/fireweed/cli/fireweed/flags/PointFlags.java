@@ -55,13 +55,13 @@ public final class PointFlags {
 
   /// {@return the point that an argument names}
   public static PointName name(Disk disk, Invocation call, int argument) throws IOException {
-    return PointName.of(disk, call.arguments().get(argument), otherwise(call));
+    return PointName.of(disk, call.arguments().get(argument), otherwise(call), call.now());
   }
 
   /// {@return the same, unless it is one of a file or data directory}
   public static Optional<PointName.InRepository> findInRepository(Invocation call, int argument)
       throws IOException {
-    return PointName.findInRepository(call.arguments().get(argument), otherwise(call));
+    return PointName.findInRepository(call.arguments().get(argument), otherwise(call), call.now());
   }
 
   private static PointName.Default otherwise(Invocation call) {
@@ -79,7 +79,8 @@ public final class PointFlags {
                 call, location, RepositoryFlags.patient(call, Persistence.Scope.EVERYTHING)),
         Optional.of(call.text(HISTORY)).filter(id -> !id.isEmpty()),
         folders(call),
-        new RemarkPrinter(call.terminal()));
+        new RemarkPrinter(call.terminal()),
+        call.clock());
   }
 
   public static ScratchFolders folders(Invocation call) {

@@ -69,7 +69,7 @@ public final class RepositoryFlags {
         location
             .filter(word -> word.contains("@"))
             .map(word -> word.substring(word.lastIndexOf('@') + 1))
-            .filter(text -> Moment.parse(text).isPresent());
+            .filter(text -> Moment.parse(text, call.now()).isPresent());
     if (moment.isPresent()) {
       throw new CommandFailure(
           ExitCode.USAGE, "REPO must be a location, not a point\nhint: leave out @" + moment.get());

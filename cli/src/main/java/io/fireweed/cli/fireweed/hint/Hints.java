@@ -112,6 +112,7 @@ public record Hints(Action verb) implements Action {
         showsData ? plain.out() : new RewordingStream(plain.out(), advice),
         new RewordingStream(plain.err(), advice),
         plain.interactive(),
-        plain.environment());
+        plain.environment(),
+        plain.clock());
   }
 }

@@ -131,7 +131,7 @@ public record ChangesVerb(Disk disk) implements Action {
       throw new CommandFailure(ExitCode.USAGE, "REPO cannot be empty");
     }
     if (word.filter(text -> text.contains("@"))
-        .flatMap(text -> Moment.parse(text.substring(text.lastIndexOf('@') + 1)))
+        .flatMap(text -> Moment.parse(text.substring(text.lastIndexOf('@') + 1), call.now()))
         .isPresent()) {
       throw new CommandFailure(
           ExitCode.USAGE,
@@ -156,7 +156,7 @@ public record ChangesVerb(Disk disk) implements Action {
         timeline.after(),
         timeline.upTo(),
         Printable.text(Bytes.ofUtf8(timeline.line().id())),
-        Ages.old(timeline.reached()),
+        Ages.old(timeline.reached(), call.now()),
         TimePrinter.seconds(timeline.reached()));
     if (open.lacksLinkKey()) {
       open.listener().hear(new PointRemark.NoLinkKey());

@@ -82,7 +82,8 @@ final class GuardVerb {
   /// {@return why etcd must not start here}
   static Optional<RefusedException> findObjection(
       Invocation call, Settings settings, Machine machine) throws IOException {
-    return new GuardCheck(settings, machine, note -> RemarkPrinter.note(call, note.printed()))
+    return new GuardCheck(
+            settings, machine, note -> RemarkPrinter.note(call, note.printed()), call.clock())
         .findObjection()
         .map(
             objection ->

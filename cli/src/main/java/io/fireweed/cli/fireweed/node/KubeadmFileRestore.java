@@ -48,7 +48,7 @@ final class KubeadmFileRestore {
                   call.findText("history"),
                   call.pathFlag(Configuration.FLAG),
                   call.terminal().err()::println)
-              .restoreFiles();
+              .restoreFiles(call.now());
     } catch (Fault failure) {
       if (state == NewMachine.State.BARE) {
         throw failure;

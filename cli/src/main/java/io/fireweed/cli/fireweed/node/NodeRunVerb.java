@@ -65,7 +65,7 @@ record NodeRunVerb(Invocation call) implements PodLoop.Commands {
     PodReporter reporter =
         new PodReporter(machine(settings), System::nanoTime, call.terminal().err()::println);
     Agent agent = RunVerb.agent(call, settings);
-    PodLoop loop = new PodLoop(this, agent::backUpNow, reporter);
+    PodLoop loop = new PodLoop(this, agent::backUpNow, reporter, call.clock());
     Thread thread = Thread.ofPlatform().daemon().name("member").unstarted(loop::run);
     agent.runInPod(
         new LoopThread(thread),

@@ -47,8 +47,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -288,7 +286,7 @@ public final class NodeVerbs {
         Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       if (role != NodeOptions.Verb.JOIN) {
-        other.requireNoOpenPlan(Instant.now());
+        other.requireNoOpenPlan(call.now());
       }
       Optional<Backups.Standby> standby = Optional.empty();
       if (settings.agent().standby().isPresent()) {
@@ -314,7 +312,7 @@ public final class NodeVerbs {
                   other,
                   standby),
               waiter,
-              InstantSource.system()));
+              call.clock()));
     }
   }
 
@@ -436,7 +434,7 @@ public final class NodeVerbs {
                   clusterChoice(call),
                   call.findText("history")),
               waiter.restarted())
-          .await(plans, other, InstantSource.system());
+          .await(plans, other, call.clock());
     }
   }
 

@@ -15,7 +15,7 @@ import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.plan.Verdict;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Prints a recovery plan: in JSON, one line for each.
-record PlanPrinter(PrintStream out, WriteOut format) {
+record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   private record Line(
       String name, String state, List<String> peerUrls, String release, String disk) {}
 
@@ -41,7 +41,7 @@ record PlanPrinter(PrintStream out, WriteOut format) {
               report.map(one -> one.release().label()).orElse(""),
               report.map(Report::disk).orElse("")));
     }
-    Plan.State state = plan.state(Instant.now());
+    Plan.State state = plan.state(clock.instant());
     print(opening, state.word(), lines, plan.findVerdict());
     if (format == WriteOut.TABLE && state == Plan.State.OPEN) {
       out.println("file      " + plan.path(plan.has(Step.POINT, "") ? Step.POINT : Step.OPEN, ""));

@@ -159,7 +159,7 @@ public final class RecoverVerb {
 
   /// @param id empty for the newest plan, or those that were opened at once
   static ExitCode status(Invocation call, String id) throws IOException {
-    PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call));
+    PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call), call.clock());
     try (OpenRepository access = RepositoryFlags.open(call)) {
       for (Plan plan : newest(plans(access, access.recentCatalog()), id)) {
         printer.print(plan);
@@ -183,15 +183,15 @@ public final class RecoverVerb {
   }
 
   private static ExitCode cancel(Invocation call) throws IOException {
-    PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call));
+    PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call), call.clock());
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog catalog = sealable(access);
       Plans plans = plans(access, catalog);
       for (Plan plan : newest(plans, call.text(ID))) {
         if (call.isGiven("lost")) {
           new AbandonCommand(plan, catalog, findClient(call, plans.cluster()))
-              .carryOut(call.list("lost"), Instant.now());
-        } else if (call.isGiven(ID) || plan.state(Instant.now()) == Plan.State.OPEN) {
+              .carryOut(call.list("lost"), call.now());
+        } else if (call.isGiven(ID) || plan.state(call.now()) == Plan.State.OPEN) {
           plan.note(Step.CANCELLED, "");
         } else {
           call.terminal().err().println("note: no plan is open, so nothing was cancelled");
@@ -222,7 +222,7 @@ public final class RecoverVerb {
           ExitCode.USAGE,
           "only status or cancel may come before REPO, not " + call.arguments().getFirst());
     }
-    PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call));
+    PlanPrinter printer = new PlanPrinter(call.terminal().out(), WriteOut.of(call), call.clock());
     OperatorDecisions decisions = decisions(call);
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog catalog = sealable(access);
@@ -235,16 +235,16 @@ public final class RecoverVerb {
                   .noneMatch(call::isGiven);
       Plan plan;
       if (hasOnlyDecisions) {
-        plan = command.requireOpen(Instant.now());
+        plan = command.requireOpen(call.now());
       } else {
-        command.requireNoneOpen(Instant.now());
+        command.requireNoneOpen(call.now());
         OpenPhase.Draft draft = draft(call, catalog, plans);
         decisions.requireFit(draft.opening(), List.of());
         if (DryRunFlag.isOn(call)) {
           printer.print(draft);
           return ExitCode.DONE;
         }
-        plan = command.write(draft.opening(), Instant.now());
+        plan = command.write(draft.opening(), call.now());
       }
       decisions.record(plan);
       decisions
@@ -264,7 +264,7 @@ public final class RecoverVerb {
     String at = call.text("at");
     String word = at.substring(at.lastIndexOf('@') + 1);
     Moment moment =
-        Moment.parse(word)
+        Moment.parse(word, call.now())
             .orElseThrow(
                 () ->
                     new CommandFailure(
@@ -288,18 +288,14 @@ public final class RecoverVerb {
       OpenPhase.Draft draft =
           new OpenPhase(backups, plans)
               .draft(
-                  moment,
-                  call.findText("history"),
-                  members,
-                  call.findText("founder"),
-                  Instant.now());
+                  moment, call.findText("history"), members, call.findText("founder"), call.now());
       if (moment instanceof Moment.AtTime(Instant time)) {
         TimeGap gap =
             new TimeGap(
                 new Lines(catalog).choose(moment, call.findText("history")),
                 time,
                 draft.revision());
-        gap.requireCovered(catalog, Instant.now());
+        gap.requireCovered(catalog, call.now());
         gap.findUndated()
             .ifPresent(
                 text -> call.terminal().err().println("warning: " + Code.WRITES_MISSING.tag(text)));
@@ -312,7 +308,7 @@ public final class RecoverVerb {
                       .err()
                       .println("warning: " + Code.WRITES_MISSING.tag(StoredText.shown(text))));
       new SuccessorSearch(backups, plans)
-          .findWarning(call.findText("history"), Instant.now())
+          .findWarning(call.findText("history"), call.now())
           .ifPresent(
               warning ->
                   call.terminal()
@@ -325,7 +321,7 @@ public final class RecoverVerb {
                                   : "; this plan goes on all the same\nhint: if that is not meant, end it: fireweed recover cancel REPO; and ")
                               + warning.hint()));
       if (DryRunFlag.isOn(call)) {
-        RecentHeads.of(catalog, Instant.now())
+        RecentHeads.of(catalog, call.now())
             .wrongSettings()
             .forEach(
                 wrong ->

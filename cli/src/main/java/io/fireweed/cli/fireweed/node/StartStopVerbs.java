@@ -118,7 +118,12 @@ final class StartStopVerbs {
 
       try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
         new StartPreflight(
-                machine, call.findText("history"), NodeVerbs.clusterChoice(call), other, waiter)
+                machine,
+                call.findText("history"),
+                NodeVerbs.clusterChoice(call),
+                other,
+                waiter,
+                call.clock())
             .requireStartable(plans, PointFlags.folders(call), progress);
       }
       return new MemberSwitch(machine, waiter.restarted())
@@ -127,7 +132,8 @@ final class StartStopVerbs {
               access.repository().keys(),
               other,
               call.findText("history"),
-              NodeVerbs.clusterChoice(call));
+              NodeVerbs.clusterChoice(call),
+              call.clock());
     }
   }
 }

@@ -8,22 +8,22 @@ public final class Ages {
   private Ages() {}
 
   /// {@return whole seconds; negative if one of two clocks is wrong}
-  public static long seconds(Instant then) {
-    return Duration.between(then, Instant.now()).toMillis() / 1000;
+  public static long seconds(Instant then, Instant now) {
+    return Duration.between(then, now).toMillis() / 1000;
   }
 
   /// {@return `45 s old`, or that the time is still to come}
-  public static String old(Instant then) {
-    return told(then, " old");
+  public static String old(Instant then, Instant now) {
+    return told(then, " old", now);
   }
 
   /// {@return `45 s ago`, or that the time is still to come}
-  public static String ago(Instant then) {
-    return told(then, " ago");
+  public static String ago(Instant then, Instant now) {
+    return told(then, " ago", now);
   }
 
-  private static String told(Instant then, String ending) {
-    long seconds = seconds(then);
+  private static String told(Instant then, String ending, Instant now) {
+    long seconds = seconds(then, now);
     return length(Duration.ofSeconds(Math.abs(seconds)))
         + (seconds < 0 ? " ahead of this clock" : ending);
   }

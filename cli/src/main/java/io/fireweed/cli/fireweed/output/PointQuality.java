@@ -3,6 +3,7 @@ package io.fireweed.cli.fireweed.output;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.format.text.Json;
+import java.time.Instant;
 import java.util.Optional;
 
 /// Reports whether a point is complete and proven, alike in every verb: in words, JSON and exit
@@ -29,7 +30,7 @@ public final class PointQuality {
   }
 
   /// Adds the member `point`.
-  public static void describe(Json json, BuiltPoint point) {
+  public static void describe(Json json, BuiltPoint point, Instant now) {
     json.name("point").beginObject().name("history").value(point.route().folder().id());
     json.name("revision")
         .value(point.revision())
@@ -37,7 +38,7 @@ public final class PointQuality {
         .value(point.isProven())
         .name("proven_revision")
         .value(point.provenRevision());
-    json.name("age_seconds").value(Ages.seconds(point.line().reached()));
+    json.name("age_seconds").value(Ages.seconds(point.line().reached(), now));
     json.name("missing").values(point.losses()).name("warnings").values(point.warnings()).end();
   }
 

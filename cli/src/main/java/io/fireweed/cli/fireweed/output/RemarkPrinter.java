@@ -123,13 +123,13 @@ public final class RemarkPrinter implements PointListener {
         + PointQuality.words(point);
   }
 
-  private static String age(BuiltPoint point) {
+  private String age(BuiltPoint point) {
     Instant newest =
         Stream.concat(Stream.of(point.line().reached()), point.line().ticks().map(ObjectName::time))
             .max(Comparator.naturalOrder())
             .orElseThrow();
     return "age: the newest backup is "
-        + Ages.old(newest)
+        + Ages.old(newest, terminal.clock().instant())
         + " ("
         + newest.truncatedTo(ChronoUnit.SECONDS)
         + ")"

@@ -121,7 +121,7 @@ public final class UiVerb {
                 .orElseGet(() -> System.getProperty("java.io.tmpdir")));
     Demo demo;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      demo = Demo.start(etcd, parent, call.terminal().err()::println, progress);
+      demo = Demo.start(etcd, parent, call.terminal().err()::println, progress, call.clock());
     }
     try (demo) {
       if (format == WriteOut.TABLE) {
@@ -181,7 +181,8 @@ public final class UiVerb {
         call.isOn(SECRETS) ? StoredValue.Secrets.SHOWN : StoredValue.Secrets.HIDDEN,
         PointFlags.folders(call),
         VersionVerb.VERSION,
-        call.isOn(DEMO) ? Page.Subject.DEMO : Page.Subject.BACKUPS);
+        call.isOn(DEMO) ? Page.Subject.DEMO : Page.Subject.BACKUPS,
+        call.clock());
   }
 
   private static String host(String typed) {

@@ -21,7 +21,6 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -87,13 +86,13 @@ public final class ExpireVerb {
       List<Folder> folders = chosen(call, catalog);
       if (call.isOn("confirm")) {
         new Pins(catalog.repository())
-            .removeExpired(Instant.now())
+            .removeExpired(call.now())
             .forEach(
                 pin ->
                     RemarkPrinter.note(
                         call, "the pin " + StoredText.shown(pin.name()) + " has ended"));
       }
-      Expiry expiry = new Expiry(catalog, Instant.now());
+      Expiry expiry = new Expiry(catalog, call.now());
       List<Expiry.Change> changes = new ArrayList<>();
       for (Folder folder : folders) {
         changes.add(

@@ -24,7 +24,6 @@ import io.fireweed.recovery.point.Pinning;
 import io.fireweed.recovery.point.PointName;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -133,19 +132,20 @@ public final class PinVerb {
         hurry(call, access);
       }
       Pin pin =
-          new Pinning(access, PointFlags.folders(call), call.terminal().err()::println)
+          new Pinning(
+                  access, PointFlags.folders(call), call.terminal().err()::println, call.clock())
               .pin(
                   new Pinning.Wish(
                       point.moment(),
                       Optional.of(call.text("history")).filter(id -> !id.isEmpty()),
                       name,
                       Pin.Maker.OPERATOR,
-                      Instant.now(),
+                      call.now(),
                       Optional.of(call.duration(FOR)).filter(_ -> call.isGiven(FOR)),
                       Optional.empty()));
       return format == WriteOut.JSON
           ? PointsPrinter.describe(new Json(), pin).toString()
-          : "pinned " + PointsPrinter.told(pin);
+          : "pinned " + PointsPrinter.told(pin, call.now());
     }
   }
 

@@ -23,6 +23,7 @@ import io.fireweed.format.text.Json;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
@@ -30,20 +31,20 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /// Prints what a repository can restore: in JSON, one line for each cluster.
-record PointsPrinter(PrintStream out, WriteOut format) {
+record PointsPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   private static final int MAX_SPANS = 6;
 
   void print(String cluster, Overview overview, List<Pin> pins) {
     switch (format) {
       case TABLE -> {
         table(cluster, overview);
-        pins.forEach(pin -> out.println("pin       " + told(pin)));
+        pins.forEach(pin -> out.println("pin       " + told(pin, clock.instant())));
       }
       case JSON -> out.println(json(cluster, overview, pins));
     }
   }
 
-  static String told(Pin pin) {
+  static String told(Pin pin, Instant now) {
     return StoredText.shown(pin.name())
         + ": revision "
         + pin.revision()
@@ -51,9 +52,7 @@ record PointsPrinter(PrintStream out, WriteOut format) {
         + StoredText.shown(pin.history())
         + (pin.maker() == Pin.Maker.AGENT ? ", before the deletes at " + time(pin.time()) : "")
         + pin.until()
-            .map(
-                end ->
-                    (pin.isExpired(Instant.now()) ? ", due to end since " : ", until ") + time(end))
+            .map(end -> (pin.isExpired(now) ? ", due to end since " : ", until ") + time(end))
             .orElse(", until it is removed");
   }
 
@@ -149,7 +148,10 @@ record PointsPrinter(PrintStream out, WriteOut format) {
         .ifPresent(
             newest ->
                 out.println(
-                    "newest    revision " + newest.revision() + ", " + Ages.old(newest.time())));
+                    "newest    revision "
+                        + newest.revision()
+                        + ", "
+                        + Ages.old(newest.time(), clock.instant())));
     overview
         .lag()
         .ifPresent(
@@ -168,7 +170,7 @@ record PointsPrinter(PrintStream out, WriteOut format) {
                                     : "at most " + seconds(lag.measured()) + " seconds")));
   }
 
-  private static Json json(String cluster, Overview overview, List<Pin> pins) {
+  private Json json(String cluster, Overview overview, List<Pin> pins) {
     Json json = new Json().beginObject().name("cluster").value(cluster);
     overview
         .newest()
@@ -177,7 +179,7 @@ record PointsPrinter(PrintStream out, WriteOut format) {
                 json.name("revision")
                     .value(newest.revision())
                     .name("age_seconds")
-                    .value(Ages.seconds(newest.time())));
+                    .value(Ages.seconds(newest.time(), clock.instant())));
     overview
         .lag()
         .ifPresent(

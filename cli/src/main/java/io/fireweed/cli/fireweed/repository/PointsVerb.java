@@ -24,7 +24,6 @@ import io.fireweed.recovery.point.PlanObjections;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +64,8 @@ public final class PointsVerb {
   }
 
   private static ExitCode run(Invocation call) throws IOException {
-    PointsPrinter printer = new PointsPrinter(call.terminal().out(), WriteOut.of(call));
+    PointsPrinter printer =
+        new PointsPrinter(call.terminal().out(), WriteOut.of(call), call.clock());
     Optional<Duration> maxAge =
         Optional.of(call.duration(MAX_AGE)).filter(_ -> call.isGiven(MAX_AGE));
     List<String> problems = new ArrayList<>();
@@ -76,7 +76,7 @@ public final class PointsVerb {
       Stream<String> lacks =
           pins.pins().stream()
               .filter(pin -> access.cluster().isEmpty() || all.clusters().contains(pin.cluster()))
-              .filter(pin -> !pin.isExpired(Instant.now()))
+              .filter(pin -> !pin.isExpired(call.now()))
               .flatMap(pin -> Pins.findLack(all, pin).map(lack -> told(pin, lack)).stream());
       Stream.of(all.damageMessages().stream(), pins.damage().stream(), lacks)
           .flatMap(texts -> texts)
@@ -90,7 +90,7 @@ public final class PointsVerb {
       }
       for (String cluster : all.clusters()) {
         Catalog catalog = all.ofCluster(Optional.of(cluster));
-        Overview overview = Overview.of(catalog, Instant.now(), maxAge);
+        Overview overview = Overview.of(catalog, call.now(), maxAge);
         printer.print(
             cluster,
             overview,
@@ -118,13 +118,12 @@ public final class PointsVerb {
           hints.add("\nhint: " + BackupHints.ACCEPT);
         }
         if (maxAge.isPresent()) {
-          Optional<ReplacedBackups> replaced =
-              ReplacedBackups.find(catalog, cluster, Instant.now());
+          Optional<ReplacedBackups> replaced = ReplacedBackups.find(catalog, cluster, call.now());
           if (replaced.isPresent()) {
             found.add(replaced.get().code().tag(replaced.get().text()));
             hints.add("\nhint: " + replaced.get().hint());
           } else if (overview.lines().size() == 1) {
-            PlanObjections.findForMonitoring(catalog, overview.lines().getFirst())
+            PlanObjections.findForMonitoring(catalog, overview.lines().getFirst(), call.now())
                 .ifPresent(
                     text ->
                         found.add(

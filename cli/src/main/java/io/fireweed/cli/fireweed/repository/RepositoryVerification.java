@@ -37,7 +37,9 @@ final class RepositoryVerification {
                 call, RepositoryFlags.patient(call, Persistence.Scope.EVERYTHING));
         Scratch scratch = PointFlags.folders(call).newScratch();
         ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
-      audit = RepositoryAudit.of(access.catalog(), call.text("history"), share, scratch, progress);
+      audit =
+          RepositoryAudit.of(
+              access.catalog(), call.text("history"), share, scratch, progress, call.now());
     }
     warn(audit, call.terminal().err());
     if (audit.results().isEmpty()) {

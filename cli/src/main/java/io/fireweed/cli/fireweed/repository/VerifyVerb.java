@@ -112,7 +112,7 @@ public final class VerifyVerb implements Action {
       }
       case JSON -> {
         Json json = json(name, report);
-        point.ifPresent(one -> PointQuality.describe(json, one));
+        point.ifPresent(one -> PointQuality.describe(json, one, call.now()));
         out.println(json.end());
       }
     }

@@ -82,7 +82,7 @@ record ExtractPrinter(Terminal terminal, WriteOut format) {
     out.printf("sha256    %s%n", report.snapshot().digest().toHex());
   }
 
-  private static Json json(ExtractReport report) {
+  private Json json(ExtractReport report) {
     Examination.Contents contents = report.snapshot().contents();
     HashKv hash = contents.hashKv();
     Json json = new Json().beginObject().name("output").value(report.output().toString());
@@ -94,7 +94,9 @@ record ExtractPrinter(Terminal terminal, WriteOut format) {
     json.name("hash_kv").value(hash.unsignedHash());
     json.name("sha256").value(report.snapshot().digest().toHex());
     json.name("recorded").value(report.isRecorded());
-    report.built().ifPresent(point -> PointQuality.describe(json, point));
+    report
+        .built()
+        .ifPresent(point -> PointQuality.describe(json, point, terminal.clock().instant()));
     return json.end();
   }
 }

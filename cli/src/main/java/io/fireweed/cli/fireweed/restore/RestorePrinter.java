@@ -13,6 +13,7 @@ import io.fireweed.recovery.restore.RestorePlan;
 import io.fireweed.recovery.restore.RestorePreview;
 import io.fireweed.recovery.restore.RestoreReport;
 import java.io.PrintStream;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,11 +25,14 @@ final class RestorePrinter {
   private final PrintStream out;
   private final WriteOut format;
   private final Optional<BuiltPoint> point;
+  private final InstantSource clock;
 
-  RestorePrinter(PrintStream out, WriteOut format, Optional<BuiltPoint> point) {
+  RestorePrinter(
+      PrintStream out, WriteOut format, Optional<BuiltPoint> point, InstantSource clock) {
     this.point = point;
     this.out = out;
     this.format = format;
+    this.clock = clock;
   }
 
   void print(RestorePreview preview) {
@@ -149,7 +153,7 @@ final class RestorePrinter {
     }
     json.end().name("snapshot_revision").value(snapshotRevision);
     json.name("revision").value(revision).name("db_size").value(dbBytes);
-    point.ifPresent(one -> PointQuality.describe(json, one));
+    point.ifPresent(one -> PointQuality.describe(json, one, clock.instant()));
     json.name("remarks").beginArray();
     remarks.forEach(remark -> json.value(remark.text()));
     return json.end();

@@ -117,7 +117,8 @@ public final class RestoreVerb implements Action {
     WriteOut format = WriteOut.of(call);
     try (PointRestore restore = prepare(call)) {
 
-      RestorePrinter printer = new RestorePrinter(call.terminal().out(), format, restore.built());
+      RestorePrinter printer =
+          new RestorePrinter(call.terminal().out(), format, restore.built(), call.clock());
       RevisionWarning warning =
           new RevisionWarning(restore.plan().bump(), RevisionWarning.Words.FIREWEED);
       if (DryRunFlag.isOn(call)) {

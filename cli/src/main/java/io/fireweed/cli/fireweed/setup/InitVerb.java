@@ -33,7 +33,6 @@ import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -263,7 +262,7 @@ public final class InitVerb {
   }
 
   private static void initialize(Invocation call, Place place, RecoveryKit kit) throws IOException {
-    place.repository().initialize(Instant.now());
+    place.repository().initialize(call.now());
     call.terminal()
         .err()
         .println(

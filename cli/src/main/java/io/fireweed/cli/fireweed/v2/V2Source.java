@@ -56,7 +56,8 @@ record V2Source(RecoveredTree tree, Optional<TreeTime> time, String words) {
     UncommittedTail tail = SalvageVerb.tail(call.text("uncommitted"));
     Optional<TreeTime> given =
         call.isGiven("at")
-            ? Optional.of(new TreeTime(instant(call.text("at")), TreeTime.Witness.GIVEN))
+            ? Optional.of(
+                new TreeTime(instant(call.text("at"), call.now()), TreeTime.Witness.GIVEN))
             : Optional.empty();
     boolean isFile =
         count == 1
@@ -109,9 +110,9 @@ record V2Source(RecoveredTree tree, Optional<TreeTime> time, String words) {
         .collect(Collectors.joining(" ", "choice    ", ": last written " + LastWritten.of(group)));
   }
 
-  private static Instant instant(String text) {
+  private static Instant instant(String text, Instant now) {
     try {
-      return text.equals("now") ? Instant.now() : OffsetDateTime.parse(text).toInstant();
+      return text.equals("now") ? now : OffsetDateTime.parse(text).toInstant();
     } catch (DateTimeParseException malformed) {
       throw new CommandFailure(
           ExitCode.USAGE, "--at must be now or a time such as 2006-01-02T15:04:05Z, not " + text);

@@ -8,10 +8,11 @@ import org.junit.jupiter.api.Test;
 class AgesTest {
   @Test
   void aTimeInTheFutureHasNoNegativeAge() {
-    Instant later = Instant.now().plusSeconds(7150);
-    assertThat(Ages.old(later)).isEqualTo("119 min ahead of this clock");
-    assertThat(Ages.ago(later)).isEqualTo("119 min ahead of this clock");
-    assertThat(Ages.old(Instant.now().minusSeconds(600))).isEqualTo("10 min old");
-    assertThat(Ages.ago(Instant.now().minusSeconds(600))).isEqualTo("10 min ago");
+    Instant now = Instant.parse("2026-12-24T03:00:00Z");
+    Instant later = now.plusSeconds(7150);
+    assertThat(Ages.old(later, now)).isEqualTo("119 min ahead of this clock");
+    assertThat(Ages.ago(later, now)).isEqualTo("119 min ahead of this clock");
+    assertThat(Ages.old(now.minusSeconds(600), now)).isEqualTo("10 min old");
+    assertThat(Ages.ago(now.minusSeconds(600), now)).isEqualTo("10 min ago");
   }
 }
