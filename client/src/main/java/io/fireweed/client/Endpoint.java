@@ -100,6 +100,20 @@ public record Endpoint(Transport transport, String host, int port) {
         "endpoint " + text + ": expected http, https, unix or unixs, found " + scheme);
   }
 
+  /// {@return whether its host stands for every address of a machine, as `0.0.0.0` does}
+  public boolean isWildcard() {
+    return host.matches("0\\.0\\.0\\.0|\\[[0:]+]");
+  }
+
+  /// {@return whether its host leads each caller to its own machine}
+  public boolean isLoopback() {
+    return isWildcard() || host.matches("(?i)localhost|127\\.[\\d.]+|\\[[0:]+:1]");
+  }
+
+  public Endpoint atHost(String other) {
+    return new Endpoint(transport, other, port);
+  }
+
   @Override
   public String toString() {
     return transport.scheme + SCHEME_END + host + (transport.isLocal() ? "" : ":" + port);

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.plan;
 
+import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.MemberRow;
 import io.fireweed.format.wire.Bytes;
@@ -9,10 +10,11 @@ import java.util.List;
 /// A member, as a plan names it.
 ///
 /// @param id 0 for one that is still to be made
+/// @param clientUrls with its own hosts where it advertises `0.0.0.0`
 public record Peer(String name, long id, List<String> peerUrls, List<String> clientUrls) {
   public Peer {
     peerUrls = peerUrls.stream().sorted().toList();
-    clientUrls = List.copyOf(clientUrls);
+    clientUrls = AdvertisedUrls.of(clientUrls, peerUrls);
   }
 
   /// One that never started goes by its id.

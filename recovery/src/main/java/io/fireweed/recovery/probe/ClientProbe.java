@@ -1,5 +1,6 @@
 package io.fireweed.recovery.probe;
 
+import io.fireweed.client.AdvertisedUrls;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.Member;
@@ -185,7 +186,7 @@ public final class ClientProbe implements AutoCloseable {
                   .filter(responder -> !responder.status().getIsLearner())
                   .flatMap(responder -> responder.members().stream())
                   .filter(member -> find(member.getID()).isEmpty())
-                  .flatMap(member -> member.getClientURLsList().stream())),
+                  .flatMap(member -> AdvertisedUrls.of(member).stream())),
           wait);
     } catch (IOException | RuntimeException failure) {
       close();

@@ -150,7 +150,7 @@ public interface Network {
             .map(Address::host)
             .toList();
     return hosts.contains(address.host())
-        || (Set.of("localhost", "127.0.0.1", "[::1]").contains(address.host())
+        || (Set.of("localhost", "127.0.0.1", "[::1]", "0.0.0.0", "[::]").contains(address.host())
             && hosts.stream().noneMatch(host -> host.startsWith("127.")))
         || hosts.stream().anyMatch(host -> isSameHost(host, address.host()));
   }

@@ -268,11 +268,7 @@ public final class MemberCheck {
             .filter(voter -> !voter.clientUrls().isEmpty() && !reached.contains(voter.name()))
             .toList();
     if (!unlisted.isEmpty()) {
-      flaws.add(
-          new Finding(
-              Code.WRONG_SETTING,
-              "cluster.endpoints has no address for " + String.join(", ", Peer.names(unlisted)),
-              "add " + unlisted.stream().map(voter -> voter.clientUrls().getFirst()).toList()));
+      flaws.add(UnlistedMembers.flaw(unlisted));
     }
     List<String> idle =
         endpoints.stream().filter(one -> one.member().isEmpty()).map(KnownEndpoint::url).toList();

@@ -1,5 +1,6 @@
 package io.fireweed.archive.capture.member;
 
+import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.MemberListRequest;
@@ -192,10 +193,10 @@ public final class LiveCluster {
   /// {@return the client URLs that only this member advertises, or all if it has no such URL}
   public List<String> ownUrls(Member member) {
     List<String> own =
-        member.getClientURLsList().stream()
+        AdvertisedUrls.of(member).stream()
             .filter(url -> endpoint(url).noneMatch(this::isShared))
             .toList();
-    return own.isEmpty() ? member.getClientURLsList() : own;
+    return own.isEmpty() ? AdvertisedUrls.of(member) : own;
   }
 
   private boolean isMember(AnsweringMember answering) {
@@ -229,7 +230,7 @@ public final class LiveCluster {
   public void probeFormerAddresses(Collection<String> urls) throws IOException {
     Set<Endpoint> advertised =
         listed()
-            .flatMap(member -> endpoints(member.getClientURLsList()))
+            .flatMap(member -> endpoints(AdvertisedUrls.of(member)))
             .collect(Collectors.toSet());
     List<Endpoint> former =
         unasked(urls).stream().filter(one -> !advertised.contains(one)).toList();
@@ -409,7 +410,7 @@ public final class LiveCluster {
   /// An address that several members advertise, such as `localhost`, is none of theirs here.
   public long advertiserCount(Endpoint endpoint) {
     return listed()
-        .filter(member -> endpoints(member.getClientURLsList()).anyMatch(endpoint::equals))
+        .filter(member -> endpoints(AdvertisedUrls.of(member)).anyMatch(endpoint::equals))
         .map(Member::getID)
         .distinct()
         .count();

@@ -1,5 +1,6 @@
 package io.fireweed.archive.capture.save;
 
+import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.archive.capture.member.AnsweringMember;
 import io.fireweed.archive.capture.member.LinearizableRead;
 import io.fireweed.archive.capture.member.MemberFailure;
@@ -198,7 +199,7 @@ public final class WatchSaver {
   private boolean isAdvertised() {
     return observed.cluster().listOf(now.member()).stream()
         .anyMatch(
-            member -> member.getClientURLsList().contains(now.member().endpoint().toString()));
+            member -> AdvertisedUrls.of(member).contains(now.member().endpoint().toString()));
   }
 
   private Surroundings surroundingsWith(Set<Long> usedLeases) throws IOException {

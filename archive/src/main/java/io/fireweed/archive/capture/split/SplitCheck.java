@@ -1,5 +1,6 @@
 package io.fireweed.archive.capture.split;
 
+import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.capture.member.AnsweringMember;
 import io.fireweed.archive.capture.member.LeaderlessMember;
@@ -191,7 +192,7 @@ public final class SplitCheck {
             .filter(one -> cluster.answering().stream().noneMatch(it -> it.id() == one.getID()))
             .filter(
                 one ->
-                    LiveCluster.endpoints(one.getClientURLsList())
+                    LiveCluster.endpoints(AdvertisedUrls.of(one))
                         .noneMatch(foreignMembers::contains))
             .flatMap(one -> one.getPeerURLsList().stream())
             .toList();
