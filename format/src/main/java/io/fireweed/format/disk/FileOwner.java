@@ -1,5 +1,7 @@
 package io.fireweed.format.disk;
 
+import java.nio.file.attribute.UserPrincipal;
+import java.nio.file.attribute.GroupPrincipal;
 import io.fireweed.format.fault.FailureText;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -10,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 
-/// Gives a file the owner and group of another: the one way this project does that.
+/// Gives a file another owner and group: the one way this project does that.
 ///
 /// Root may be working in a directory whose owner can swap its entries at any moment. So an entry
 /// is pinned before it is examined, and is never changed if it is a symbolic link, a special file,
@@ -23,7 +25,48 @@ public final class FileOwner {
   /// Deeper than any tree that this project writes.
   private static final int MAX_DEPTH = 16;
 
+  /// A user and a group of this machine.
+  public record Account(UserPrincipal user, GroupPrincipal group) {}
+
   private FileOwner() {}
+
+  /// Gives a file or directory to an account, unless its user has it. A link stays as it is.
+  public static void give(Path path, Account account) throws IOException {
+    give(path, account, 0);
+  }
+
+  /// Does what [#give] does, also for everything below a directory.
+  public static void giveTree(Path path, Account account) throws IOException {
+    give(path, account, MAX_DEPTH);
+  }
+
+  private static void give(Path path, Account account, int depth) throws IOException {
+    try (PinnedPath directory = new PinnedPath(parent(path))) {
+      give(directory, name(path), account, depth);
+    } catch (FileSystemException failure) {
+      throw new FileSystemException(path.toString(), null, FailureText.reason(failure));
+    }
+  }
+
+  private static void give(PinnedPath directory, Path name, Account account, int depthLeft)
+      throws IOException {
+    try (PinnedPath entry = new PinnedPath(directory.path().resolve(name))) {
+      if (!isPlainEntry(entry, directory, name)) {
+        return;
+      }
+      if (depthLeft > 0 && Files.isDirectory(entry.path())) {
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(entry.path())) {
+          for (Path child : children) {
+            give(entry, name(child), account, depthLeft - 1);
+          }
+        }
+      }
+      if (!Files.getOwner(entry.path()).equals(account.user())) {
+        Files.setAttribute(entry.path(), "posix:group", account.group());
+        Files.setOwner(entry.path(), account.user());
+      }
+    }
+  }
 
   /// Gives a new file or directory the owner and group of `model`.
   ///

@@ -279,6 +279,10 @@ public final class StartCheck {
               Code.WRONG_SETTING, elsewhere.get().message(), DirectoryCheck.NAME_THE_NEWER)
           .refusal();
     }
+    Optional<Finding> other = node.process().findOtherDirectory();
+    if (other.isPresent()) {
+      throw other.get().refusal();
+    }
   }
 
   /// Probes former addresses too, because a forced member makes the others exit wherever they run.

@@ -1,5 +1,6 @@
 package io.fireweed.recovery.machine;
 
+import java.util.function.Supplier;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Finding;
@@ -22,6 +23,12 @@ public interface MemberProcess {
   /// Stops the member. Call this even if it is down, so that no service manager restarts it.
   void stop() throws IOException;
 
+  /// Gives the member that was built to the user as whom it will run. A failure is only a warning,
+  /// because on some file systems etcd can open the files of any owner.
+  ///
+  /// @param saved the user that the backups have recorded
+  default void handOver(Supplier<Optional<EtcdUser>> saved) throws IOException {}
+
   /// Starts the member unless it is running, and returns without waiting for it.
   void start() throws IOException;
 
@@ -31,6 +38,11 @@ public interface MemberProcess {
   /// {@return the directories that etcd's own settings name, as far as those can be read}
   default List<MemberDir> configuredDirectories() throws IOException {
     return List.of();
+  }
+
+  /// {@return a finding if the start would certainly run etcd on other directories}
+  default Optional<Finding> findOtherDirectory() throws IOException {
+    return Optional.empty();
   }
 
   /// {@return a setting with which the member could not be stopped or started}

@@ -158,7 +158,13 @@ public record RunningMember(long pid, MemberDir place, Path openDb, boolean isDe
     return file("root").resolve(Path.of("/").relativize(path));
   }
 
-  private Path file(String name) {
+  /// {@return where others can read its directories, even inside a container}
+  public MemberDir readablePlace() {
+    return MemberDir.of(reach(place.dataDir()), reach(place.walDir()));
+  }
+
+  /// {@return a file of its folder in `/proc`}
+  public Path file(String name) {
     return openDb.resolve("../..").normalize().resolve(name);
   }
 

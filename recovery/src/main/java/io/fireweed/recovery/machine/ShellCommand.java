@@ -1,5 +1,6 @@
 package io.fireweed.recovery.machine;
 
+import java.util.Optional;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -17,6 +18,9 @@ import java.util.stream.Collectors;
 record ShellCommand(Machine machine, Disk disk, String log) {
   private static final int SHOWN_BYTES = 1500;
 
+  /// The variable that a command passes on to all its processes, by which they are recognized.
+  private static final String MARK = "STARTED_BY_FIREWEED";
+
   Process launch(String command) throws IOException {
     Path file = machine.workFile(log);
     disk.delete(file);
@@ -26,9 +30,15 @@ record ShellCommand(Machine machine, Disk disk, String log) {
             .redirectErrorStream(true)
             .redirectOutput(file.toFile());
     builder.environment().putAll(machine.environment());
+    builder.environment().put(MARK, file.toString());
     Process process = builder.start();
     process.getOutputStream().close();
     return process;
+  }
+
+  /// {@return whether this command has started a process, other than through a service manager}
+  boolean hasLaunched(RunningMember process) {
+    return process.flags().findVariable(MARK).equals(Optional.of(machine.workFile(log).toString()));
   }
 
   /// {@return the last lines of output, indented for appending to a message}

@@ -1,5 +1,11 @@
 package io.fireweed.recovery.machine;
 
+import io.fireweed.format.text.ShellWord;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.disk.FileOwner;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.function.Supplier;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Code;
@@ -69,6 +75,59 @@ final class ShellProcess implements MemberProcess {
     }
   }
 
+  @Override
+  public void handOver(Supplier<Optional<EtcdUser>> saved) throws IOException {
+    if (directories.isInUse() || !FileOwner.isRoots(Path.of("/proc/self"))) {
+      return;
+    }
+    Optional<EtcdUser> user = findUser(saved).filter(found -> !found.isRoot());
+    if (user.isPresent()) {
+      findObstacle(user.get())
+          .ifPresent(
+              obstacle ->
+                  waiter.warn(
+                      Code.COMMAND_FAILED,
+                      "etcd runs as %s, and may be unable to open its files: %s"
+                          .formatted(user.get().name(), obstacle)));
+    }
+  }
+
+  /// A unit that runs etcd itself is certain. A script or a container may change the user, so then
+  /// the owner of the replaced directory counts, and for a lost one what the backups saw.
+  private Optional<EtcdUser> findUser(Supplier<Optional<EtcdUser>> saved) throws IOException {
+    List<StartedUnit> units = units();
+    List<StartedUnit> ofEtcd = units.stream().filter(StartedUnit::runsEtcdItself).toList();
+    if (units.stream().anyMatch(StartedUnit::hasDynamicUser)) {
+      return Optional.empty();
+    }
+    if (ofEtcd.size() == 1) {
+      return ofEtcd.getFirst().findUser();
+    }
+    return EtcdUser.findOwner(machine.place().memberDir())
+        .filter(owner -> !owner.isRoot())
+        .or(saved)
+        .or(() -> units.size() == 1 ? units.getFirst().findUser() : Optional.empty());
+  }
+
+  private Optional<String> findObstacle(EtcdUser user) {
+    try {
+      Optional<FileOwner.Account> account = user.findAccount();
+      if (account.isEmpty()) {
+        return Optional.of(
+            "this machine lacks that user or its group; create them, and run the command again");
+      }
+      return new HandOver(start.disk(), machine.place(), account.get())
+          .run().stream()
+              .findFirst()
+              .map(
+                  closed ->
+                      "%s holds other files too, and so has kept its owner; run: chown %s %s"
+                          .formatted(closed, ShellWord.of(user.name()), ShellWord.of(closed)));
+    } catch (IOException forbidden) {
+      return Optional.of("cannot change the owner of " + FailureText.of(forbidden));
+    }
+  }
+
   /// Does not wait for the command, because `systemctl start` returns only once there is a quorum.
   @Override
   public void start() throws IOException {
@@ -97,10 +156,8 @@ final class ShellProcess implements MemberProcess {
   private Map<String, EtcdFlags> settings() throws IOException {
     String command = machine.member().start().orElse("");
     Map<String, EtcdFlags> settings = new LinkedHashMap<>();
-    for (String unit : UnitSettings.startedBy(command)) {
-      settings.put(
-          "the unit " + unit + " or a file that it names",
-          UnitSettings.ask(machine, start.disk(), unit, waiter::warnSkipped));
+    for (StartedUnit unit : units()) {
+      settings.put(unit + " or a file that it names", unit.flags());
     }
     settings.put(
         "member.start",
@@ -108,11 +165,46 @@ final class ShellProcess implements MemberProcess {
     return settings;
   }
 
+  private List<StartedUnit> units() throws IOException {
+    List<StartedUnit> units = new ArrayList<>();
+    for (String unit : UnitSettings.startedBy(machine.member().start().orElse(""))) {
+      units.add(UnitSettings.ask(machine, start.disk(), unit, waiter::warnSkipped));
+    }
+    return units;
+  }
+
   @Override
   public Optional<Finding> findFlaw() throws IOException {
-    return new CommandCheck(
-            machine, running().stream().filter(one -> one.runsOn(machine.place())).findFirst())
-        .findUnfit();
+    Optional<Finding> unfit =
+        new CommandCheck(
+                machine, running().stream().filter(one -> one.runsOn(machine.place())).findFirst())
+            .findUnfit();
+    return unfit.isPresent() ? unfit : findOtherDirectory();
+  }
+
+  @Override
+  public Optional<Finding> findOtherDirectory() throws IOException {
+    // Of several commands, an earlier one may change the unit's settings.
+    boolean isPlain = machine.member().start().orElse("").strip().matches("[^;&|\\n]*");
+    List<StartedUnit> units = isPlain ? units() : List.of();
+    return units.size() == 1
+        ? units
+            .getFirst()
+            .findOtherPlace(machine.place())
+            .map(other -> onOtherDirectory(units.getFirst() + " runs", other))
+        : Optional.empty();
+  }
+
+  private Finding onOtherDirectory(String starter, MemberDir other) {
+    MemberDir place = machine.place();
+    return new Finding(
+        Code.WRONG_SETTING,
+        other.dataDir().equals(place.dataDir())
+            ? "%s etcd with its log in %s, but member.wal-dir is %s"
+                .formatted(starter, other.walDir(), place.walDir())
+            : "%s etcd on %s, but member.data-dir is %s"
+                .formatted(starter, other.dataDir(), place.dataDir()),
+        "make etcd's --data-dir and --wal-dir equal member.data-dir and member.wal-dir, and run the command again. A new machine needs the unit and settings of the old one, and then systemctl daemon-reload");
   }
 
   @Override
@@ -127,6 +219,7 @@ final class ShellProcess implements MemberProcess {
     if (hasFailed || System.nanoTime() - lookedNanos > LOOK_INTERVAL.toNanos()) {
       lookedNanos = System.nanoTime();
       starting = starting.filter(Process::isAlive);
+      requireNotElsewhere();
       missCount = directories.isInUse() || starting.isPresent() ? 0 : missCount + 1;
       if (missCount >= (hasFailed ? 1 : 2)) {
         throw new UnavailableException(
@@ -136,6 +229,30 @@ final class ShellProcess implements MemberProcess {
                 + start.output(),
             "see its log (journalctl -u etcd), check its --data-dir and the owner of that; then run the command again. If the directory is damaged, this replaces it, and loses the writes that only it has: fireweed node join --directory ignore");
       }
+    }
+  }
+
+  /// Such an etcd has begun empty, so it is stopped before more clients write to it.
+  private void requireNotElsewhere() throws IOException {
+    List<String> units = UnitSettings.startedBy(machine.member().start().orElse(""));
+    List<RunningMember> started =
+        running().stream()
+            .filter(
+                one ->
+                    start.hasLaunched(one)
+                        || one.findUnit()
+                            .filter(
+                                unit ->
+                                    units.contains(unit)
+                                        || units.contains(unit.replaceFirst("\\.service$", "")))
+                            .isPresent())
+            .toList();
+    if (!started.isEmpty()
+        && started.stream().noneMatch(one -> one.runsOn(machine.place()))
+        && !directories.isInUse()) {
+      Finding flaw = onOtherDirectory("member.start has started", started.getFirst().place());
+      stop();
+      throw new RefusedException(flaw.withMessage(flaw.message() + "; it was stopped again"));
     }
   }
 }

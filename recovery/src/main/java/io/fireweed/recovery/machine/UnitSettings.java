@@ -46,13 +46,15 @@ public final class UnitSettings {
         .toList();
   }
 
-  /// {@return the flags of a unit; none if systemd does not answer}
-  static EtcdFlags ask(Machine machine, Disk disk, String unit, Consumer<String> skipped)
+  /// {@return the settings of a unit; none if systemd does not answer}
+  static StartedUnit ask(Machine machine, Disk disk, String unit, Consumer<String> skipped)
       throws IOException {
     ShellCommand show = new ShellCommand(machine, disk, ".unit.log");
     Process systemctl =
         show.launch(
-            "systemctl show -p ExecStart -p Environment -p EnvironmentFiles -- "
+            "systemctl show -p ExecStart -p Environment -p EnvironmentFiles -p User -p Group -p DynamicUser -p "
+                + String.join(" -p ", StartedUnit.OTHER_PATHS)
+                + " -- "
                 + ShellWord.of(unit));
     if (Waiting.on(
             systemctl.onExit().completeOnTimeout(systemctl, LIMIT.toSeconds(), TimeUnit.SECONDS))
@@ -64,17 +66,28 @@ public final class UnitSettings {
     String shown = EtcdFlags.text(machine.workFile(show.log()));
     // Its variables may hold secrets.
     disk.delete(machine.workFile(show.log()));
-    return of(shown, file -> text(file, skipped));
+    return new StartedUnit(unit, shown, of(shown, file -> text(file, skipped)));
+  }
+
+  /// {@return whether every variable of a unit's command is known before it starts} A file in `/run`
+  /// is written at the start, and systemd sets some variables itself.
+  static boolean isComplete(String shown) {
+    Map<String, String> variables = variables(shown, file -> text(file, _ -> {}));
+    return environmentFiles(shown).stream()
+            .map(Path::of)
+            .noneMatch(
+                file ->
+                    file.startsWith("/run")
+                        || file.toString().contains("*")
+                        || !(Files.isReadable(file) || Files.notExists(file)))
+        && all(COMMAND, shown)
+            .flatMap(command -> all(REFERENCE, command))
+            .allMatch(variables::containsKey);
   }
 
   /// @param shown what `systemctl show` prints
   static EtcdFlags of(String shown, UnaryOperator<String> files) {
-    Map<String, String> variables = new HashMap<>();
-    all(VARIABLES, shown)
-        .flatMap(line -> all(VARIABLE, line))
-        .map(one -> one.split("=", 2))
-        .forEach(parts -> variables.put(parts[0], parts[1]));
-    environmentFiles(shown).forEach(file -> variables.putAll(assignments(files.apply(file))));
+    Map<String, String> variables = variables(shown, files);
     String command =
         REFERENCE
             .matcher(all(COMMAND, shown).findFirst().orElse(""))
@@ -84,6 +97,16 @@ public final class UnitSettings {
         List.of(command.strip().split("\\s+")),
         variables.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList(),
         files);
+  }
+
+  private static Map<String, String> variables(String shown, UnaryOperator<String> files) {
+    Map<String, String> variables = new HashMap<>();
+    all(VARIABLES, shown)
+        .flatMap(line -> all(VARIABLE, line))
+        .map(one -> one.split("=", 2))
+        .forEach(parts -> variables.put(parts[0], parts[1]));
+    environmentFiles(shown).forEach(file -> variables.putAll(assignments(files.apply(file))));
+    return variables;
   }
 
   /// @param shown what `systemctl show` prints

@@ -12,6 +12,7 @@
 /// | the time of a [Waiter] | the system's |
 ///
 /// [RunningMember], [EtcdFlags] and [UnitSettings] find out how etcd is really started.
+/// [HandOver] gives a new member to its [EtcdUser], whom a [StartedUnit] or the backups name.
 /// [LastSeenMember] is what the backups remember of a machine after it has lost its disks.
 @NullMarked
 package io.fireweed.recovery.machine;

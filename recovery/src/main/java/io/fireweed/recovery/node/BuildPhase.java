@@ -1,5 +1,6 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.recovery.machine.EtcdUser;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
@@ -518,6 +519,7 @@ final class BuildPhase {
   private HashAgreement startAndAwait(long cluster, long id) throws IOException {
     // If the guard is too slow, its systemd unit decides by the files that this writes.
     node.updateGuard();
+    node.process().handOver(() -> EtcdUser.findSaved(node.backups().catalog(), machine.name()));
     node.process().start();
     for (int round = 0; ; round++) {
       try (ClientProbe probe =

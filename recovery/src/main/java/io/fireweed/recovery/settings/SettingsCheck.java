@@ -1,5 +1,8 @@
 package io.fireweed.recovery.settings;
 
+import io.fireweed.recovery.machine.EtcdUser;
+import java.util.stream.Stream;
+import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.archive.capture.job.MachineCheck;
 import io.fireweed.archive.capture.member.MemberListing;
 import io.fireweed.archive.capture.member.StoppedMember;
@@ -100,6 +103,7 @@ public final class SettingsCheck implements MachineCheck {
         LastSeenMember found = result.lastSeen().get();
         head =
             LinkTargets.recordIn(Mounts.into(found.recordIn(head), found.place()), found.place());
+        head = EtcdUser.recordIn(head, found.place());
       } else if (result.unverified().isPresent()) {
         head = LastSeenMember.noteMember(head, result.unverified().get());
       }
@@ -200,7 +204,7 @@ public final class SettingsCheck implements MachineCheck {
                 .toList());
     List<KnownEndpoint> known = new ArrayList<>();
     List<String> advertised =
-        members.stream().flatMap(member -> member.clientUrls().stream()).toList();
+        members.stream().flatMap(member -> urlsToLearn(member, seen)).toList();
     for (Endpoint endpoint : cluster.clientKnowing(advertised).endpoints()) {
       Optional<String> member =
           members.stream()
@@ -232,5 +236,17 @@ public final class SettingsCheck implements MachineCheck {
       known.add(new KnownEndpoint(endpoint.toString(), member));
     }
     return known;
+  }
+
+  /// A member that is configured at another address may run in a container. Its `localhost` is then
+  /// not ours, where another etcd may answer.
+  private Stream<String> urlsToLearn(Peer member, MemberListing seen) {
+    boolean isElsewhere =
+        seen.answers().stream()
+            .filter(answer -> answer.member() == member.id())
+            .map(MemberListing.Answer::endpoint)
+            .anyMatch(one -> !one.isLoopback() && cluster.client().endpoints().contains(one));
+    return member.clientUrls().stream()
+        .filter(url -> !isElsewhere || !AdvertisedUrls.isLoopback(url));
   }
 }

@@ -2,6 +2,7 @@ package io.fireweed.recovery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.recovery.machine.EtcdUser;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.capture.member.MemberListing;
 import io.fireweed.archive.object.Alarm;
@@ -70,6 +71,13 @@ class HeadNotesGoldenTest {
                     head(), seen, List.of(new Finding(Code.WRONG_SETTING, "b is missing", "")))
                 .has(Alarm.Kind.SETTING))
         .isFalse();
+  }
+
+  @Test
+  void etcdsUserIsReadWhereAHeadHasIt() throws IOException {
+    assertThat(EtcdUser.find(head("/head-with-user.txt")))
+        .contains(new EtcdUser(List.of("etcd", "102"), List.of("etcd", "105")));
+    assertThat(EtcdUser.find(head())).isEmpty();
   }
 
   @Test
