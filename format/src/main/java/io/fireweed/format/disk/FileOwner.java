@@ -1,7 +1,5 @@
 package io.fireweed.format.disk;
 
-import java.nio.file.attribute.UserPrincipal;
-import java.nio.file.attribute.GroupPrincipal;
 import io.fireweed.format.fault.FailureText;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -9,6 +7,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Objects;
 

@@ -2,6 +2,7 @@ package io.fireweed.it.discover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.object.Keys;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.KubeadmManifests;
@@ -300,6 +301,65 @@ class DiscoverIT {
         .contains("AWS_SECRET_ACCESS_KEY")
         .doesNotContain("sesame");
     assertThat(machine.run(INIT).err()).contains("in a container", "saved revision 1");
+  }
+
+  @Test
+  void anEtcdInAnotherNetworkIsNotTakenForItsTwinAtOurAddress() throws IOException {
+    boot("3.4");
+    String everywhere = " --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls ";
+    machine.startUnit(
+        "published", "exec etcd --data-dir /var/lib/one" + everywhere + "http://10.9.0.1:2379");
+    machine.startContainer(
+        "other", 2, "etcd --data-dir /var/lib/two" + everywhere + "http://10.9.0.1:2379");
+    machine.startContainer("closed", 3, "etcd --data-dir /var/lib/three");
+    machine.awaitServing("other");
+    machine.awaitServing("closed");
+    machine.run("etcdctl put who published; etcdctl --endpoints 10.9.0.2:2379 put who other");
+
+    refuses(INIT + " --data-dir /var/lib/three", 4, "another network namespace", "--endpoints");
+    machine.run(INIT + " --data-dir /var/lib/two");
+    assertThat(configuration()).contains("endpoints: http://10.9.0.2:2379\n");
+    machine.run("systemctl stop other");
+    machine.attempt("fireweed backup").requireExit(6);
+    assertThat(machine.run("fireweed get /mnt/backup/etcd@latest who" + KIT).out())
+        .contains("other");
+  }
+
+  @Test
+  void membersThatAdvertiseEveryAddressAreReachedAtTheirPeerHosts() throws IOException {
+    boot("3.4");
+    String member =
+        "etcd --name m%d --data-dir /var/lib/m%<d --listen-peer-urls http://0.0.0.0:2380"
+            + " --initial-advertise-peer-urls http://10.9.0.%<d:2380 --initial-cluster"
+            + " m1=http://10.9.0.1:2380,m2=http://10.9.0.2:2380,m3=http://10.9.0.3:2380"
+            + at("http://0.0.0.0:2379");
+    machine.startContainer("m2", 2, member.formatted(2));
+    machine.startContainer("m3", 3, member.formatted(3));
+    machine.startUnit("etcd", "exec " + member.formatted(1));
+    machine.awaitServing("m2");
+    machine.awaitServing("m3");
+
+    assertThat(machine.run(INIT + " --data-dir /var/lib/m1").err())
+        .contains("[m1, m2, m3] answer")
+        .doesNotContain(Code.WRONG_SETTING.tag(), "0.0.0.0");
+    assertThat(machine.run("cat /mnt/backup/etcd/etcd/first/head").out())
+        .contains("endpoint http://10.9.0.2:2379 m2", "endpoint http://10.9.0.3:2379 m3");
+  }
+
+  @Test
+  void aKitFromBeforeAChangeOfRecipientsGivesAWarning() throws IOException {
+    boot("3.4");
+    machine.startUnit("etcd", "exec etcd --data-dir /var/lib/etcd");
+    machine.run(INIT);
+    String rotate = "sed -i 's/age1[a-z0-9]*/" + Keys.newPair().recipient() + "/' ";
+    machine.run("grep '^#>' recovery-kit.txt >keys; " + rotate + "keys " + CONFIGURATION);
+    machine.run("fireweed backup");
+    String again = "rm " + CONFIGURATION + "; " + DISCOVER;
+
+    assertThat(machine.run(again + " --identity keys").err()).doesNotContain("other recipients");
+    assertThat(machine.attempt(again + KIT).err())
+        .contains("warning: " + Code.WRONG_SETTING.tag(), "other recipients")
+        .contains("encryption.recipients");
   }
 
   private static String at(String url) {

@@ -20,19 +20,46 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// A machine with its own processes and network, and an empty `/etc`, `/var/lib`, `/run` and
-/// `/mnt`.
+/// A machine with its own processes and network, a user `etcd`, and an empty `/etc`, `/var/lib`,
+/// `/run`, `/mnt` and `/usr/lib/systemd`.
 ///
-/// Its `systemctl` is a stand-in. It runs `/run/UNIT.sh` as a service, and covers that process's
-/// entry in `/proc` with the control group that systemd would give it.
+/// Its `systemctl` is a stand-in. It runs a unit file, or else the script `/run/UNIT.sh`, and
+/// covers that process's entry in `/proc` with the control group that systemd would give it. Its
+/// properties are named as in org.freedesktop.systemd1(5). It needs no `daemon-reload`.
 final class IsolatedMachine implements AutoCloseable {
   private static final String SYSTEMCTL =
       """
       #!/bin/sh
       for unit; do :; done; unit=${unit%.service}
+      places="/etc/systemd/system/$unit.service /usr/lib/systemd/system/$unit.service"
+      file=$(grep -ls ^ExecStart= $places | head -n 1)
+      drops=$(for place in $places; do ls $place.d/*.conf 2>/dev/null; done)
+      setting() { sed -n "s/^$1=//p" $file $drops; }
+      properties() {
+        echo MainPID=$(cat /run/$unit.pid 2>/dev/null || echo 0)
+        echo FragmentPath=$file; echo DropInPaths=$drops; echo DynamicUser=no
+        if [ -z "$file" ]; then
+          sed -n 's/^[.] \\(.*\\)/EnvironmentFiles=\\1 (ignore_errors=yes)/p' /run/$unit.sh
+          return
+        fi
+        words=$(setting ExecStart)
+        echo "ExecStart={ path=${words%% *} ; argv[]=$words ; ignore_errors=no ; pid=0 }"
+        echo Environment=$(setting Environment)
+        setting EnvironmentFile | sed 's/^-\\(.*\\)/EnvironmentFiles=\\1 (ignore_errors=yes)/'
+        for name in User Group RootDirectory; do echo $name=$(setting $name | tail -n 1); done
+      }
       case $1 in
       start)
-        flock -n -F /run/$unit.lock sh /run/$unit.sh >>/run/$unit.log 2>&1 </dev/null &
+        flock -n /run/$unit.lock true || exit 0
+        if [ -n "$file" ]; then
+          user=$(setting User | tail -n 1); group=$(id -g ${user:=root}) || exit 1
+          { echo 'set -a; cd /'; setting Environment
+            setting EnvironmentFile | sed 's/^-\\(.*\\)/[ ! -e \\1 ] || . \\1/'
+            echo "exec setpriv --reuid $user --regid $group --init-groups $(setting ExecStart)"
+          } >/run/$unit.sh
+        fi
+        env -i PATH="$PATH" flock -n -F /run/$unit.lock sh /run/$unit.sh \\
+          >>/run/$unit.log 2>&1 </dev/null &
         echo $! >/run/$unit.pid
         echo 0::/system.slice/$unit.service >/run/$unit.cgroup
         mount --bind /run/$unit.cgroup /proc/$!/cgroup ;;
@@ -40,8 +67,7 @@ final class IsolatedMachine implements AutoCloseable {
         flock -n /run/$unit.lock true || kill -9 $(cat /run/$unit.pid)
         flock -w 120 /run/$unit.lock true ;;
       show)
-        echo MainPID=$(cat /run/$unit.pid)
-        sed -n 's/^[.] \\(.*\\)/EnvironmentFiles=\\1 (ignore_errors=yes)/p' /run/$unit.sh ;;
+        properties | grep -E "^($(printf '%s\\n' "$@" | grep '^[A-Z]' | paste -sd '|'))=" ;;
       enable) touch /run/$unit.enabled ;;
       is-*) test -e /run/$unit.enabled ;;
       esac
@@ -59,7 +85,7 @@ final class IsolatedMachine implements AutoCloseable {
                     List.of(
                         "sh",
                         "-c",
-                        "unshare --net --mount --pid --fork --mount-proc sh -ec 'ip link set lo up; mount --bind /etc/passwd /proc/1/cgroup'"),
+                        "test -d /usr/lib/systemd && unshare --net --mount --pid --fork --mount-proc sh -ec 'ip link set lo up; mount --bind /etc/passwd /proc/1/cgroup'"),
                     Map.of(),
                     Namespaces.PATIENCE)
                 .exitCode()
@@ -79,11 +105,14 @@ final class IsolatedMachine implements AutoCloseable {
     namespaces =
         new Namespaces(
             """
-            cd %s; mkdir -p var/lib mnt/backup run/systemd/system tmp
+            cd %s; mkdir -p var/lib mnt/backup run/systemd/system usr/lib/systemd tmp
             chmod +x run/bin/*
             for kept in /etc/passwd /etc/group /etc/java*; do [ ! -e $kept ] || cp -a $kept etc; done
+            sed -i /^etcd:/d etc/passwd etc/group
+            echo etcd:x:61001:61002::/var/lib/etcd:/bin/false >>etc/passwd
+            echo etcd:x:61002: >>etc/group
             ip link set lo up; hostname localhost
-            for own in etc var/lib mnt run; do mount -n --bind $own /$own; done
+            for own in etc var/lib mnt run usr/lib/systemd; do mount -n --bind $own /$own; done
             """
                 .formatted(ShellWord.of(folder)));
   }
@@ -112,6 +141,28 @@ final class IsolatedMachine implements AutoCloseable {
   void startUnit(String unit, String script) throws IOException {
     write("/run/" + unit + ".sh", "set -a\n" + script + "\n");
     run("systemctl start " + unit);
+    awaitServing(unit);
+  }
+
+  /// Starts a script that runs etcd in a network of its own, with the address `10.9.0.N`. This
+  /// machine reaches it from `10.9.0.1`.
+  void startContainer(String unit, int n, String script) throws IOException {
+    run(
+        """
+        if ! ip link show bridge0; then
+          ip link add name bridge0 type bridge; ip addr add 10.9.0.1/24 dev bridge0
+          ip link set bridge0 up
+        fi
+        ip netns add %1$s; ip link add name veth%2$d type veth peer name eth0 netns %1$s
+        ip link set veth%2$d master bridge0 up
+        ip netns exec %1$s sh -ec 'ip addr add 10.9.0.%2$d/24 dev eth0; ip link set eth0 up; ip link set lo up'
+        """
+            .formatted(unit, n));
+    write("/run/" + unit + ".sh", "exec nsenter --net=/run/netns/" + unit + " " + script + "\n");
+    run("systemctl start " + unit);
+  }
+
+  void awaitServing(String unit) {
     Eventually.within(
         Duration.ofMinutes(2),
         () -> run("cat /run/" + unit + ".log").out(),

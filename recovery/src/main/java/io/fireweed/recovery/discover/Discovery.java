@@ -38,6 +38,7 @@ import java.util.stream.Stream;
 public final class Discovery {
   private static final KubeadmFolder KUBEADM = new KubeadmFolder(KubeadmFolder.USUAL);
 
+  private final List<RunningMember> running = RunningMember.ofAnyProgram(Path.of("/proc"));
   private final LocalEtcd etcd;
   private final Overrides overrides;
   private final Map<String, String> environment;
@@ -47,9 +48,7 @@ public final class Discovery {
   /// @param facts receives each thing that is found, as a subject and a sentence
   public Discovery(
       Overrides overrides, Map<String, String> environment, BiConsumer<String, String> facts) {
-    this.etcd =
-        LocalEtcd.choose(
-            RunningMember.ofAnyProgram(Path.of("/proc")), overrides.dataDir(), KUBEADM);
+    this.etcd = LocalEtcd.choose(running, overrides.dataDir(), KUBEADM);
     this.overrides = overrides;
     this.environment = Map.copyOf(environment);
     this.facts = facts;
@@ -61,7 +60,21 @@ public final class Discovery {
     if (etcd.layout() == Layout.KUBEADM) {
       return draftForKubeadm();
     }
-    Access access = connect(etcd.endpoints(), authorities(), identities());
+    Optional<OtherNetwork> network = OtherNetwork.find(etcd.process());
+    // What it advertises may lead to its twin, so neither this command nor a backup may ask there.
+    boolean hasTwin = network.isPresent() && hasTwin();
+    Access access =
+        connect(
+            network.map(other -> endpointsIn(other, hasTwin)).orElseGet(etcd::endpoints),
+            authorities(),
+            identities());
+    if (overrides.endpoints().isEmpty()
+        && network.isPresent()
+        && !etcd.publishedEndpoints().contains(access.endpoint())) {
+      facts.accept(
+          "network",
+          "etcd has its own; if its address there can change, put a published port into cluster.endpoints");
+    }
     Optional<ServiceUnit> unit = findUnit();
     Optional<Overrides.Commands> commands =
         overrides
@@ -80,8 +93,44 @@ public final class Discovery {
         commands
             .map(both -> memberYaml(access.name(), etcd.place().orElseThrow(), both))
             .orElse(""),
-        endpointsYaml(access) + "  learn-members: on\n" + tlsYaml(access.tls()) + loginYaml(),
+        endpointsYaml(access)
+            + (hasTwin ? "" : "  learn-members: on\n")
+            + tlsYaml(access.tls())
+            + loginYaml(),
         files);
+  }
+
+  /// {@return whether another etcd of this machine has the same ids} Containers that keep etcd's
+  /// default name and peer URL do.
+  private boolean hasTwin() {
+    Optional<WalMetadata> own = findIds(etcd.process());
+    return own.isPresent()
+        && running.stream()
+            .anyMatch(other -> other.pid() != etcd.process().pid() && findIds(other).equals(own));
+  }
+
+  private static Optional<WalMetadata> findIds(RunningMember process) {
+    try {
+      return new DiskDirectories(new LocalDisk(), process.readablePlace()).findIdentity();
+    } catch (IOException ended) {
+      return Optional.empty();
+    }
+  }
+
+  /// An advertised address comes first, because a container often gets another one at each start.
+  private List<Endpoint> endpointsIn(OtherNetwork network, boolean hasTwin) {
+    List<Endpoint> endpoints = new ArrayList<>(hasTwin ? List.of() : etcd.publishedEndpoints());
+    endpoints.addAll(etcd.endpointsIn(network));
+    if (endpoints.isEmpty() && overrides.endpoints().isEmpty()) {
+      throw new Finding(
+              Code.WRONG_SETTING,
+              "etcd ("
+                  + etcd
+                  + ") runs in another network namespace, and listens on no address that is known to lead there",
+              "give the URL at which this machine reaches that very etcd with --endpoints URL")
+          .refusal();
+    }
+    return endpoints.stream().distinct().toList();
   }
 
   private void requireCommandsUsable() {

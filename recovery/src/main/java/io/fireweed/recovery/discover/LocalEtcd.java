@@ -114,10 +114,7 @@ record LocalEtcd(RunningMember process, Layout layout, EtcdFlags flags, Optional
 
   /// {@return paths at which its directories can be read now, even inside a container}
   MemberDir readablePlace() {
-    return place.orElseGet(
-        () ->
-            MemberDir.of(
-                process.reach(process.place().dataDir()), process.reach(process.place().walDir())));
+    return place.orElseGet(process::readablePlace);
   }
 
   /// {@return where it may answer, the best first}
@@ -127,19 +124,38 @@ record LocalEtcd(RunningMember process, Layout layout, EtcdFlags flags, Optional
   List<Endpoint> endpoints() {
     List<Endpoint> advertised = urls("advertise-client-urls");
     List<Endpoint> listening = urls("listen-client-urls");
-    boolean needsTls = advertised.stream().anyMatch(one -> one.transport().isEncrypted());
     return Stream.of(
             advertised.stream().filter(listening::contains).toList(), advertised, listening)
         .flatMap(List::stream)
-        .filter(one -> !needsTls || one.transport().isEncrypted())
+        .filter(this::suitsOthers)
         .flatMap(
             one ->
-                one.host().matches("0\\.0\\.0\\.0|\\[?::]?")
-                    ? Stream.of("127.0.0.1", "localhost")
-                        .map(host -> new Endpoint(one.transport(), host, one.port()))
+                one.isWildcard()
+                    ? Stream.of("127.0.0.1", "localhost").map(one::atHost)
                     : Stream.of(one))
         .distinct()
         .toList();
+  }
+
+  /// {@return the addresses in its own network on which it listens}
+  List<Endpoint> endpointsIn(OtherNetwork network) {
+    return urls("listen-client-urls").stream()
+        .filter(this::suitsOthers)
+        .flatMap(network::reach)
+        .toList();
+  }
+
+  /// {@return what it advertises for callers outside its own network} Those addresses may be
+  /// forwarded to it, or to any other etcd.
+  List<Endpoint> publishedEndpoints() {
+    return urls("advertise-client-urls").stream()
+        .filter(one -> suitsOthers(one) && !one.isLoopback())
+        .toList();
+  }
+
+  private boolean suitsOthers(Endpoint endpoint) {
+    return endpoint.transport().isEncrypted()
+        || urls("advertise-client-urls").stream().noneMatch(one -> one.transport().isEncrypted());
   }
 
   private List<Endpoint> urls(String flag) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A service of systemd, as `systemctl` shows and starts it.
@@ -23,6 +24,12 @@ import java.util.stream.Stream;
 public record ServiceUnit(String name, Map<String, String> environment) {
   /// Longer than systemd itself waits for the agent to start.
   private static final Duration LIMIT = Duration.ofMinutes(6);
+
+  private static final Pattern LOADED = Pattern.compile("(?m)^(?:FragmentPath|DropInPaths)=(/.*)");
+
+  /// The drop-ins for all services, and the one that comes with Fireweed's package.
+  private static final Pattern NOT_ETCDS =
+      Pattern.compile(".*/(service\\.d/[^/]+|fireweed-guard\\.conf)");
 
   private record Answer(boolean isSuccess, String text) {}
 
@@ -61,14 +68,27 @@ public record ServiceUnit(String name, Map<String, String> environment) {
     return new Overrides.Commands("systemctl start " + word, "systemctl stop " + word);
   }
 
-  /// {@return its environment files, and the places of an administrator's unit file and drop-ins}
+  /// {@return its unit file, drop-ins and environment files, and the places of an administrator's}
+  ///
+  /// An installer may have put its unit where the distribution keeps its own.
   List<Path> files() throws IOException {
-    return Stream.concat(
-            UnitSettings.environmentFiles(systemctl("show -p EnvironmentFiles").text()).stream(),
-            Stream.of(name, name.replaceFirst("@.*", "@.service"))
-                .flatMap(unit -> Stream.of(unit, unit + ".d"))
-                .map("/etc/systemd/system/"::concat))
-        .map(Path::of)
+    String shown = systemctl("show -p EnvironmentFiles -p FragmentPath -p DropInPaths").text();
+    List<Path> usual =
+        Stream.of(name, name.replaceFirst("@.*", "@.service"))
+            .flatMap(unit -> Stream.of(unit, unit + ".d"))
+            .map(Path.of("/etc/systemd/system")::resolve)
+            .toList();
+    Stream<Path> loaded =
+        LOADED
+            .matcher(shown)
+            .results()
+            .flatMap(found -> Stream.of(found.group(1).split(" (?=/)")))
+            .filter(file -> !NOT_ETCDS.matcher(file).matches())
+            .map(Path::of)
+            .filter(file -> usual.stream().noneMatch(file::startsWith));
+    return Stream.of(
+            UnitSettings.environmentFiles(shown).stream().map(Path::of), usual.stream(), loaded)
+        .flatMap(files -> files)
         .toList();
   }
 

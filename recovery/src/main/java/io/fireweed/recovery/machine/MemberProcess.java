@@ -1,12 +1,12 @@
 package io.fireweed.recovery.machine;
 
-import java.util.function.Supplier;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.Finding;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// This machine's member as a process.
 public interface MemberProcess {

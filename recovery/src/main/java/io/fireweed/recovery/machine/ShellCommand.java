@@ -1,6 +1,5 @@
 package io.fireweed.recovery.machine;
 
-import java.util.Optional;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// A command of the configuration, run by `/bin/sh`.

@@ -1,25 +1,25 @@
 package io.fireweed.recovery.machine;
 
-import io.fireweed.format.text.ShellWord;
-import io.fireweed.format.fault.FailureText;
-import io.fireweed.format.disk.FileOwner;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.function.Supplier;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.disk.Disk;
+import io.fireweed.format.disk.FileOwner;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Stops and starts this machine's member, by the commands of the configuration.
 final class ShellProcess implements MemberProcess {

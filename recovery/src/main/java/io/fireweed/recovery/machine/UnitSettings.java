@@ -69,8 +69,8 @@ public final class UnitSettings {
     return new StartedUnit(unit, shown, of(shown, file -> text(file, skipped)));
   }
 
-  /// {@return whether every variable of a unit's command is known before it starts} A file in `/run`
-  /// is written at the start, and systemd sets some variables itself.
+  /// {@return whether every variable of a unit's command is known before it starts} A file in
+  /// `/run` is written at the start, and systemd sets some variables itself.
   static boolean isComplete(String shown) {
     Map<String, String> variables = variables(shown, file -> text(file, _ -> {}));
     return environmentFiles(shown).stream()

@@ -1,6 +1,5 @@
 package io.fireweed.recovery.node;
 
-import io.fireweed.recovery.machine.EtcdUser;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.object.HistoryRecord;
 import io.fireweed.archive.object.Label;
@@ -28,6 +27,7 @@ import io.fireweed.recovery.evidence.OldDirectory;
 import io.fireweed.recovery.fence.ForcedStart;
 import io.fireweed.recovery.kubeadm.Units;
 import io.fireweed.recovery.machine.Directories;
+import io.fireweed.recovery.machine.EtcdUser;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;

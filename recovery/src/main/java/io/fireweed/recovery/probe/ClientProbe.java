@@ -1,6 +1,5 @@
 package io.fireweed.recovery.probe;
 
-import io.fireweed.client.AdvertisedUrls;
 import com.google.protobuf.ByteString;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.Member;
@@ -9,6 +8,7 @@ import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.RangeResponse;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;

@@ -1,8 +1,5 @@
 package io.fireweed.recovery.settings;
 
-import io.fireweed.recovery.machine.EtcdUser;
-import java.util.stream.Stream;
-import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.archive.capture.job.MachineCheck;
 import io.fireweed.archive.capture.member.MemberListing;
 import io.fireweed.archive.capture.member.StoppedMember;
@@ -11,6 +8,7 @@ import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.client.Endpoint;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -24,6 +22,7 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.guard.Guard;
 import io.fireweed.recovery.machine.Directories;
 import io.fireweed.recovery.machine.DiskDirectories;
+import io.fireweed.recovery.machine.EtcdUser;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.machine.LinkTargets;
 import io.fireweed.recovery.machine.Machine;
@@ -44,6 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Compares every setting under `member:` with the running cluster and member. It changes neither,
 /// and is cheap enough for every backup run.

@@ -2,7 +2,6 @@ package io.fireweed.recovery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.recovery.machine.EtcdUser;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.capture.member.MemberListing;
 import io.fireweed.archive.object.Alarm;
@@ -12,6 +11,7 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.machine.EtcdUser;
 import io.fireweed.recovery.settings.RemovedAddresses;
 import io.fireweed.recovery.settings.SettingAlarms;
 import java.io.IOException;

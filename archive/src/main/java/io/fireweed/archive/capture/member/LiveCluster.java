@@ -1,11 +1,11 @@
 package io.fireweed.archive.capture.member;
 
-import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.api.error.EtcdError;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.api.rpc.MemberListRequest;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.archive.object.Head;
+import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;

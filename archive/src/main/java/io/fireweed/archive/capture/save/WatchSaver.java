@@ -1,6 +1,5 @@
 package io.fireweed.archive.capture.save;
 
-import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.archive.capture.member.AnsweringMember;
 import io.fireweed.archive.capture.member.LinearizableRead;
 import io.fireweed.archive.capture.member.MemberFailure;
@@ -16,6 +15,7 @@ import io.fireweed.archive.rows.RowSource;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.tick.Anchor;
 import io.fireweed.archive.tick.Journal;
+import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.format.fault.FailureText;
 import java.io.IOException;
 import java.time.Duration;
@@ -198,8 +198,7 @@ public final class WatchSaver {
 
   private boolean isAdvertised() {
     return observed.cluster().listOf(now.member()).stream()
-        .anyMatch(
-            member -> AdvertisedUrls.of(member).contains(now.member().endpoint().toString()));
+        .anyMatch(member -> AdvertisedUrls.of(member).contains(now.member().endpoint().toString()));
   }
 
   private Surroundings surroundingsWith(Set<Long> usedLeases) throws IOException {

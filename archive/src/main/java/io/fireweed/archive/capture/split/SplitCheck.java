@@ -1,6 +1,5 @@
 package io.fireweed.archive.capture.split;
 
-import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.archive.capture.member.AnsweringMember;
 import io.fireweed.archive.capture.member.LeaderlessMember;
@@ -15,6 +14,7 @@ import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.SeenMembers;
+import io.fireweed.client.AdvertisedUrls;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdctlFlags;

@@ -20,6 +20,7 @@ import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.Json;
@@ -31,6 +32,7 @@ import io.fireweed.recovery.discover.ServiceUnit;
 import io.fireweed.recovery.discover.StoreVariables;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import io.fireweed.recovery.saved.SavedName;
+import io.fireweed.recovery.saved.SavedRecipients;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -246,7 +248,19 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
   /// {@return the configuration, which is checked before anything is written}
   String text(Repository repository, WritingKeys keys) throws IOException {
     String name = SavedName.choose(repository, draft.orElseThrow().place(), wantedName());
+    SavedRecipients.findOther(repository, name).ifPresent(this::warnOfOtherRecipients);
     return text(place(call.arguments().getFirst()), name, variables()) + keys.yaml();
+  }
+
+  private void warnOfOtherRecipients(String machine) {
+    Finding warning =
+        new Finding(
+            Code.WRONG_SETTING,
+            "the newest full snapshot, by the machine %s, is encrypted to other recipients than this recovery kit names. If the kit is from before a change of keys, this machine encrypts to the old key again, and the new identity cannot open its backups"
+                .formatted(StoredText.shown(machine)),
+            "put the present public keys into encryption.recipients in %s, and restart the agent if it runs"
+                .formatted(file(call)));
+    call.terminal().err().println("warning: " + warning.printed());
   }
 
   private String text(String repository, String cluster, Map<String, String> variables) {
