@@ -11,7 +11,6 @@ import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.RowLedger;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
-import io.fireweed.format.bbolt.SnapshotSeal;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.hash.HashKv;
@@ -62,9 +61,8 @@ record Assembly(
       try (MovingDb db = new MovingDb(scratch.disk(), moved, ledger, from.end())) {
         small = db.move(stride);
       }
-      SnapshotSeal.trim(scratch.disk(), moved);
       Path file = fileOf(way);
-      scratch.disk().rename(moved, file);
+      MovedDb.finish(scratch, moved, file);
       Examination written = PointDb.seal(scratch.disk(), file);
       Examination.Contents _ = written.requireSound();
       long routed = way.route().revision();

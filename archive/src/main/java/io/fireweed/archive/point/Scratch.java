@@ -78,6 +78,10 @@ public final class Scratch implements AutoCloseable {
     Room.require(root.resolveSibling(""), bytes, what, roomHint);
   }
 
+  boolean hasRoom(long bytes) throws IOException {
+    return Room.fits(root.resolveSibling(""), bytes);
+  }
+
   private void removeQuietly() {
     try {
       disk.deleteTree(root);

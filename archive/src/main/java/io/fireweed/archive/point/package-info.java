@@ -6,6 +6,7 @@
 /// What turns out [Unusable] is left aside, and the choice is made again.
 /// A [Shortcut] spares the base: [Strides] reads what a way has beyond a [Checkpoint], and
 /// [MovingDb] changes that db in place. A [Standby] does so all the time, in a [StandbyFolder].
+/// [MovedDb] defragments the result.
 /// [Audit] replays every chain of a repository. [Fetcher] downloads ahead into a [Scratch].
 /// [AutoBump] says where a restored cluster starts.
 /// [Bearing] and [BaseRows] serve readers that build no db.

@@ -23,9 +23,14 @@ final class BranchBuilder {
     return children.getFirst();
   }
 
-  /// {@return bytes of the page with one more child}
-  long sizeWith(int keySize) {
-    return PageHeader.SIZE + (count() + 1L) * TreePage.ELEMENT_SIZE + keyBytes + keySize;
+  /// {@return how many of the first children fit into a page of this size}
+  int countWithin(long limitBytes) {
+    int fitting = count();
+    long bytes = PageHeader.SIZE + (long) fitting * TreePage.ELEMENT_SIZE + keyBytes;
+    while (fitting > 0 && bytes > limitBytes) {
+      bytes -= TreePage.ELEMENT_SIZE + keys.get(--fitting).length;
+    }
+    return fitting;
   }
 
   void add(byte[] key, Pgid child) {

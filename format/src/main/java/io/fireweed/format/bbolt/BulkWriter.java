@@ -23,17 +23,20 @@ import java.util.Deque;
 /// ```
 ///
 /// Pages 2, 3, … are written in the order in which they fill up: the leaves of a bucket, between
-/// them the branches above, then the next bucket; the root bucket's page last. Only the rightmost
-/// page of each level is in memory. A bucket without buckets that fits a quarter of a page is
-/// inlined. Both metas describe the same state, as in a snapshot; the high water mark is the number
-/// of pages, and what follows the last value of a page is zero.
+/// them the branches above, then the next bucket; the root bucket's page last. A few hundred pages
+/// are in memory. A bucket without buckets that fits a quarter of a page is inlined. Both metas
+/// describe the same state, as in a snapshot; the high water mark is the number of pages, and what
+/// follows the last value of a page is zero.
+///
+/// etcd compares the length of the file with its quota. So with [BulkOptions#ETCD], the db is at
+/// most 2 % and a few pages larger than after etcd's own defragmentation of the same rows.
 ///
 /// The metas are written by [#finish]; before it the file is no db. Making it durable is the
 /// caller's task.
 public final class BulkWriter {
   private static final int COPY_BYTES = 1 << 20;
 
-  private final DiskFile file;
+  private final PageStream.Target file;
   private final BulkOptions options;
   private final PageOutput output;
   private final Deque<Open> open = new ArrayDeque<>();
@@ -43,6 +46,10 @@ public final class BulkWriter {
 
   /// @param file empty; written from offset 0
   public BulkWriter(DiskFile file, BulkOptions options) throws IOException {
+    this(file::write, options);
+  }
+
+  BulkWriter(PageStream.Target file, BulkOptions options) throws IOException {
     this.file = file;
     this.options = options;
     this.output = new PageOutput(file, options.pageSize());

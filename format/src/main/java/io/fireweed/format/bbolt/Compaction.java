@@ -23,9 +23,19 @@ public final class Compaction {
   /// @throws CorruptException if the source is damaged; `target` is then
   ///     no db
   public static Meta copy(ReadTx source, DiskFile target, BulkOptions options) throws IOException {
+    return copy(source, new BulkWriter(target, options));
+  }
+
+  /// {@return the bytes that a copy would have} This reads all of `source`, and writes nothing.
+  ///
+  /// @throws CorruptException if the source is damaged
+  public static long sizeBytes(ReadTx source, BulkOptions options) throws IOException {
+    return copy(source, new BulkWriter((_, _) -> {}, options)).sizeBytes();
+  }
+
+  private static Meta copy(ReadTx source, BulkWriter writer) throws IOException {
     // A damaged tree may lead in circles, or to one page by more ways than can be walked.
     source.visit(DbVisitor.NONE);
-    BulkWriter writer = new BulkWriter(target, options);
     try {
       new Compaction(writer).copyRoot(source);
     } catch (UncheckedIOException failure) {

@@ -84,9 +84,9 @@ public final class Db implements AutoCloseable {
       mapping.release();
       throw refused;
     }
-    this.stream =
-        new PageStream(
-            options.durability() == Durability.EACH_COMMIT ? new PiecewiseFile(file) : file);
+    DiskFile written =
+        options.durability() == Durability.EACH_COMMIT ? new PiecewiseFile(file) : file;
+    this.stream = new PageStream(written::write);
   }
 
   /// Opens a file for writing and locks it.

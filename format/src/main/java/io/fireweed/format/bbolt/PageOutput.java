@@ -1,6 +1,5 @@
 package io.fireweed.format.bbolt;
 
-import io.fireweed.format.disk.DiskFile;
 import java.io.IOException;
 
 /// Appends pages one behind the other, from page 2 on, to a db that is written front to back.
@@ -11,7 +10,7 @@ final class PageOutput {
   private final PageStream stream;
   private final int pageSize;
 
-  PageOutput(DiskFile file, int pageSize) throws IOException {
+  PageOutput(PageStream.Target file, int pageSize) throws IOException {
     this.stream = new PageStream(file);
     this.pageSize = pageSize;
     stream.seek(2L * pageSize);

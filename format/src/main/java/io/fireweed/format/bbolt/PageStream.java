@@ -1,6 +1,5 @@
 package io.fireweed.format.bbolt;
 
-import io.fireweed.format.disk.DiskFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -14,14 +13,19 @@ final class PageStream {
   private static final int FIRST_BUFFER_BYTES = 64 << 10;
   private static final int BUFFER_BYTES = 1 << 20;
 
-  private final DiskFile file;
+  /// Where the bytes go, usually a file.
+  interface Target {
+    void write(ByteBuffer source, long offset) throws IOException;
+  }
+
+  private final Target file;
   private ByteBuffer buffer = newBuffer(FIRST_BUFFER_BYTES);
   private MemorySegment segment = MemorySegment.ofBuffer(buffer);
 
   /// File offset of the first byte in the buffer.
   private long start;
 
-  PageStream(DiskFile file) {
+  PageStream(Target file) {
     this.file = file;
   }
 

@@ -7,19 +7,22 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Builds the tree of one bucket from ascending keys; in memory is the rightmost page of each
-/// level.
+/// Builds the tree of one bucket from ascending keys; in memory are the last few hundred
+/// leaves, and the rightmost branch of each level.
 ///
-/// A page is written when the next element would fill it beyond the limit. An element larger than a
-/// page gets a leaf of its own that overflows. A branch is written only while one child stays
-/// behind for the next page, so every branch has at least two children.
+/// Elements wait until [LeafCuts] has enough of them to choose from. An element that is as large as
+/// such a run is not copied, and gets a leaf of its own. A branch is written only while two
+/// children stay behind for the next page, so every branch has at least two.
 final class TreeBuilder {
   private static final int MIN_CHILDREN = 2;
+
+  /// The end of a run wastes at most one page, which is 0.4 % of this.
+  private static final int RUN_PAGES = 256;
 
   private final PageOutput output;
   private final int pageSize;
   private final long fillBytes;
-  private final LeafBuilder leaf;
+  private final PendingLeaves pending = new PendingLeaves();
   private final List<BranchBuilder> branches = new ArrayList<>();
   private final MemorySegment lastKey = MemorySegment.ofArray(new byte[TreePage.MAX_KEY_SIZE]);
   private int lastKeySize;
@@ -28,7 +31,6 @@ final class TreeBuilder {
     this.output = output;
     this.pageSize = options.pageSize();
     this.fillBytes = (long) pageSize * options.fillPercent() / 100;
-    this.leaf = new LeafBuilder(pageSize);
   }
 
   /// Adds a plain element.
@@ -46,9 +48,10 @@ final class TreeBuilder {
 
   /// Ends the tree. {@return the value of the bucket's element}
   MemorySegment finish(long sequence) throws IOException {
-    boolean isOneLeaf = branches.isEmpty();
-    if (isOneLeaf && leaf.size() <= BucketHeader.maxInlineBytes(pageSize) && !leaf.hasBuckets()) {
-      return leaf.toInline(sequence);
+    if (branches.isEmpty()
+        && pending.size() <= BucketHeader.maxInlineBytes(pageSize)
+        && !pending.hasBuckets()) {
+      return pending.toInline(sequence);
     }
     MemorySegment value = MemorySegment.ofArray(new byte[BucketHeader.SIZE]);
     new BucketHeader(finishRoot(), sequence).write(value, 0);
@@ -57,10 +60,10 @@ final class TreeBuilder {
 
   /// Ends the tree on pages of its own. {@return its root page}
   Pgid finishRoot() throws IOException {
+    writeLeaves();
     if (branches.isEmpty()) {
-      return leaf.write(output);
+      return pending.write(output, 0, 0);
     }
-    endLeaf();
     for (int level = 0; ; level++) {
       BranchBuilder branch = branches.get(level);
       boolean isTop = level == branches.size() - 1;
@@ -89,15 +92,16 @@ final class TreeBuilder {
     if (valueSize > Integer.MAX_VALUE) {
       throw new IllegalArgumentException("value of " + valueSize + " bytes");
     }
-    long size = leaf.sizeWith(keySize, valueSize);
-    if (leaf.count() > 0 && size > fillBytes) {
-      endLeaf();
-      size = leaf.sizeWith(keySize, valueSize);
-    }
-    if (size <= pageSize) {
-      leaf.add(flag, key, keyAt, (int) keySize, value, valueAt, (int) valueSize);
+    long runBytes = (long) RUN_PAGES * pageSize;
+    long size = PageHeader.SIZE + TreePage.ELEMENT_SIZE + keySize + valueSize;
+    if (size < runBytes) {
+      pending.add(flag, key, keyAt, (int) keySize, value, valueAt, (int) valueSize);
+      if (pending.size() >= runBytes) {
+        writeLeaves();
+      }
       return;
     }
+    writeLeaves();
     Pgid pgid = output.nextPgid();
     PageStream page = output.startPage(PageFlags.LEAF, 1, size);
     page.putLeafEntry(flag, TreePage.ELEMENT_SIZE, (int) keySize, (int) valueSize);
@@ -125,11 +129,12 @@ final class TreeBuilder {
     return lastKey.asSlice(0, lastKeySize).toArray(ValueLayout.JAVA_BYTE);
   }
 
-  private void endLeaf() throws IOException {
-    if (leaf.count() > 0) {
-      byte[] firstKey = leaf.firstKey();
-      addChild(0, firstKey, leaf.write(output));
+  private void writeLeaves() throws IOException {
+    LeafCuts cuts = new LeafCuts(pending, pageSize, fillBytes);
+    for (int from = 0; from < pending.count(); from = cuts.endOf(from)) {
+      addChild(0, pending.key(from), pending.write(output, from, cuts.endOf(from)));
     }
+    pending.clear();
   }
 
   private void addChild(int level, byte[] key, Pgid child) throws IOException {
@@ -137,11 +142,11 @@ final class TreeBuilder {
       branches.add(new BranchBuilder());
     }
     BranchBuilder branch = branches.get(level);
-    int ready = branch.count() - 1;
-    if (ready >= MIN_CHILDREN && branch.sizeWith(key.length) > fillBytes) {
+    branch.add(key, child);
+    int ready = Math.max(MIN_CHILDREN, branch.countWithin(fillBytes));
+    if (branch.count() - ready >= MIN_CHILDREN) {
       byte[] firstKey = branch.firstKey();
       addChild(level + 1, firstKey, branch.write(output, ready));
     }
-    branch.add(key, child);
   }
 }

@@ -24,7 +24,7 @@
 /// 4. Proving: `TreeWalk` visits each page once and knows all invariants; [Checker] turns what it
 ///    sees into a [Finding], strict readers into an exception. A [DbVisitor] shares the walk.
 /// 5. Writing at once: [BulkWriter] makes a whole db from sorted input, `TreeBuilder` a tree of it,
-///    [Compaction] copies a db through it.
+///    `LeafCuts` chooses its leaves, and [Compaction] copies a db through it.
 /// 6. Writing in place: [Db], [WriteTx], [WriteBucket], [WriteCursor]; inside, `Tree` with its
 ///    `Node`s, then `Rebalance`, `Spill`, `TxPages` and `Freelist`.
 ///
