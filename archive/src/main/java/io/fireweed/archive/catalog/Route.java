@@ -47,6 +47,14 @@ public record Route(
         .toList();
   }
 
+  /// {@return whether a reader may leave out a witness that its identity cannot decrypt}
+  ///
+  /// On an idle cluster, the base for new recipients has the revision of earlier witnesses. Those
+  /// are encrypted to the old recipients, and the base comes with a witness of its own.
+  public boolean canDoWithout(ObjectName witness) {
+    return witness.serial() < base.serial() && !witness.has(Witness.Verdict.DIFFERS);
+  }
+
   /// {@return the newest checksum up to its revision of the rows that began with its base}
   public Optional<ObjectName> findChecksum() {
     long nextBase =

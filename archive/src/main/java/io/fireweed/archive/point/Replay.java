@@ -13,6 +13,7 @@ import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import java.io.IOException;
@@ -182,6 +183,11 @@ final class Replay implements AutoCloseable {
               reached, "a witness that differed cannot be read: " + damaged.getMessage());
         }
         damagedWitnesses.add(String.valueOf(damaged.getMessage()));
+      } catch (RefusedException closed) {
+        if (!route.canDoWithout(name)) {
+          throw closed;
+        }
+        testimony.skip(name);
       }
     }
   }

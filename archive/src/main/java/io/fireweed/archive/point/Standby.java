@@ -363,8 +363,13 @@ public final class Standby implements AutoCloseable {
         if (unheard.indexOf(name) >= unheard.size() - Testimony.ENOUGH
             || name.has(Witness.Verdict.DIFFERS)
             || name.has(Witness.Verdict.OPEN)) {
-          Label label = catalog.repository().label(route.folder().path(), name);
-          testimony.hear(name, Witness.of(label), ledger, name.text());
+          Optional<Label> label =
+              route.canDoWithout(name)
+                  ? catalog.findLabel(route.folder(), name)
+                  : Optional.of(catalog.repository().label(route.folder().path(), name));
+          label.ifPresentOrElse(
+              read -> testimony.hear(name, Witness.of(read), ledger, name.text()),
+              () -> testimony.skip(name));
         } else {
           testimony.skip(name);
         }

@@ -6,11 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fireweed.api.rpc.AuthGrpc;
 import io.fireweed.api.rpc.AuthUserChangePasswordRequest;
 import io.fireweed.archive.capture.job.BackupReport;
+import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.object.Alarm;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.Standby;
+import io.fireweed.archive.point.StandbyFolder;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
 import io.fireweed.client.UserLogin;
+import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateCases;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
@@ -27,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -320,6 +328,77 @@ class StaleIT {
         assertThat(saver.backup().base()).as(change).isPresent();
         assertThat(saver.backup().base()).as(change).isEmpty();
         assertThat(saver.contents("@latest").isAuthOn()).isEqualTo(change.endsWith("enable"));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  @Slow
+  void newIdentityAloneOpensAllThatFollowsARotationOnAnIdleCluster(int size) throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, size)) {
+      Saver saver = new Saver(folder, site.urls());
+      String link = Keys.newLinkKey();
+      Keys linked = Keys.NONE.withSecrets(link, "test");
+      Keys.Pair first = Keys.newPair();
+      Keys.Pair second = Keys.newPair();
+      String old =
+          Files.writeString(folder.resolve("old"), link + "\n" + first.identity()).toString();
+      String fresh = Files.writeString(folder.resolve("new"), second.identity()).toString();
+      saver.keys = linked.withRecipient(first.recipient(), "test");
+      long early = site.client().put("early", "1");
+      saver.backup();
+      site.client().put("idle", "1");
+      saver.whenWitnessIsDue().backup();
+
+      saver.keys = linked.withRecipient(second.recipient(), "test");
+      assertThat(saver.backup().base()).isPresent();
+      assertThat(saver.read("ls", "@latest", "-i", fresh).requireSuccess().out()).contains("idle");
+      site.client().put("late", "1");
+      saver.backup();
+
+      ProgramRun latest = saver.read("ls", "@latest", "-i", fresh).requireSuccess();
+      assertThat(latest.out()).contains("early", "idle", "late");
+      assertThat(latest.err()).doesNotContain("decrypt");
+      if (size > 1) {
+        assertThat(saver.read("ls", "@proven", "-i", fresh).requireSuccess().out())
+            .contains("idle");
+      }
+      saver.read("ls", "@rev:" + early, "-i", fresh).requireExit(4);
+      for (String moment : List.of("@rev:" + early, "@latest")) {
+        saver.read("ls", moment, "-i", old, "-i", fresh).requireSuccess();
+        saver.read("ls", moment, "-i", fresh, "-i", old).requireSuccess();
+      }
+      saver.read("verify", "", "-i", old, "-i", fresh).requireSuccess();
+    }
+  }
+
+  @Test
+  @Slow
+  void standbyWithTheNewIdentityAloneFollowsARotationOnAnIdleCluster() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1);
+        Standby standby = new Standby(new StandbyFolder(folder.resolve("standby"), "prod"))) {
+      Saver saver = new Saver(folder, site.urls());
+      Keys linked = Keys.NONE.withSecrets(Keys.newLinkKey(), "test");
+      Keys.Pair first = Keys.newPair();
+      Keys.Pair second = Keys.newPair();
+      saver.keys = linked.withRecipient(first.recipient(), "test");
+      site.client().put("a", "1");
+      saver.backup();
+      try (ObjectStore store = Stores.open(saver.location, Map.of())) {
+        Repository before = new Repository(store, linked.withSecrets(first.identity(), "test"));
+        Standby.State _ = standby.build(Catalog.read(before, ""));
+        saver.keys = linked.withRecipient(second.recipient(), "test");
+        saver.backup();
+        long revision = site.client().put("a", "2");
+        saver.backup();
+        Catalog after =
+            Catalog.read(new Repository(store, linked.withSecrets(second.identity(), "test")), "");
+
+        Eventually.within(
+            Duration.ofMinutes(2),
+            () -> "the new base to be read",
+            () -> standby.advance(after).equals(new Standby.State(revision, true)));
       }
     }
   }
