@@ -82,6 +82,7 @@ public final class CommandLine {
         if (complaint.isPresent()) {
           throw new UsageException(parsed.path(), complaint.get());
         }
+        warnOfOverridden(parsed);
         yield action.run(
             new Invocation(
                 parsed.path(),
@@ -91,6 +92,18 @@ public final class CommandLine {
                 terminal));
       }
     };
+  }
+
+  /// Whoever names two namespaces expects both. The values are not shown, since one may be secret.
+  private void warnOfOverridden(FlagParser.Parsed parsed) {
+    if (dialect == Dialect.FIREWEED) {
+      for (String flag : parsed.overridden()) {
+        terminal
+            .err()
+            .println(
+                "warning: --" + flag + " takes one value, but was given several; the last is used");
+      }
+    }
   }
 
   /// A group without a command prints its help. A word that is no command of the group is an error

@@ -61,6 +61,11 @@ public record Flag(
     return new Flag(name, "", FlagKind.REPEATED, "", Requirement.OPTIONAL, usage);
   }
 
+  /// {@return the value of a [repeated][#repeated] flag that is given once more}
+  public static String joinRepeated(String earlier, String next) {
+    return earlier + "\0" + next;
+  }
+
   /// {@return this flag, also spelled as one letter}
   public Flag orShort(String letter) {
     return new Flag(name, letter, kind, fallback, requirement, usage);

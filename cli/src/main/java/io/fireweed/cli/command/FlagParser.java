@@ -2,9 +2,11 @@ package io.fireweed.cli.command;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -13,12 +15,14 @@ final class FlagParser {
   /// What the words say.
   ///
   /// @param afterDash how many of the arguments followed a `--`; -1 without one
+  /// @param overridden the flags that take one text, and were given several
   /// @param wantsHelp `-h` or `--help` was among them
   record Parsed(
       List<Command> path,
       List<String> arguments,
       int afterDash,
       Invocation.FlagValues flags,
+      List<String> overridden,
       boolean wantsHelp) {}
 
   private static final String HELP = "help";
@@ -26,6 +30,7 @@ final class FlagParser {
   private final List<Command> path = new ArrayList<>();
   private final List<String> arguments = new ArrayList<>();
   private final Map<String, String> given = new LinkedHashMap<>();
+  private final Set<String> overridden = new LinkedHashSet<>();
   private final List<String> words;
   private List<String> remaining = List.of();
   private boolean wantsHelp;
@@ -49,6 +54,7 @@ final class FlagParser {
         List.copyOf(parser.arguments),
         parser.afterDash,
         new Invocation.FlagValues(parser.knownFlags(), parser.given),
+        List.copyOf(parser.overridden),
         parser.wantsHelp);
   }
 
@@ -195,8 +201,12 @@ final class FlagParser {
     if (flag.kind() == FlagKind.STRINGS && given.containsKey(flag.name())) {
       given.merge(flag.name(), value, (a, b) -> a + "," + b);
     } else if (flag.kind() == FlagKind.REPEATED) {
-      given.merge(flag.name(), value, (a, b) -> a + "\0" + b);
+      given.merge(flag.name(), value, Flag::joinRepeated);
     } else {
+      String earlier = given.getOrDefault(flag.name(), "");
+      if (flag.kind() == FlagKind.STRING && !earlier.isEmpty() && !earlier.equals(value)) {
+        overridden.add(flag.name());
+      }
       given.put(flag.name(), value);
     }
   }

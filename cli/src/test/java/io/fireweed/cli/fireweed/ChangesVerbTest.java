@@ -100,6 +100,16 @@ class ChangesVerbTest {
   }
 
   @Test
+  void everyPrefixThatIsGivenSelectsKeys() throws IOException {
+    List.of("/a/key", "/b/key", "/c/key").forEach(key -> etcd.put(key, "value"));
+    delete(List.of("/d/key"));
+
+    assertThat(changes("--prefix=/a/", "--prefix=/c/").requireExit(0).out())
+        .contains("/a/key", "/c/key")
+        .doesNotContain("/b/key", "/d/key");
+  }
+
+  @Test
   void aFilterFindsTheWholeDeletionOfWhatItSelects() throws IOException {
     deleteShop();
     for (String flag :

@@ -61,6 +61,7 @@ class HintsTest {
           diff file:a@latest file:b@latest | points REPO | points REPO
           points s3://id:secret@b/p | points REPO | points REPO
           points azblob://c/p?sig=secret | points REPO | points REPO
+          points r -i old -i new | verify REPO | verify r --identity old --identity new
           points r -i AGE-SECRET-KEY-1X | verify REPO | verify r
           """)
   void aCommandGetsWhatItNeedsAndTakes(String call, String written, String printed) {

@@ -84,7 +84,7 @@ final class Visitor implements AutoCloseable {
             repo.root.toString(),
             Optional.empty(),
             Map.of(),
-            kit.map(Path::toString),
+            kit.map(Path::toString).stream().toList(),
             Optional.empty(),
             Persistence.NONE);
     Shelf.Voice voice =

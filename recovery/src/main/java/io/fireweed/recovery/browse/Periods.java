@@ -39,7 +39,7 @@ public record Periods(
 
   private static final ChangeFilter DELETIONS =
       new ChangeFilter(
-          Bytes.EMPTY, ObjectFilter.ALL, ChangeFilter.Events.DELETIONS, ChangeFilter.Noise.HIDDEN);
+          List.of(), ObjectFilter.ALL, ChangeFilter.Events.DELETIONS, ChangeFilter.Noise.HIDDEN);
 
   private interface Reader<T> {
     T read(OpenTimeline open) throws IOException;

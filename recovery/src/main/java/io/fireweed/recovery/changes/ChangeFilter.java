@@ -3,13 +3,18 @@ package io.fireweed.recovery.changes;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.kubernetes.key.ObjectFilter;
 import io.fireweed.kubernetes.key.ObjectKey;
+import java.util.List;
 import java.util.Optional;
 
 /// Which changes to show. A deletion of Kubernetes is shown whole if one of its keys is selected,
 /// since that key cannot come back without the rest.
 ///
-/// @param prefix empty for all keys
-public record ChangeFilter(Bytes prefix, ObjectFilter objects, Events events, Noise noise) {
+/// @param prefixes a key must begin with one of them; none for all keys
+public record ChangeFilter(List<Bytes> prefixes, ObjectFilter objects, Events events, Noise noise) {
+  public ChangeFilter {
+    prefixes = List.copyOf(prefixes);
+  }
+
   public enum Events {
     PUTS_AND_DELETIONS,
     DELETIONS
@@ -24,7 +29,7 @@ public record ChangeFilter(Bytes prefix, ObjectFilter objects, Events events, No
   }
 
   boolean selects(Bytes key, Optional<ObjectKey> object) {
-    return key.startsWith(prefix)
+    return (prefixes.isEmpty() || prefixes.stream().anyMatch(key::startsWith))
         && (objects.isAll() || object.map(objects::matches).orElseGet(() -> objects.matches(key)));
   }
 

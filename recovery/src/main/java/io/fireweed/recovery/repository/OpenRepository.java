@@ -72,22 +72,20 @@ public record OpenRepository(
   ///
   /// @param settings give keys, and the cluster if they have only one and none is named
   /// @param environment for the store; that of the settings, if there are any
-  /// @param identity the name of a recovery kit, or of an identity file of age
+  /// @param identities the names of recovery kits, or of identity files of age; all are used
   public static OpenRepository of(
       String location,
       Optional<Settings> settings,
       Map<String, String> environment,
-      Optional<String> identity,
+      List<String> identities,
       Optional<String> cluster,
       Persistence persistence)
       throws IOException {
     Keys keys = settings.map(Settings::keys).orElse(Keys.NONE);
-    if (identity.isPresent()) {
-      try (InputStream in = Files.newInputStream(RawWords.path(identity.get()))) {
+    for (String file : identities) {
+      try (InputStream in = Files.newInputStream(RawWords.path(file))) {
         keys =
-            keys.withIdentityFile(
-                HumanText.decode(in.readNBytes(MAX_IDENTITY_BYTES), identity.get()),
-                identity.get());
+            keys.withIdentityFile(HumanText.decode(in.readNBytes(MAX_IDENTITY_BYTES), file), file);
       }
     }
     List<String> names =

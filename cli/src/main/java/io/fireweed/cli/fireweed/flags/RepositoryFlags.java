@@ -39,12 +39,11 @@ public final class RepositoryFlags {
             Stream.of(
                 Configuration.flag(),
                 Configuration.secondFlag(),
-                Flag.string(
+                Flag.repeated(
                         IDENTITY,
-                        "",
                         "the recovery kit or age identity `file` of an encrypted REPO (or "
                             + IDENTITY_VARIABLE
-                            + ")")
+                            + "); may be repeated")
                     .orShort("i"),
                 Flag.string(CLUSTER, "", "the `name` of the cluster, if REPO has several")))
         .toList();
@@ -98,11 +97,12 @@ public final class RepositoryFlags {
       throws IOException {
     Map<String, String> environment =
         settings.map(Settings::environment).orElse(call.terminal().environment());
-    String identity =
+    List<String> identities =
         call.isGiven(IDENTITY)
-            ? call.text(IDENTITY)
-            : environment.getOrDefault(IDENTITY_VARIABLE, "");
-    if (identity.toUpperCase(Locale.ROOT).contains("AGE-SECRET-KEY-1")) {
+            ? call.all(IDENTITY)
+            : List.of(environment.getOrDefault(IDENTITY_VARIABLE, ""));
+    if (identities.stream()
+        .anyMatch(name -> name.toUpperCase(Locale.ROOT).contains("AGE-SECRET-KEY-1"))) {
       throw new CommandFailure(
           ExitCode.USAGE, "--identity takes the name of a file, not the key itself");
     }
@@ -111,12 +111,12 @@ public final class RepositoryFlags {
         !call.isGiven(IDENTITY)
             && (settings.filter(Settings::isOfPod).isPresent()
                 || RunsIn.of(environment) == RunsIn.POD)
-            && !Files.exists(RawWords.path(identity));
+            && !Files.exists(RawWords.path(identities.getFirst()));
     return OpenRepository.of(
         location.orElseGet(() -> settings.orElseThrow().repository()),
         settings,
         environment,
-        Optional.of(identity).filter(name -> !name.isEmpty() && !isAbsent),
+        identities.stream().filter(name -> !name.isEmpty() && !isAbsent).distinct().toList(),
         call.isGiven(CLUSTER) ? Optional.of(call.text(CLUSTER)) : Optional.empty(),
         persistence);
   }

@@ -41,13 +41,19 @@ public record CallContext(Invocation call) {
     return findGiven("from").filter(_ -> call.path().get(1).name().equals("node"));
   }
 
+  /// {@return the files with secret keys, in the order given}
+  ///
   /// A service has its variables from a file, and the operator's shell has not.
-  public Optional<String> findIdentity() {
+  public List<String> identities() {
     return call.isGiven(RepositoryFlags.IDENTITY)
-        ? findGiven(RepositoryFlags.IDENTITY)
+        ? call.all(RepositoryFlags.IDENTITY).stream()
+            .flatMap(file -> tellable(file).stream())
+            .toList()
         : tellable(
                 call.terminal().environment().getOrDefault(RepositoryFlags.IDENTITY_VARIABLE, ""))
-            .filter(file -> !isInPod() && !isMissingSecret(file));
+            .filter(file -> !isInPod() && !isMissingSecret(file))
+            .stream()
+            .toList();
   }
 
   /// The pod of an agent names an optional Secret too, which exists only while backups are read.
@@ -63,7 +69,7 @@ public record CallContext(Invocation call) {
 
   /// {@return whether the configuration encrypts the backups, and the call has no key to read them}
   boolean lacksIdentity() {
-    return findIdentity().isEmpty()
+    return identities().isEmpty()
         && !isInPod()
         && findSettings()
             .filter(settings -> settings.keys().hasRecipient() && !settings.keys().hasIdentity())

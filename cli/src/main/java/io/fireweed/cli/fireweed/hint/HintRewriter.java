@@ -131,7 +131,7 @@ record HintRewriter(CallContext facts, Lines lines) implements UnaryOperator<Str
             .findRepository()
             .map(place -> ShellWord.of(place + words.substring(NextCommand.REPO.length())))
             .orElse(words)
-        : facts.findIdentity().map(ShellWord::of).orElse("KIT")
+        : facts.identities().reversed().stream().findFirst().map(ShellWord::of).orElse("KIT")
             + " >>"
             + facts.findConfiguration().map(ShellWord::of).orElse("CONFIGURATION");
   }

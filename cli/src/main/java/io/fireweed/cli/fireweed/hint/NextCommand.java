@@ -84,8 +84,7 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
     return Stream.concat(rules(), common)
         .filter(flag -> printed.takes(flag) && !printed.has(flag))
         .flatMap(
-            flag ->
-                findValue(flag).map(value -> spelling(flag) + " " + ShellWord.of(value)).stream())
+            flag -> values(flag).map(value -> spelling(flag) + " " + ShellWord.of(value)))
         .toList();
   }
 
@@ -100,10 +99,15 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
     return flag.equals(Configuration.FLAG) ? "-c" : "--" + flag;
   }
 
+  private Stream<String> values(String flag) {
+    return flag.equals(RepositoryFlags.IDENTITY)
+        ? facts.identities().stream()
+        : findValue(flag).stream();
+  }
+
   private Optional<String> findValue(String flag) {
     return switch (flag) {
       case Configuration.FLAG -> facts.findGiven(flag).filter(_ -> !isOfNewRepository());
-      case RepositoryFlags.IDENTITY -> facts.findIdentity();
       case MachineFlag.ID -> facts.findGiven(flag).filter(_ -> machine == Machine.THIS);
       case FROM ->
           facts

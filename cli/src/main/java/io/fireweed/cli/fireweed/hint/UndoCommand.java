@@ -47,7 +47,9 @@ public final class UndoCommand {
     if (call.isOn(Configuration.SECOND)) {
       opening.add("--" + Configuration.SECOND);
     }
-    inherit(opening, "--" + RepositoryFlags.IDENTITY, facts.findIdentity());
+    for (String file : facts.identities()) {
+      opening.addAll(List.of("--" + RepositoryFlags.IDENTITY, file));
+    }
     for (String flag : List.of(RepositoryFlags.CLUSTER, "history")) {
       inherit(opening, "--" + flag, facts.findGiven(flag));
     }

@@ -76,7 +76,7 @@ public record ChangesVerb(Disk disk) implements Action {
         Stream.of(
             PeriodFlags.sinceFlag("the last 24 hours of the backups"),
             PeriodFlags.untilFlag(),
-            Flag.string(PREFIX, "", "only keys that begin with this `text`"),
+            Flag.repeated(PREFIX, "only keys that begin with this `text`; may be repeated"),
             PastFlags.hexFlag(),
             Flag.onOff(DELETED, "only deletions"),
             Flag.onOff(NOISE, "also show leases, events, and keys that expired with their lease"));
@@ -142,7 +142,7 @@ public record ChangesVerb(Disk disk) implements Action {
 
   private static ChangeFilter filter(Invocation call) {
     return new ChangeFilter(
-        PastFlags.key(call, call.text(PREFIX)),
+        call.all(PREFIX).stream().map(word -> PastFlags.key(call, word)).toList(),
         ObjectFlags.filter(call),
         call.isOn(DELETED) ? ChangeFilter.Events.DELETIONS : ChangeFilter.Events.PUTS_AND_DELETIONS,
         call.isOn(NOISE) ? ChangeFilter.Noise.SHOWN : ChangeFilter.Noise.HIDDEN);

@@ -16,6 +16,7 @@ import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /// The first step of `fireweed node` on a kubeadm machine that has lost its files.
@@ -67,12 +68,13 @@ final class KubeadmFileRestore {
   }
 
   private static Optional<String> findInKit(Invocation call) throws IOException {
-    Optional<Path> kit =
-        new CallContext(call).findIdentity().map(RawWords::path).filter(Files::isRegularFile);
-    return kit.isEmpty()
-        ? Optional.empty()
-        : RecoveryKit.locationsIn(kit.get()).stream()
-            .skip(call.isOn(Configuration.SECOND) ? 1 : 0)
-            .findFirst();
+    for (String name : new CallContext(call).identities().reversed()) {
+      Path kit = RawWords.path(name);
+      List<String> locations = Files.isRegularFile(kit) ? RecoveryKit.locationsIn(kit) : List.of();
+      if (!locations.isEmpty()) {
+        return locations.stream().skip(call.isOn(Configuration.SECOND) ? 1 : 0).findFirst();
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -77,7 +77,7 @@ public final class RecoverVerb {
   public static Command command() {
     Stream<Flag> own =
         Stream.of(
-            Flag.string(
+            Flag.strings(
                 "members",
                 "",
                 "members.yaml, or `name=url,...` (default those that the backup saw)"),

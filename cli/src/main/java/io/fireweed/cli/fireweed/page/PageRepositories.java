@@ -5,6 +5,7 @@ import io.fireweed.agent.request.AgentCalls;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
+import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.ClusterFlags;
 import io.fireweed.cli.fireweed.flags.Configuration;
@@ -111,8 +112,8 @@ final class PageRepositories implements Closeable {
   private static Invocation anywhere(Invocation call) {
     Map<String, String> files = new HashMap<>();
     new CallContext(call)
-        .findIdentity()
-        .ifPresent(kit -> files.put(RepositoryFlags.IDENTITY, absolute(kit)));
+        .identities()
+        .forEach(kit -> files.merge(RepositoryFlags.IDENTITY, absolute(kit), Flag::joinRepeated));
     FILE_FLAGS.stream()
         .filter(call::isGiven)
         .forEach(flag -> files.put(flag, absolute(call.text(flag))));

@@ -89,7 +89,7 @@ public final class RestoreVerb implements Action {
         "Builds the data directories of a new cluster from a backup",
         DETAILS + "\n" + PointFlags.DETAILS,
         PointFlags.flags(
-            Flag.string("members", "", "members.yaml, or `name=url,...`").required(),
+            Flag.strings("members", "", "members.yaml, or `name=url,...`").required(),
             Flag.string("output-dir", ".", "where members without a dir of their own go"),
             Flag.string(
                 "token", "", "cluster token (default that of the file, or made from the content)"),
