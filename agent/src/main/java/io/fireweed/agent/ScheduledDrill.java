@@ -8,6 +8,7 @@ import io.fireweed.archive.catalog.Overview;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.QuotaCheck;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.settings.AgentSettings;
 import io.fireweed.format.disk.Disk;
@@ -68,17 +69,7 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
               .map(point -> Duration.between(point.time(), time))
               .orElse(Duration.ZERO);
       try (Scratch scratch = new Scratch(folder)) {
-        BuiltPoint point =
-            new PointBuilder(
-                    catalog,
-                    new PointRequest(
-                        new Moment.Latest(),
-                        Optional.empty(),
-                        PointRequest.Shape.AS_IT_WAS,
-                        PointRequest.Dissent.REFUSED),
-                    scratch,
-                    Progress.NONE)
-                .build();
+        BuiltPoint point = buildNewest(catalog, PointRequest.Shape.AS_IT_WAS, scratch);
         revision = point.revision();
         Duration building = Duration.ofNanos(System.nanoTime() - start);
         Room.require(
@@ -102,6 +93,9 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
                     () ->
                         Optional.of("the newest point is known to lack something")
                             .filter(_ -> !point.isComplete()));
+        if (failure.isEmpty()) {
+          failure = findExcess(catalog, point, scratch);
+        }
       }
     } catch (IOException | RuntimeException broken) {
       place.log().accept("drill: " + Trouble.told(broken));
@@ -126,6 +120,32 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
                         restoring.toMillis() / 1e3)));
     return new DrillRecord(
         place.host().machine(), time, settings.every(), revision, age, restoring, took, failure);
+  }
+
+  private static BuiltPoint buildNewest(Catalog catalog, PointRequest.Shape shape, Scratch scratch)
+      throws IOException {
+    PointRequest request =
+        new PointRequest(new Moment.Latest(), Optional.empty(), shape, PointRequest.Dissent.REFUSED);
+    return new PointBuilder(catalog, request, scratch, Progress.NONE).build();
+  }
+
+  /// {@return why a recovered cluster would accept no writes} The member of a drill has no quota.
+  ///
+  /// A recovery leaves out the old revisions that the drilled point has. So a point that seems too
+  /// large is built again without them.
+  private Optional<String> findExcess(Catalog catalog, BuiltPoint drilled, Scratch scratch)
+      throws IOException {
+    QuotaCheck quota = QuotaCheck.of(catalog);
+    if (!quota.isExceededBy(drilled.contents().status().sizeBytes())) {
+      return Optional.empty();
+    }
+    Files.delete(drilled.file());
+    long dbBytes =
+        buildNewest(catalog, PointRequest.Shape.COMPACTED, scratch).contents().status().sizeBytes();
+    return quota
+        .findWarning(dbBytes)
+        .filter(_ -> quota.isExceededBy(dbBytes))
+        .map(full -> full.message() + "; raise --quota-backend-bytes, or delete keys");
   }
 
   private DrillPlan plan(BuiltPoint point, Path folder) {

@@ -21,8 +21,10 @@ public record DbUsage(long member, long sizeBytes, long usedBytes, long quotaByt
   public static final String HINT =
       "raise --quota-backend-bytes, or discard etcd's old revisions and defragment with Fireweed's etcdctl: etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m";
 
+  /// From this share of its quota on, a db is nearly full.
+  public static final double WARNING_SHARE = 0.8;
+
   private static final String NOTE = "db";
-  private static final double WARNING_SHARE = 0.8;
   private static final Pattern LINE =
       Pattern.compile("([0-9a-f]{1,16}) (\\d{1,18}) (\\d{1,18}) (\\d{1,18}) (\\d{1,18})");
 
@@ -55,6 +57,19 @@ public record DbUsage(long member, long sizeBytes, long usedBytes, long quotaByt
         .flatMap(head -> findFullest(head).stream())
         .findFirst()
         .filter(usage -> usage.asked.plus(OUTDATED).isAfter(newestFirst.getFirst().reached()));
+  }
+
+  /// {@return the smallest quota in the newest head that has any}
+  public static Optional<Long> findLastQuotaBytes(List<Head> heads) {
+    return heads.stream()
+        .sorted(Comparator.comparing(Head::reached).reversed())
+        .flatMap(
+            head ->
+                allIn(head).stream()
+                    .flatMap(usage -> usage.findQuotaBytes().stream())
+                    .min(Comparator.naturalOrder())
+                    .stream())
+        .findFirst();
   }
 
   public static Optional<DbUsage> parse(String line) {

@@ -8,7 +8,7 @@
 /// [MovingDb] changes that db in place. A [Standby] does so all the time, in a [StandbyFolder].
 /// [MovedDb] defragments the result.
 /// [Audit] replays every chain of a repository. [Fetcher] downloads ahead into a [Scratch].
-/// [AutoBump] says where a restored cluster starts.
+/// [AutoBump] says where a restored cluster starts, and [QuotaCheck] whether it has room to write.
 /// [Bearing] and [BaseRows] serve readers that build no db.
 @NullMarked
 package io.fireweed.archive.point;

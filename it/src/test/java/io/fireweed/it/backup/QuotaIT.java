@@ -7,9 +7,11 @@ import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A db that fills up. etcd 3.4 has its quota only in its metrics, and our member in its status.
 @Slow
@@ -47,6 +49,45 @@ class QuotaIT {
       }
       assertThat(saver.read("status", "").requireSuccess().out())
           .contains("covered", "warning   the db of member", "defrag --cluster");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void drillFailsAndRestoreWarnsOnlyIfTheCurrentKeysDoNotFit(boolean areCurrent)
+      throws IOException {
+    // etcd learns the size of its db only at a commit, so these writes go far beyond the quota.
+    try (Site site =
+        new Site(
+            folder,
+            Kind.GO_3_4,
+            1,
+            "--quota-backend-bytes=1000000",
+            "--backend-batch-interval=10m")) {
+      Saver saver = new Saver(folder, site.urls());
+      for (int i = 0; i < 20; i++) {
+        site.client().put("key" + (areCurrent ? i : 0), "x".repeat(70_000 + 1000 * i));
+      }
+      saver.backup();
+
+      String said =
+          saver
+              .read("restore", "@latest", "--bump=auto", "--members=m=http://127.0.0.1:1", "--dry-run")
+              .requireSuccess()
+              .err();
+      assertThat(said.contains("[db-near-quota]")).as(said).isEqualTo(areCurrent);
+
+      saver.settings = "capture: off\ndrill: {every: 20s}";
+      try (RunningAgent agent = saver.agent()) {
+        Optional<String> failure =
+            agent.await(coverage -> coverage.drill().isPresent()).drill().orElseThrow().failure();
+        if (areCurrent) {
+          assertThat(failure.orElseThrow())
+              .contains("of the last known quota of 1.0 MB", "raise --quota-backend-bytes");
+        } else {
+          assertThat(failure).isEmpty();
+        }
+      }
     }
   }
 }

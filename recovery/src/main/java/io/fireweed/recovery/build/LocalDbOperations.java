@@ -5,6 +5,7 @@ import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.QuotaCheck;
 import io.fireweed.archive.rows.Ancestry;
 import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.archive.rows.Users;
@@ -332,6 +333,10 @@ public record LocalDbOperations(Node node, Backups backups, Disk disk, DiskDirec
                 + verdict.startRevision()
                 + ", for etcd "
                 + verdict.release().label());
+    if (QuotaCheck.wasFull(point)) {
+      node.waiter().say("the NOSPACE alarm of the old cluster is not restored");
+    }
+    QuotaCheck.of(backups.catalog()).findWarning(point).ifPresent(node.waiter()::warn);
     MemberDir stage = directories.clearStage();
     RestorePlan restore =
         new RestorePlan(

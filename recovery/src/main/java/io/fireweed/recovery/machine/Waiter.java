@@ -90,8 +90,13 @@ public final class Waiter {
 
   /// Says a warning, unless it has been said.
   public void warn(Code code, String text) {
-    if (warnings.add(text)) {
-      warn.accept(new Finding(code, text, ""));
+    warn(new Finding(code, text, ""));
+  }
+
+  /// The same for a warning with a hint.
+  public void warn(Finding warning) {
+    if (warnings.add(warning.message())) {
+      warn.accept(warning);
     }
   }
 

@@ -18,6 +18,7 @@ import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.point.QuotaCheck;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.store.Stores;
 import io.fireweed.format.disk.LocalDisk;
@@ -115,7 +116,7 @@ public final class Readiness {
     OK,
     /// The check could not run, or found something that makes a recovery harder.
     WARNING,
-    /// A recovery would fail or refuse.
+    /// A recovery would fail or refuse, or its cluster would accept no writes.
     FAILED
   }
 
@@ -571,6 +572,11 @@ public final class Readiness {
               + Peer.names(draft.opening().members()));
     }
     long size = dbBytes;
+    QuotaCheck quota = QuotaCheck.of(catalog);
+    quota
+        .findWarning(size)
+        .ifPresent(
+            full -> add(Part.ROOM, quota.isExceededBy(size) ? State.FAILED : State.WARNING, full));
     attempt(
         Part.ROOM,
         () -> {

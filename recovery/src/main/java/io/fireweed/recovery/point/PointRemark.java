@@ -3,6 +3,7 @@ package io.fireweed.recovery.point;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.directory.RevisionCeiling;
 import io.fireweed.recovery.packed.Packing;
 import java.nio.file.Path;
@@ -66,6 +67,9 @@ public sealed interface PointRemark {
 
   /// The token was given, so another restore may bump differently under the same one.
   record TokenIgnoresBump() implements PointRemark {}
+
+  /// The restored db leaves its members little or no room to write.
+  record NearQuota(Finding finding) implements PointRemark {}
 
   /// The members stand, but the repository does not know of them: their backups will count as
   /// another history.

@@ -5,6 +5,7 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.QuotaCheck;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
@@ -87,6 +88,9 @@ public final class PointRestore implements AutoCloseable {
       RestoreSource source =
           new RestoreSource(opener.disk(), point.built().file(), evidence, opener.listener());
       Restore.requireRoom(members, point.built().contents().status().sizeBytes());
+      QuotaCheck.of(point.catalog())
+          .findWarning(point.built())
+          .ifPresent(full -> opener.listener().hear(new PointRemark.NearQuota(full)));
       RepositoryRestore restore = restoreOf(point);
       Bump bump = given.isPresent() ? given.get() : beyondBackups(restore, source, members, opener);
       List<String> later =

@@ -9,6 +9,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.command.Terminal;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Progress;
@@ -96,6 +97,7 @@ public final class RemarkPrinter implements PointListener {
           "bump: to revision " + bump.revision() + ": " + bump.reason();
       case PointRemark.TokenIgnoresBump() ->
           "warning: start all members from this one call: another may bump differently under the same token";
+      case PointRemark.NearQuota(Finding finding) -> "warning: " + finding.printed();
       case PointRemark.NotRecorded(Exception cause) ->
           "warning: the restore was not recorded, so backups of the new cluster will count as another history: "
               + Failures.message(cause);
