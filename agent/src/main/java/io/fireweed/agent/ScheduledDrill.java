@@ -125,7 +125,8 @@ record ScheduledDrill(Place place, AgentSettings.Drill settings, OpenRepository 
   private static BuiltPoint buildNewest(Catalog catalog, PointRequest.Shape shape, Scratch scratch)
       throws IOException {
     PointRequest request =
-        new PointRequest(new Moment.Latest(), Optional.empty(), shape, PointRequest.Dissent.REFUSED);
+        new PointRequest(
+            new Moment.Latest(), Optional.empty(), shape, PointRequest.Dissent.REFUSED);
     return new PointBuilder(catalog, request, scratch, Progress.NONE).build();
   }
 

@@ -45,7 +45,7 @@ final class LeafCuts {
 
   private void consider(int from, int to) {
     long leafBytes = Math.ceilDiv(elements.size(from, to), pageSize) * pageSize;
-    long entryBytes = TreePage.ELEMENT_SIZE + elements.keySize(from);
+    long entryBytes = (long) TreePage.ELEMENT_SIZE + elements.keySize(from);
     long bytes = leafBytes + BRANCH_ENTRIES_PER_LEAF * entryBytes + costBytes[to];
     if (bytes < costBytes[from]) {
       costBytes[from] = bytes;

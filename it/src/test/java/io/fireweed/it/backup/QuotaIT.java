@@ -72,7 +72,12 @@ class QuotaIT {
 
       String said =
           saver
-              .read("restore", "@latest", "--bump=auto", "--members=m=http://127.0.0.1:1", "--dry-run")
+              .read(
+                  "restore",
+                  "@latest",
+                  "--bump=auto",
+                  "--members=m=http://127.0.0.1:1",
+                  "--dry-run")
               .requireSuccess()
               .err();
       assertThat(said.contains("[db-near-quota]")).as(said).isEqualTo(areCurrent);

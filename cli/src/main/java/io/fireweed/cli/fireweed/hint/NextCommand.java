@@ -83,8 +83,7 @@ record NextCommand(PrintedCommand printed, CallContext facts, Machine machine) {
             HISTORY);
     return Stream.concat(rules(), common)
         .filter(flag -> printed.takes(flag) && !printed.has(flag))
-        .flatMap(
-            flag -> values(flag).map(value -> spelling(flag) + " " + ShellWord.of(value)))
+        .flatMap(flag -> values(flag).map(value -> spelling(flag) + " " + ShellWord.of(value)))
         .toList();
   }
 
