@@ -36,6 +36,12 @@ public record RevisionTimes(NavigableMap<Long, Instant> times) {
         times.subMap(segment.number("from"), false, segment.number("to"), true));
   }
 
+  /// {@return whether the revision after that one was noted when it was written} An agent notes no
+  /// revision that it has to catch up with.
+  public boolean wasWatchingAt(long revision) {
+    return times.containsKey(revision) || times.containsKey(revision + 1);
+  }
+
   /// {@return a segment's label with those of its revisions, thinned out if they are too many}
   public Label into(Label segment) {
     List<String> lines =

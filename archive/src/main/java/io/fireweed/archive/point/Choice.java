@@ -811,12 +811,9 @@ final class Choice {
                   line.reached().isBefore(recently)
                       && line.ticks().allMatch(tick -> tick.time().isBefore(recently)));
     }
-    // An agent notes a revision when it is written, but not those that it has to catch up with.
     for (Folder folder : folders) {
       if (timesAfter(folder, revision, time).stream()
-          .anyMatch(
-              times ->
-                  times.times().containsKey(revision) || times.times().containsKey(revision + 1))) {
+          .anyMatch(times -> times.wasWatchingAt(revision))) {
         return Optional.empty();
       }
     }

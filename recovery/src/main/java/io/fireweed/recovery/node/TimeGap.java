@@ -1,11 +1,13 @@
 package io.fireweed.recovery.node;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.archive.object.RestoreRecord;
+import io.fireweed.archive.object.RevisionTimes;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.text.ShellWord;
@@ -81,7 +83,10 @@ public record TimeGap(Line line, Instant time, long revision) {
   }
 
   /// {@return a warning if revisions that were saved later may have been written before the time}
-  public Optional<String> findUndated() {
+  public Optional<String> findUndated(Catalog catalog) throws IOException {
+    if (wasWatched(catalog)) {
+      return Optional.empty();
+    }
     return Stream.concat(line.data(), line.ticks())
         .filter(name -> name.to() > revision && name.timeMillis() != 0)
         .min(Comparator.comparing(ObjectName::time))
@@ -91,5 +96,22 @@ public record TimeGap(Line line, Instant time, long revision) {
                 "revisions %d to %d were first saved at %s, and are left out, though some may be older than --at\nhint: see them, and name one with --at rev:N: fireweed changes REPO"
                     .formatted(
                         revision + 1, next.to(), next.time().truncatedTo(ChronoUnit.SECONDS)));
+  }
+
+  /// {@return whether the segment with the next revision says when that was written}
+  private boolean wasWatched(Catalog catalog) throws IOException {
+    for (Folder folder : line.folders()) {
+      for (ObjectName name : folder.all(ObjectKind.SEGMENT)) {
+        if (name.from() <= revision
+            && revision < name.to()
+            && catalog
+                .findLabel(folder, name)
+                .filter(label -> RevisionTimes.of(label).wasWatchingAt(revision))
+                .isPresent()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 }

@@ -296,7 +296,7 @@ public final class RecoverVerb {
                 time,
                 draft.revision());
         gap.requireCovered(catalog, call.now());
-        gap.findUndated()
+        gap.findUndated(catalog)
             .ifPresent(
                 text -> call.terminal().err().println("warning: " + Code.WRITES_MISSING.tag(text)));
       }

@@ -515,6 +515,26 @@ class AgentsIT extends Scenarios {
   }
 
   @Test
+  void aTimeInsideASegmentThatAnAgentHasDatedIsExact() throws IOException {
+    site.size = 1;
+    long wanted = begin(m1);
+    Instant time = Instant.now();
+    ticked("bad");
+    Eventually.within(
+        Site.PATIENCE,
+        agents.getFirst()::log,
+        () -> {
+          site.backup(m1);
+          return site.catalog().folders().stream()
+              .allMatch(folder -> folder.all(ObjectKind.TICK).isEmpty());
+        });
+
+    Call plan = m1.fireweed("recover --dry-run --at " + time).ends(0, "revision " + wanted);
+
+    assertThat(plan.text()).doesNotContain(Code.WRITES_MISSING.tag());
+  }
+
+  @Test
   void theSpoolOfAnEarlierAddressRevivesNoHistory() throws IOException {
     spoolWhileAway(m2);
     restore(site.repository, List.of(m1));
