@@ -3,6 +3,8 @@ package io.fireweed.agent.status;
 import io.fireweed.archive.capture.job.BackupHints;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.catalog.Overview;
 import io.fireweed.archive.catalog.Pins;
 import io.fireweed.archive.catalog.RepositoryProblem;
@@ -17,6 +19,7 @@ import io.fireweed.archive.object.Witness;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.plan.ReplacedBackups;
+import io.fireweed.recovery.settings.LeftOutMembers;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -117,18 +120,11 @@ public final class RepositoryFacts {
                 troubles.add(
                     new Trouble(
                         Trouble.Kind.CONTRADICTION, found.code(), found.text(), found.hint())));
-    holes.stream()
-        .filter(this::isNews)
-        .forEach(
-            hole ->
-                troubles.add(
-                    new Trouble(
-                        Trouble.Kind.HOLE,
-                        "revisions "
-                            + hole.span()
-                            + " cannot be restored: "
-                            + Bytes.ofUtf8(hole.cause()),
-                        "the revisions before and after them can; this alarm ends after an hour")));
+    for (Windows.Hole hole : holes) {
+      if (isNews(hole)) {
+        troubles.add(trouble(hole));
+      }
+    }
     drill.flatMap(record -> record.findTrouble(now)).ifPresent(troubles::add);
     return new Coverage(
         cluster,
@@ -150,6 +146,36 @@ public final class RepositoryFacts {
         troubles);
   }
 
+  private Trouble trouble(Windows.Hole hole) throws IOException {
+    String text = "revisions " + hole.span() + " cannot be restored: " + Bytes.ofUtf8(hole.cause());
+    return isUncompared(hole)
+        ? new Trouble(
+            Trouble.Kind.HOLE,
+            text
+                + "; without the recovery kit, nothing was compared with the backups that end in this gap",
+            "this alarm ends after an hour. Check that the cluster was not set back to old copies: fireweed doctor -c FILE --identity KIT")
+        : new Trouble(
+            Trouble.Kind.HOLE,
+            text,
+            "the revisions before and after them can; this alarm ends after an hour");
+  }
+
+  private boolean isUncompared(Windows.Hole hole) throws IOException {
+    if (catalog.repository().keys().hasIdentity()) {
+      return false;
+    }
+    Lines lines = new Lines(catalog);
+    for (Line line : overview.lines()) {
+      for (Folder folder : lines.unopenedByRuns(line)) {
+        if (folder.lastRevision() + 1 >= hole.span().first()
+            && folder.savedRevision() <= hole.span().last()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   private static Trouble trouble(RepositoryProblem problem) {
     return new Trouble(
         problem.code() == Code.SEVERAL_HISTORIES
@@ -161,6 +187,9 @@ public final class RepositoryFacts {
   }
 
   private static String hint(RepositoryProblem problem) {
+    if (problem.code() == Code.MEMBER_LEFT_OUT) {
+      return LeftOutMembers.HINT;
+    }
     if (problem.code() == Code.WRONG_SETTING || problem.code() == Code.DATA_DIR_EMPTY) {
       return "on that machine, run: fireweed doctor";
     }

@@ -449,6 +449,18 @@ public final class Lines {
     return Optional.empty();
   }
 
+  /// {@return the folders of a line that are [#unlinkedBefore] another, and encrypted} A run
+  /// without the identity could not compare the cluster with their rows.
+  public List<Folder> unopenedByRuns(Line line) throws IOException {
+    Map<String, Folder> byPath = new LinkedHashMap<>();
+    if (line.data().anyMatch(ObjectName::isEncrypted)) {
+      for (Folder own : line.folders()) {
+        unlinkedBefore(line, own).forEach(other -> byPath.put(other.path(), other));
+      }
+    }
+    return List.copyOf(byPath.values());
+  }
+
   /// {@return for each part of a line that ended before a folder began or in a hole of it, and that
   /// nothing links to it, the folder that went furthest; and those whose ticks end there}
   public List<Folder> unlinkedBefore(Line line, Folder own) throws IOException {

@@ -13,6 +13,9 @@ public record Alarm(Kind kind, Code code, String text) {
   /// keeps the kind [Kind#SETTING], so that earlier releases can read and clear it.
   public static final String EMPTY_DATA_DIR = "empty-data-dir";
 
+  /// The same for an alarm about a member that a recovery has left out.
+  public static final String LEFT_OUT = "left-out";
+
   public Alarm(Kind kind, String text) {
     this(kind, kind.code(), text);
   }
@@ -64,6 +67,9 @@ public record Alarm(Kind kind, Code code, String text) {
 
   /// {@return this alarm with the cause that a head has noted for it}
   public Alarm explainedBy(Head head) {
+    if (head.notes(LEFT_OUT).contains(text)) {
+      return new Alarm(kind, Code.MEMBER_LEFT_OUT, text);
+    }
     return head.notes(EMPTY_DATA_DIR).contains(text)
         ? new Alarm(kind, Code.DATA_DIR_EMPTY, text)
         : this;

@@ -46,7 +46,15 @@ public record MachineBackup(
   public BackupJob job(String location, ObjectStore store, BackupJob.Scope scope) {
     Repository repository = new Repository(store, settings.keys());
     boolean isConfigured = settings.repositories().contains(location);
-    MachineCheck inspection = inspection(repository);
+    OtherPlaces others =
+        new OtherPlaces(
+            settings,
+            cluster,
+            repository,
+            settings.repositories().stream()
+                .filter(place -> isConfigured && !place.equals(location))
+                .findFirst());
+    MachineCheck inspection = inspection(repository, others);
     return new BackupJob(
         repository,
         cluster,
@@ -61,18 +69,13 @@ public record MachineBackup(
             ? (head, seen) ->
                 inspection.inspect(head, seen).withAlarms(Alarm.Kind.UNSHARED, List.of())
             : inspection,
-        new OtherPlaces(
-            settings,
-            cluster,
-            repository,
-            settings.repositories().stream()
-                .filter(place -> isConfigured && !place.equals(location))
-                .findFirst()));
+        others);
   }
 
-  private MachineCheck inspection(Repository repository) {
+  private MachineCheck inspection(Repository repository, OtherPlaces others) {
     SettingsCheck settingsCheck =
-        new SettingsCheck(cluster, settings.member().map(this::machine), repository);
+        new SettingsCheck(
+            cluster, settings.member().map(this::machine), repository, others::unjoined);
     MachineCheck inspection =
         settings.clusters().size() > 1 ? settingsCheck.amongSeveral() : settingsCheck;
     return new MachineCheck() {

@@ -8,14 +8,17 @@ import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.fence.OtherClusters;
+import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
 import io.fireweed.recovery.saved.TimedRead;
+import io.fireweed.recovery.settings.LeftOutMembers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +30,9 @@ import java.util.Set;
 record OtherPlaces(
     Settings settings, Settings.Cluster cluster, Repository own, Optional<String> other)
     implements RecoveryRecords {
+  /// Well within the time that a run gives to the check of the settings.
+  private static final Duration BRIEFLY = Duration.ofSeconds(5);
+
   @Override
   public boolean isRecovered(long clusterId, Duration patience, Instant now) throws IOException {
     return hasPoint(own, clusterId, now)
@@ -58,6 +64,21 @@ record OtherPlaces(
 
   private Set<Long> abandonedIn(Repository repository) throws IOException {
     return Plans.abandoned(new Plans(repository, cluster.name()).all()).keySet();
+  }
+
+  /// {@return the members that recoveries have left out, by the plans that can be read}
+  List<Peer> unjoined() throws IOException {
+    List<Peer> all = new ArrayList<>(inOther(BRIEFLY, this::unjoinedIn).orElse(List.of()));
+    try {
+      all.addAll(unjoinedIn(own));
+    } catch (Fault unread) {
+      // The other settings are checked all the same, and the next run tries again.
+    }
+    return all;
+  }
+
+  private List<Peer> unjoinedIn(Repository repository) throws IOException {
+    return LeftOutMembers.unjoined(new Plans(repository, cluster.name()).all());
   }
 
   @Override

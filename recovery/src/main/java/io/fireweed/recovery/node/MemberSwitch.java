@@ -77,14 +77,15 @@ public record MemberSwitch(Machine machine, Waiter waiter) {
       boolean hadQuorum = wasDown && requireStartable(directories, clusterChoice);
       process().start();
       boolean isRecovering = plans.flatMap(all -> all.findOpen(clock.instant())).isPresent();
+      // In a pod, a learner is always a join that has not ended.
+      MemberWait.Scope alone =
+          machine.isPod() ? MemberWait.Scope.THIS_MEMBER : MemberWait.Scope.THIS_VOTER_OR_LEARNER;
       MemberWait wait =
           new MemberWait(
               machine,
               keys,
               new MemberWait.Wish(
-                  isRecovering ? MemberWait.Scope.ALL : MemberWait.Scope.THIS_MEMBER,
-                  clusterChoice,
-                  history),
+                  isRecovering ? MemberWait.Scope.ALL : alone, clusterChoice, history),
               waiter);
       // If the others have a quorum, stopping this member again would not keep clients out.
       if (wasDown && own.isPresent() && !hadQuorum) {

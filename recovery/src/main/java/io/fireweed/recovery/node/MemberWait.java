@@ -1,10 +1,13 @@
 package io.fireweed.recovery.node;
 
+import io.fireweed.api.rpc.Member;
+import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.compare.GracePeriods;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.client.Endpoint;
+import io.fireweed.client.Rpc;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.LocalDisk;
@@ -16,6 +19,7 @@ import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.check.ClusterCheck;
+import io.fireweed.recovery.check.GapComparison;
 import io.fireweed.recovery.compare.RestoreGraph;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.evidence.BackupLineage;
@@ -74,6 +78,7 @@ public final class MemberWait {
   private final Waiter waiter;
 
   private Optional<Reaction> toWrongCluster = Optional.empty();
+  private Optional<GapComparison> acrossGaps = Optional.empty();
   private Optional<Listed> listed = Optional.empty();
 
   /// The last listing of the backups, and when it was read.
@@ -82,6 +87,8 @@ public final class MemberWait {
   /// Which members must have caught up.
   public enum Scope {
     THIS_MEMBER,
+    /// The same, but it may be a learner, which some members are for good.
+    THIS_VOTER_OR_LEARNER,
     ALL
   }
 
@@ -119,6 +126,12 @@ public final class MemberWait {
     this.network = network;
     this.wish = wish;
     this.waiter = waiter;
+  }
+
+  /// {@return this wait, which makes that comparison too if it is for all members}
+  public MemberWait comparing(GapComparison comparison) {
+    acrossGaps = Optional.of(comparison).filter(_ -> wish.scope() == Scope.ALL);
+    return this;
   }
 
   void onWrongCluster(Reaction reaction) {
@@ -204,6 +217,13 @@ public final class MemberWait {
       }
       if (awaited.isEmpty() && isChecked && serving.isPresent()) {
         awaited = findBySettings(probe, serving.get());
+      }
+      if (awaited.isEmpty() && serving.isPresent() && check.isPresent() && acrossGaps.isPresent()) {
+        awaited =
+            acrossGaps
+                .get()
+                .findContradiction(check.get(), serving.get().clusterId())
+                .map(MemberWait::forTheBackups);
       }
       if (awaited.isPresent() || serving.isEmpty()) {
         return awaited.orElse(FOR_QUORUM);
@@ -435,6 +455,9 @@ public final class MemberWait {
       Optional<Plans> plans,
       Instant now)
       throws IOException {
+    if (wish.scope() == Scope.THIS_VOTER_OR_LEARNER && isLearner(probe, cluster)) {
+      return checkLearner(probe, cluster);
+    }
     HashAgreement.Result result =
         wish.scope() == Scope.ALL
             ? HashAgreement.checkForClients(probe, id -> id == cluster, required, endpoints())
@@ -457,10 +480,44 @@ public final class MemberWait {
     return result;
   }
 
+  /// A learner answers no linearizable read and no HashKV, so only its revision is compared.
+  private HashAgreement.Result checkLearner(ClientProbe probe, long cluster) throws IOException {
+    Optional<Long> wanted =
+        probe
+            .findServing(id -> id == cluster)
+            .map(serving -> serving.status().getHeader().getRevision());
+    // It is asked again, so that its answer is later than the cluster's.
+    Optional<Long> reached =
+        findLearner(probe, cluster)
+            .flatMap(learner -> probe.find(cluster, learner.getID()))
+            .flatMap(
+                learner ->
+                    ClientProbe.tryCall(
+                        () -> learner.ask(Rpc.STATUS, StatusRequest.getDefaultInstance())))
+            .filter(status -> status.getLeader() != 0)
+            .map(status -> status.getHeader().getRevision());
+    if (wanted.isEmpty() || reached.isEmpty() || reached.get() < wanted.get()) {
+      return new Pending(
+          Code.MEMBER_NOT_READY, "for the learner " + machine.name() + " to catch up and answer");
+    }
+    HashAgreement.Result result = HashAgreement.check(probe, id -> id == cluster, _ -> List.of());
+    if (result instanceof HashAgreement.Result.Agreed) {
+      warnOfOther(probe, cluster, machine, waiter);
+      waiter.say(
+          "note: this member is a learner, and has caught up. If it is meant to vote: fireweed node join");
+    }
+    return result;
+  }
+
   private boolean isLearner(ClientProbe probe, long cluster) {
+    return findLearner(probe, cluster).isPresent();
+  }
+
+  private Optional<Member> findLearner(ClientProbe probe, long cluster) {
     return probe.findServing(id -> id == cluster).stream()
         .flatMap(serving -> serving.members().stream())
-        .anyMatch(member -> member.getIsLearner() && member.getName().equals(machine.name()));
+        .filter(member -> member.getIsLearner() && member.getName().equals(machine.name()))
+        .findFirst();
   }
 
   /// Whoever lets the clients in may not have seen how the recovery ended.
@@ -647,7 +704,7 @@ public final class MemberWait {
         plan.map(Plan::expected).or(() -> mark.map(RecoveryMark::awaited)).orElse(List.of());
     List<String> leftOut = plan.map(one -> one.having(Step.WITHOUT)).orElse(List.of());
     return listed ->
-        wish.scope() == Scope.THIS_MEMBER
+        wish.scope() != Scope.ALL
             ? List.of(machine.name())
             : Stream.concat(
                     expected.stream(),

@@ -64,6 +64,7 @@ import io.fireweed.recovery.saved.OtherClusterNames;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.recovery.saved.RecentHeads;
 import io.fireweed.recovery.saved.SavedPlans;
+import io.fireweed.recovery.settings.LeftOutMembers;
 import io.fireweed.recovery.settings.MemberCheck;
 import io.fireweed.recovery.settings.RemovedAddresses;
 import io.fireweed.recovery.settings.SettingsCheck;
@@ -464,17 +465,32 @@ public final class Readiness {
             .flatMap(folder -> folder.head().stream())
             .flatMap(head -> KnownEndpoint.all(head).stream())
             .toList();
-    MemberCheck.Result result =
-        new MemberCheck(machine, network)
-            .of(
-                seen,
-                RemovedAddresses.of(catalog.stream().flatMap(Readiness::heads).toList())
-                    .leaveOut(
-                        new SettingsCheck(machine.cluster(), Optional.of(machine), repository)
-                            .endpoints(before, seen)));
-    result.flaws().forEach(flaw -> add(Part.SETTINGS, State.FAILED, flaw));
+    LeftOutMembers.Source plans =
+        () ->
+            LeftOutMembers.unjoined(
+                SavedPlans.inOrder(
+                    List.of(
+                        catalog.isPresent()
+                            ? new Plans(catalog.get().repository(), machine.cluster().name()).all()
+                            : List.of(),
+                        other.plans())));
+    List<KnownEndpoint> awaited =
+        RemovedAddresses.of(catalog.stream().flatMap(Readiness::heads).toList())
+            .leaveOut(
+                new SettingsCheck(machine.cluster(), Optional.of(machine), repository, plans)
+                    .endpoints(before, seen));
+    LeftOutMembers leftOut = LeftOutMembers.among(awaited, seen, Optional.empty(), plans, network);
+    MemberCheck.Result result = new MemberCheck(machine, network, leftOut).of(seen, awaited);
+    for (Finding flaw : result.flaws()) {
+      if (flaw.code() == Code.MEMBER_LEFT_OUT) {
+        // It hinders a recovery no more than a member that is down.
+        add(Part.CLUSTER, State.WARNING, flaw);
+      } else {
+        add(Part.SETTINGS, State.FAILED, flaw);
+      }
+    }
     result.unchecked().ifPresent(flaw -> add(Part.SETTINGS, State.WARNING, flaw));
-    if (result.flaws().isEmpty() && result.unchecked().isEmpty()) {
+    if (items.stream().noneMatch(item -> item.part() == Part.SETTINGS)) {
       ok(
           Part.SETTINGS,
           machine.name()
@@ -598,7 +614,7 @@ public final class Readiness {
       add(Part.MACHINES, State.FAILED, SharedStoreCheck.flaw(repository));
     }
     for (RecentHeads.WrongSetting wrong : recent.wrongSettings()) {
-      if (!wrong.machine().equals(machine.id())) {
+      if (!wrong.machine().equals(machine.id()) && wrong.code() != Code.MEMBER_LEFT_OUT) {
         add(
             Part.MACHINES,
             State.FAILED,

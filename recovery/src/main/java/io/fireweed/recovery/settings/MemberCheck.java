@@ -28,6 +28,7 @@ import java.util.Optional;
 public final class MemberCheck {
   private final Machine machine;
   private final Network network;
+  private final LeftOutMembers leftOut;
   private final Directories directories;
   private final List<RunningMember> running = RunningMember.all();
   private final DirectoryCheck check;
@@ -43,7 +44,8 @@ public final class MemberCheck {
       boolean isLeftBehind,
       Optional<Finding> unchecked) {}
 
-  public MemberCheck(Machine machine, Network network) {
+  public MemberCheck(Machine machine, Network network, LeftOutMembers leftOut) {
+    this.leftOut = leftOut;
     this.machine = machine;
     this.network = network;
     this.directories = new DiskDirectories(new LocalDisk(), machine.place());
@@ -173,7 +175,8 @@ public final class MemberCheck {
     // One that was added, and has not started yet, has no name.
     boolean isUnnamed =
         own.filter(member -> member.name().equals(Long.toHexString(member.id()))).isPresent();
-    if (!isUnnamed && (own.isEmpty() || !own.equals(named))) {
+    boolean isLeftOut = own.isEmpty() && leftOut.namesByUrl().containsValue(machine.name());
+    if (!isUnnamed && !isLeftOut && (own.isEmpty() || !own.equals(named))) {
       flaws.add(
           new Finding(
               Code.WRONG_SETTING,
@@ -270,8 +273,12 @@ public final class MemberCheck {
     if (!unlisted.isEmpty()) {
       flaws.add(UnlistedMembers.flaw(unlisted));
     }
+    flaws.addAll(leftOut.findings());
     List<String> idle =
-        endpoints.stream().filter(one -> one.member().isEmpty()).map(KnownEndpoint::url).toList();
+        endpoints.stream()
+            .filter(one -> one.member().isEmpty() && !leftOut.namesByUrl().containsKey(one.url()))
+            .map(KnownEndpoint::url)
+            .toList();
     if (!idle.isEmpty()) {
       flaws.add(
           new Finding(

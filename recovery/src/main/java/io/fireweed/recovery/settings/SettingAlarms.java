@@ -15,12 +15,16 @@ import java.util.stream.Stream;
 /// Decides when a wrong setting becomes an alarm.
 ///
 /// Members and configurations cannot change in the same moment. So what goes wrong right after a
-/// change of members is only a warning, until the operator has had time to edit every machine.
+/// change of members or of their URLs is only a warning, until the operator has had time to edit
+/// every machine.
 public final class SettingAlarms {
   private static final Duration TIME_TO_EDIT = Duration.ofMinutes(10);
 
   /// The note with the time, in milliseconds, at which a run last saw the member list change.
   private static final String CHANGED = "members-changed";
+
+  /// The note with a member's id and one of its URLs, as the last check saw them.
+  private static final String CHECKED_URL = "checked-url";
 
   /// The note with a wrong setting that is no alarm yet.
   private static final String PENDING = "pending-setting";
@@ -32,10 +36,11 @@ public final class SettingAlarms {
   public static Head raise(Head head, MemberListing seen, List<Finding> flaws) {
     List<String> wrong = flaws.stream().map(Finding::message).toList();
     Set<Long> before = SettingsCheck.checkedMembers(head);
+    Set<Long> ids = seen.members().stream().map(Member::getID).collect(Collectors.toSet());
+    List<String> urls = urls(seen);
     boolean hasChanged =
-        !before.isEmpty()
-            && !before.equals(
-                seen.members().stream().map(Member::getID).collect(Collectors.toSet()));
+        (!before.isEmpty() && !before.equals(ids))
+            || (!head.notes(CHECKED_URL).isEmpty() && !head.notes(CHECKED_URL).equals(urls));
     long nowMillis = head.reached().toEpochMilli();
     List<String> recent =
         hasChanged
@@ -52,14 +57,26 @@ public final class SettingAlarms {
             .toList();
     return head.withNotes(CHANGED, recent)
         .withNotes(PENDING, pending)
-        .withNotes(
-            Alarm.EMPTY_DATA_DIR,
-            flaws.stream()
-                .filter(flaw -> flaw.code() == Code.DATA_DIR_EMPTY)
-                .map(Finding::message)
-                .toList())
+        .withNotes(CHECKED_URL, urls)
+        .withNotes(Alarm.EMPTY_DATA_DIR, messages(flaws, Code.DATA_DIR_EMPTY))
+        .withNotes(Alarm.LEFT_OUT, messages(flaws, Code.MEMBER_LEFT_OUT))
         .withAlarms(
             Alarm.Kind.SETTING, wrong.stream().filter(text -> !pending.contains(text)).toList());
+  }
+
+  private static List<String> urls(MemberListing seen) {
+    return seen.members().stream()
+        .flatMap(
+            member ->
+                Stream.concat(
+                        member.getPeerURLsList().stream(), member.getClientURLsList().stream())
+                    .map(url -> Long.toHexString(member.getID()) + " " + url))
+        .sorted()
+        .toList();
+  }
+
+  private static List<String> messages(List<Finding> flaws, Code code) {
+    return flaws.stream().filter(flaw -> flaw.code() == code).map(Finding::message).toList();
   }
 
   /// {@return every wrong setting that the last run has found}

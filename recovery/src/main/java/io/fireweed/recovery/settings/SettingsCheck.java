@@ -55,10 +55,16 @@ public final class SettingsCheck implements MachineCheck {
   private final Settings.Cluster cluster;
   private final Optional<Machine> machine;
   private final Repository repository;
+  private final LeftOutMembers.Source plans;
   private final Network network = new SocketNetwork();
 
   /// @param machine nothing if this one has no member
-  public SettingsCheck(Settings.Cluster cluster, Optional<Machine> machine, Repository repository) {
+  public SettingsCheck(
+      Settings.Cluster cluster,
+      Optional<Machine> machine,
+      Repository repository,
+      LeftOutMembers.Source plans) {
+    this.plans = plans;
     this.cluster = cluster;
     this.machine = machine;
     this.repository = repository;
@@ -81,7 +87,7 @@ public final class SettingsCheck implements MachineCheck {
                                   member ->
                                       member.name().equals(machine.get().name())
                                           && network.isLocal(member)));
-      return (isOwn ? this : new SettingsCheck(cluster, Optional.empty(), repository))
+      return (isOwn ? this : new SettingsCheck(cluster, Optional.empty(), repository, plans))
           .inspect(head, seen);
     };
   }
@@ -95,9 +101,13 @@ public final class SettingsCheck implements MachineCheck {
     List<Finding> flaws = new ArrayList<>();
     List<Finding> unshared = new ArrayList<>();
     if (machine.isPresent()) {
+      List<KnownEndpoint> awaited =
+          RemovedAddresses.of(List.of(head)).leaveOut(KnownEndpoint.all(head));
+      LeftOutMembers leftOut =
+          LeftOutMembers.among(awaited, seen, Optional.of(before), plans, network);
+      head = leftOut.recordIn(head);
       MemberCheck.Result result =
-          new MemberCheck(machine.get(), network)
-              .of(seen, RemovedAddresses.of(List.of(head)).leaveOut(KnownEndpoint.all(head)));
+          new MemberCheck(machine.get(), network, leftOut).of(seen, awaited);
       flaws.addAll(result.flaws());
       if (result.lastSeen().isPresent()) {
         LastSeenMember found = result.lastSeen().get();

@@ -7,6 +7,7 @@
 /// |---|---|
 /// | in each backup run, and in `doctor` | [SettingsCheck], with [MemberCheck] and [SettingAlarms]
 /// |
+/// | the same, after a recovery without some machines | [LeftOutMembers] |
 /// | before a command acts for a member | [IdentityCheck], with [DirectoryCheck] and [Mounts] |
 /// | when a machine enters a plan | [PlanRole], with [MovedMember] and [MemberHosts] |
 @NullMarked

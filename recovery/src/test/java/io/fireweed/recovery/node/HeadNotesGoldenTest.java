@@ -12,6 +12,9 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.machine.EtcdUser;
+import io.fireweed.recovery.probe.KnownEndpoint;
+import io.fireweed.recovery.probe.SocketNetwork;
+import io.fireweed.recovery.settings.LeftOutMembers;
 import io.fireweed.recovery.settings.RemovedAddresses;
 import io.fireweed.recovery.settings.SettingAlarms;
 import java.io.IOException;
@@ -19,6 +22,7 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +75,43 @@ class HeadNotesGoldenTest {
                     head(), seen, List.of(new Finding(Code.WRONG_SETTING, "b is missing", "")))
                 .has(Alarm.Kind.SETTING))
         .isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2379, 2380, true", "2479, 2380, false", "2379, 2480, false"})
+  void aChangedUrlGivesTimeToEditTheSettings(int clientPort, int peerPort, boolean isAlarm)
+      throws IOException {
+    Member member =
+        Member.newBuilder()
+            .setID(0xa)
+            .addClientURLs("http://h1:" + clientPort)
+            .addPeerURLs("http://h1:" + peerPort)
+            .build();
+    assertThat(
+            SettingAlarms.raise(
+                    head("/head-with-left-out-member.txt"),
+                    new MemberListing(1, List.of(member), List.of()),
+                    List.of(new Finding(Code.WRONG_SETTING, "a is missing", "")))
+                .has(Alarm.Kind.SETTING))
+        .isEqualTo(isAlarm);
+  }
+
+  @Test
+  void aMemberThatWasLeftOutIsRememberedWithoutThePlans() throws IOException {
+    Head head = head("/head-with-left-out-member.txt");
+    assertThat(head.alarms())
+        .contains(new Alarm(Alarm.Kind.SETTING, Code.MEMBER_LEFT_OUT, "m3 was left out"));
+    assertThat(
+            LeftOutMembers.among(
+                    KnownEndpoint.all(head),
+                    new MemberListing(1, List.of(), List.of()),
+                    Optional.of(head),
+                    () -> {
+                      throw new IOException("the store is away");
+                    },
+                    new SocketNetwork())
+                .namesByUrl())
+        .containsExactly(Map.entry("http://h3:2379", "m3"));
   }
 
   @Test

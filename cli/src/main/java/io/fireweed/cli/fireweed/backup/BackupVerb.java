@@ -22,6 +22,7 @@ import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.FindingJson;
+import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
@@ -29,6 +30,7 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
+import io.fireweed.recovery.settings.LeftOutMembers;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -138,7 +140,9 @@ public final class BackupVerb {
                 err.println(
                     "warning: "
                         + alarm.code().tag(StoredText.shown(alarm.text()))
-                        + "; this could make a recovery fail, see: fireweed doctor -c FILE"));
+                        + (alarm.code() == Code.MEMBER_LEFT_OUT
+                            ? "; " + LeftOutMembers.HINT
+                            : "; this could make a recovery fail, see: fireweed doctor -c FILE")));
     BackupReport report;
     try (ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       report = new AgentCalls(backup, location).backUp(scope, progress, err::println, call.clock());

@@ -28,6 +28,7 @@ import io.fireweed.format.fault.Fault;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.backup.ThisMachine;
+import io.fireweed.recovery.check.GapComparison;
 import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.context.NodeOptions;
 import io.fireweed.recovery.kubeadm.KubeadmSettings;
@@ -424,7 +425,8 @@ public final class NodeVerbs {
     Machine machine = machine(call, settings);
     try (OpenRepository access = RepositoryFlags.open(call);
         OtherRepository other =
-            AlternateRepository.of(call, settings, access, machine.cluster().name())) {
+            AlternateRepository.of(call, settings, access, machine.cluster().name());
+        ProgressLine progress = new ProgressLine(call.terminal(), System::nanoTime)) {
       Optional<Plans> plans = findPlans(call, access, machine);
       return new MemberWait(
               machine,
@@ -434,6 +436,7 @@ public final class NodeVerbs {
                   clusterChoice(call),
                   call.findText("history")),
               waiter.restarted())
+          .comparing(new GapComparison(PointFlags.folders(call), progress, waiter::warnSkipped))
           .await(plans, other, call.clock());
     }
   }

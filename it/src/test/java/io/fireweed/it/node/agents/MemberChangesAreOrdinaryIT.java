@@ -3,9 +3,12 @@ package io.fireweed.it.node.agents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.api.rpc.MemberAddRequest;
+import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.client.Endpoint;
+import io.fireweed.client.EtcdClient;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
+import io.fireweed.fixtures.FreePorts;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
 import io.fireweed.it.cluster.Kind;
@@ -17,6 +20,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +86,76 @@ class MemberChangesAreOrdinaryIT extends Scenarios {
     m1.fireweed("status").ends(0);
     m1.withClock("+11m", "backup").ends(0);
     m1.withClock("+11m", "status").ends(3, "no address for m4");
+  }
+
+  @Test
+  void endpointsThatLackAChangedUrlAreAWarningAtFirstAndAnAlarmLater() {
+    site.begin();
+    site.backup(m2);
+    String moved = "http://127.0.0.1:" + FreePorts.one();
+    m3.kill();
+    site.etcdFlags = "--listen-client-urls %s --advertise-client-urls %<s".formatted(moved);
+    m3.start();
+    Eventually.within(
+        Site.PATIENCE,
+        site::lastWords,
+        () ->
+            m1.ask(EtcdClient::members).stream()
+                .anyMatch(member -> member.getClientURLsList().contains(moved)));
+
+    m1.fireweed("backup").ends(0, "no address for m3");
+    m1.fireweed("backup").ends(0, "no address for m3");
+    m1.fireweed("status").ends(0);
+    m1.withClock("+11m", "backup").ends(0);
+    m1.withClock("+11m", "status").ends(3, Code.WRONG_SETTING, "no address for m3");
+  }
+
+  @Test
+  void aMemberThatARecoveryLeftOutIsNoWrongSetting() throws IOException {
+    site.begin();
+    site.lose(m2, m3);
+    site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);
+    String second = "file:" + site.folder.resolve("second");
+    m1.fireweed("init " + second).ends(0);
+    site.second = Optional.of(second);
+
+    for (Box box : List.of(m1, m1, m2, m3)) {
+      assertThat(box.fireweed("backup").ends(0, Code.MEMBER_LEFT_OUT).text())
+          .doesNotContain(Code.WRONG_SETTING.tag());
+    }
+    Call status = m1.fireweed("status").ends(3, Code.MEMBER_LEFT_OUT, "m3 was left out");
+    Call doctor = m1.fireweed("doctor").ends(0, Code.MEMBER_LEFT_OUT, "fireweed node join");
+    assertThat(status.text() + doctor.text()).doesNotContain(Code.WRONG_SETTING.tag());
+
+    m2.listed = Optional.of(List.of(m1, m2, m3, site.add("stranger")));
+    m2.fireweed("doctor").ends(3, Code.WRONG_SETTING, "cluster.endpoints lists");
+    m2.listed = Optional.empty();
+
+    m3.follow(status, "node join", Map.of(m1.configure().toString(), m3.configure().toString()))
+        .ends(0);
+    site.all().forEach(site::backup);
+    m1.fireweed("status").ends(0);
+  }
+
+  @Test
+  void aLearnerHasStartedOnceItHasCaughtUp() {
+    site.size = 1;
+    site.begin();
+    m1.etcdctl("member add m2 --learner --peer-urls " + m2.peerUrl).requireSuccess();
+    m2.founding = Optional.of(List.of(m1, m2));
+    m2.listed = m2.founding;
+    site.etcdFlags = "--initial-cluster-state existing";
+    m2.start();
+    m2.ask(client -> client.status(m2.endpoint()));
+    m2.node("stop").ends(0);
+    long missed = site.write("missed");
+
+    m2.node("start --timeout 15s").ends(0, "this member is a learner");
+
+    StatusResponse status = m2.ask(client -> client.status(m2.endpoint()));
+    assertThat(status.getIsLearner()).isTrue();
+    assertThat(status.getHeader().getRevision()).isEqualTo(missed);
+    m2.node("wait --timeout 1s").ends(6, Code.MEMBER_NOT_READY, "to vote");
   }
 
   @Test

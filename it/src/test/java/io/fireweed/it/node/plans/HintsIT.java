@@ -162,8 +162,7 @@ class HintsIT extends Scenarios {
     m3.node("join").ends(6);
     m3.launcher = "";
 
-    Call started = m3.node("start").says("this member is a learner");
-    started.abandon();
+    Call started = m3.node("start").ends(0, "this member is a learner");
     m3.follow(started, "node join").ends(0);
     site.requireOneCluster(site.all());
   }

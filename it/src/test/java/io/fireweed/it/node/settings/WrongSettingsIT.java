@@ -401,7 +401,7 @@ public class WrongSettingsIT extends Scenarios {
     Machine machine =
         new Machine(m1.id, cluster, settings.member().orElseThrow(), m1.home, Map.of());
     Head head =
-        new SettingsCheck(cluster, Optional.of(machine), site.catalog().repository())
+        new SettingsCheck(cluster, Optional.of(machine), site.catalog().repository(), List::of)
             .inspect(Head.begin("any", seen.clusterId()), seen);
 
     assertThat(SettingAlarms.withPending(head)).isEmpty();

@@ -1,0 +1,104 @@
+package io.fireweed.recovery.settings;
+
+import io.fireweed.archive.capture.member.MemberListing;
+import io.fireweed.archive.object.Head;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.recovery.plan.Address;
+import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.Plan;
+import io.fireweed.recovery.plan.Step;
+import io.fireweed.recovery.probe.ClientProbe;
+import io.fireweed.recovery.probe.KnownEndpoint;
+import io.fireweed.recovery.probe.Network;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// The members without which a recovery has started the cluster, and which have not joined since.
+/// They are expected back, so it is right that `cluster.endpoints` lists them.
+///
+/// @param namesByUrl by their entries in `cluster.endpoints`
+public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
+  public static final String HINT =
+      "when it is back, run on its machine: fireweed node join. If it is gone for good, remove it from cluster.endpoints";
+
+  /// The note of a head with an endpoint and its member's name. It saves later runs from reading
+  /// the plans, which may be out of reach.
+  private static final String NOTE = "left-out-endpoint";
+
+  /// Reads the plans when they are needed.
+  public interface Source {
+    /// {@return the result of [#unjoined]}
+    List<Peer> unjoined() throws IOException;
+  }
+
+  /// {@return the members of recovered clusters that never came in}
+  public static List<Peer> unjoined(List<Plan> plans) throws IOException {
+    List<Peer> unjoined = new ArrayList<>();
+    for (Plan plan : plans) {
+      if (plan.hasReplaced()) {
+        List<String> names = Peer.names(plan.opening().members());
+        // Members that the operator has given have no client URLs.
+        Stream.concat(plan.opening().members().stream(), plan.opening().oldVoters().stream())
+            .filter(member -> names.contains(member.name()) && !plan.has(Step.IN, member.name()))
+            .forEach(unjoined::add);
+      }
+    }
+    return unjoined;
+  }
+
+  /// {@return those that explain endpoints at which the cluster has no member}
+  ///
+  /// @param earlier the head of this machine's last run, if it is at hand
+  public static LeftOutMembers among(
+      List<KnownEndpoint> endpoints,
+      MemberListing seen,
+      Optional<Head> earlier,
+      Source plans,
+      Network network)
+      throws IOException {
+    List<String> idle =
+        endpoints.stream().filter(one -> one.member().isEmpty()).map(KnownEndpoint::url).toList();
+    SortedMap<String, String> found = new TreeMap<>();
+    earlier.stream()
+        .flatMap(head -> head.notes(NOTE).stream())
+        .map(line -> line.split(" ", 2))
+        .filter(parts -> parts.length == 2 && idle.contains(parts[0]))
+        .forEach(parts -> found.put(parts[0], parts[1]));
+    if (!found.keySet().containsAll(idle)) {
+      for (Peer member : plans.unjoined()) {
+        for (String url : idle) {
+          Optional<Address> address = Address.find(url);
+          if (address.isPresent() && network.isAddressOf(address.get(), member)) {
+            found.put(url, member.name());
+          }
+        }
+      }
+    }
+    found.values().removeAll(Peer.names(seen.members().stream().map(ClientProbe::peerOf).toList()));
+    return new LeftOutMembers(found);
+  }
+
+  Head recordIn(Head head) {
+    return head.withNotes(
+        NOTE,
+        namesByUrl.entrySet().stream().map(one -> one.getKey() + " " + one.getValue()).toList());
+  }
+
+  List<Finding> findings() {
+    return namesByUrl.values().stream()
+        .distinct()
+        .map(
+            name ->
+                new Finding(
+                    Code.MEMBER_LEFT_OUT,
+                    name + " was left out when the cluster was recovered, and has not joined since",
+                    HINT))
+        .toList();
+  }
+}
