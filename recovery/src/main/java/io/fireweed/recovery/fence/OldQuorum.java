@@ -57,7 +57,19 @@ public record OldQuorum(Node node, ClientProbe probe, Advisor advisor) {
 
     /// A backup has just read from a quorum. Other machines may still report that it has died
     /// since.
-    record Recent(Finding finding) implements Status {}
+    ///
+    /// @param fresh how long that read will still count
+    record Recent(Duration fresh) implements Status {
+      Finding finding() {
+        return new Finding(
+            Code.OLD_CLUSTER_MAY_BE_RUNNING,
+            "cannot recover yet: the cluster still had quorum during a recent backup",
+            "if it has died since, run the command again in "
+                + (fresh.toSeconds() + 1)
+                + " s. Else "
+                + HEAL);
+      }
+    }
 
     /// A quorum answers, or accepts connections.
     record Alive(Finding finding) implements Status {}
@@ -134,21 +146,9 @@ public record OldQuorum(Node node, ClientProbe probe, Advisor advisor) {
       return new Status.Gone();
     }
     if (fresh.isPresent()) {
-      return recent(fresh.get());
+      return new Status.Recent(fresh.get());
     }
     return silent.isEmpty() ? new Status.DeclaredLost() : new Status.Unknown(List.copyOf(silent));
-  }
-
-  /// @param fresh how long the last read of a backup will still count
-  static Status.Recent recent(Duration fresh) {
-    return new Status.Recent(
-        new Finding(
-            Code.OLD_CLUSTER_MAY_BE_RUNNING,
-            "cannot recover yet: the cluster still had quorum during a recent backup",
-            "if it has died since, run the command again in "
-                + (fresh.toSeconds() + 1)
-                + " s. Else "
-                + HEAL));
   }
 
   /// The kubelet restarts a failing member again and again, and its port opens briefly each time.

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /// checks once, and may pause before it tells the caller to try again.
 public final class QuorumLossWait {
   /// Right after a crash, the last backup still shows a quorum. Machines that begin together get
-  /// this long to report to each other that it is gone.
+  /// this long to report to each other that it is gone, even if another backup appears meanwhile.
   private static final Duration RECENT_GRACE = Duration.ofSeconds(15);
 
   /// The same in a pod, where the others first have to notice the plan.
@@ -50,6 +50,9 @@ public final class QuorumLossWait {
 
   /// The voter lists in this machine's unused directories, which are read only once.
   private Optional<List<List<Peer>>> onDisks = Optional.empty();
+
+  /// How long the last backup still counted when this command began to wait for that to end.
+  private Optional<Duration> announced = Optional.empty();
 
   public QuorumLossWait(
       Node node,
@@ -263,7 +266,7 @@ public final class QuorumLossWait {
         }
         // A run may store its head some seconds after the quorum has died, but not this late.
         if (backups.get().last().compareTo(RECENT_GRACE) > 0) {
-          Finding recent = OldQuorum.recent(backups.get().fresh()).finding();
+          Finding recent = new OldQuorum.Status.Recent(backups.get().fresh()).finding();
           throw withdrawAndRefuse(
               ownName,
               recent.withHint(
@@ -291,16 +294,7 @@ public final class QuorumLossWait {
       }
       case OldQuorum.Status.Unsettled(String awaited) ->
           waiter.pause(Code.OLD_CLUSTER_MAY_BE_RUNNING, awaited);
-      case OldQuorum.Status.Recent(Finding finding) -> {
-        Duration grace = node.machine().isPod() ? RECENT_GRACE_IN_POD : RECENT_GRACE;
-        if (!plan.has(Step.REPORT, ownName)
-            && (waiter.elapsed().minus(began).compareTo(grace) > 0 || waiter.isTimedOut())) {
-          throw withdrawAndRefuse(ownName, finding);
-        }
-        waiter.pause(
-            Code.OLD_CLUSTER_MAY_BE_RUNNING,
-            "for other machines to report that the quorum, which a backup has just seen, is gone");
-      }
+      case OldQuorum.Status.Recent recent -> waitOut(recent, ownName);
       case OldQuorum.Status.Unknown(List<String> silent) -> {
         String next =
             "run this command on their machines too; name those that are gone for good: --lost "
@@ -325,6 +319,26 @@ public final class QuorumLossWait {
       }
     }
     return false;
+  }
+
+  /// Pauses while the last backup counts. That time is waited only once: a read or tick that has
+  /// appeared since shows a living cluster, unless other machines soon report its end.
+  private void waitOut(OldQuorum.Status.Recent recent, String ownName) throws IOException {
+    Waiter waiter = node.waiter();
+    Duration grace = node.machine().isPod() ? RECENT_GRACE_IN_POD : RECENT_GRACE;
+    boolean hasShownLife = backupReads.hasAnyAppeared();
+    if (!plan.has(Step.REPORT, ownName)
+        && (waiter.isTimedOut()
+            || (hasShownLife && waiter.elapsed().minus(began).compareTo(grace) > 0))) {
+      throw withdrawAndRefuse(ownName, recent.finding());
+    }
+    announced = announced.or(() -> Optional.of(recent.fresh()));
+    waiter.pause(
+        Code.OLD_CLUSTER_MAY_BE_RUNNING,
+        hasShownLife
+            ? "for other machines to report that the quorum, which a backup has just seen, is gone"
+            : "up to %d s to see whether the quorum, which a backup has just seen, is gone; other machines can report that sooner"
+                .formatted(announced.orElseThrow().toSeconds() + 1));
   }
 
   /// Withdraws this machine from the plan as far as possible, because a quorum is running. {@return

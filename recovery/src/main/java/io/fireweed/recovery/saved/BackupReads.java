@@ -134,6 +134,11 @@ public final class BackupReads {
     }
   }
 
+  /// {@return whether a read or a tick has appeared while this machine was watching}
+  public boolean hasAnyAppeared() {
+    return !appeared.isEmpty();
+  }
+
   /// {@return whether a backup that is still running would have appeared by now}
   public boolean hasWatchedEnough() {
     return heads.values().stream().allMatch(head -> isEnough(watched, head));

@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a recovery makes of backups that go on while it waits.
 class WatchedBackupsTest {
@@ -156,6 +158,46 @@ class WatchedBackupsTest {
           .isInstanceOf(InterruptedIOException.class);
     }
     assertThat(world.plans().getLast().having(Step.REPORT)).containsExactly("m1");
+  }
+
+  /// {@return the only machine left of three, a moment after their last backup}
+  private ModelMachine survivor() throws IOException {
+    ModelMachine machine = begin(3);
+    machine.side = 1;
+    return machine;
+  }
+
+  @Test
+  void aSurvivorWaitsUntilTheLastBackupNoLongerCounts() throws IOException {
+    assertThat(recover(survivor(), List.of("m2", "m3"), _ -> {}))
+        .isBetween(RUN.multipliedBy(2), RUN.multipliedBy(2).plusSeconds(10));
+    assertThat(said).filteredOn(line -> line.contains("waiting up to 6")).hasSize(1);
+    assertThat(world.plans().getLast().state(world.now())).isEqualTo(Plan.State.FINISHED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 20, 55})
+  void aBackupDuringThatWaitEndsItWithARefusal(int backupSecond) throws IOException {
+    ModelMachine machine = survivor();
+    long began = world.nanos;
+    requireRefused(
+        machine,
+        List.of("m2", "m3"),
+        second -> {
+          if (second == backupSecond) {
+            world.backups.readAgain();
+          }
+        });
+    assertThat(Duration.ofNanos(world.nanos - began).toSeconds())
+        .isBetween((long) backupSecond, Math.max(backupSecond, 15) + 2L);
+  }
+
+  @Test
+  void thatWaitEndsWithTheTimeoutOfTheCommand() throws IOException {
+    ModelMachine machine = survivor();
+    world.backups.every = Duration.ofHours(1);
+    world.backups.readAgain();
+    requireRefused(machine, List.of("m2", "m3"), _ -> {});
   }
 
   @Test
