@@ -90,6 +90,7 @@ public enum Code {
   PLAN_NOT_OPEN,
   PLAN_OUTDATED,
   PLAN_ALREADY_DECIDED,
+  PLAN_GOES_BACK,
   CLIENTS_NEED_ATTENTION;
 
   private enum Remedy {

@@ -29,6 +29,7 @@ import io.fireweed.recovery.plan.Address;
 import io.fireweed.recovery.plan.ConditionalWrite;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
+import io.fireweed.recovery.plan.PendingRewind;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.plan.Step;
@@ -330,6 +331,25 @@ public final class NodeRecovery {
     return Address.all(peer.peerUrls()).stream().map(Address::host).findFirst();
   }
 
+  /// An operator who has not named the plan may not know of it.
+  private void tellOfRewind(Plan plan) throws IOException {
+    Optional<PendingRewind> pending = PendingRewind.find(plan);
+    if (pending.isPresent() && options.plan().isEmpty()) {
+      Finding finding = pending.get().finding();
+      node.waiter()
+          .warn(
+              finding.code(),
+              finding.message()
+                  + "; if that is not wanted, interrupt this command, and run: fireweed recover cancel");
+    } else if (plan.opening().at().isPresent()) {
+      node.waiter()
+          .say(
+              "this plan goes back to revision "
+                  + plan.opening().at().get()
+                  + ", and leaves all later writes behind");
+    }
+  }
+
   private RecoveryOutcome follow(Plan plan) throws IOException {
     requireRole(plan.opening().founder());
 
@@ -348,15 +368,7 @@ public final class NodeRecovery {
                 + " for "
                 + Peer.names(plan.opening().members())
                 + plan.opening().founder().map(name -> ", founded by " + name).orElse(""));
-    plan.opening()
-        .at()
-        .ifPresent(
-            revision ->
-                node.waiter()
-                    .say(
-                        "this plan goes back to revision "
-                            + revision
-                            + ", and leaves all later writes behind"));
+    tellOfRewind(plan);
     PlanRole role = new ReportPhase(node, plan).carryOut();
     return new BuildPhase(
             node,

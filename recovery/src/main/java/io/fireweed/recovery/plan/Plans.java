@@ -188,7 +188,7 @@ public final class Plans {
     return Optional.empty();
   }
 
-  private List<Plan> open(Instant now) {
+  List<Plan> open(Instant now) {
     // A later plan ends the earlier ones, so a clock that is set back opens none again.
     return plans.stream()
         .filter(

@@ -8,13 +8,16 @@ import io.fireweed.cli.fireweed.output.Ages;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.FindingJson;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.schema.MemberId;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
+import io.fireweed.recovery.plan.PendingRewind;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -30,14 +33,15 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
   }
 
   /// @param advice makes the commands in a line of hint whole
-  void print(Coverage coverage, Source source, UnaryOperator<String> advice) {
+  void print(
+      Coverage coverage, List<PendingRewind> rewinds, Source source, UnaryOperator<String> advice) {
     switch (format) {
-      case TABLE -> lines(coverage, source, advice);
-      case JSON -> out.println(json(coverage, source, advice));
+      case TABLE -> lines(coverage, rewinds, source, advice);
+      case JSON -> out.println(json(coverage, rewinds, source, advice));
     }
   }
 
-  private void lines(Coverage coverage, Source source, UnaryOperator<String> advice) {
+  private void lines(Coverage coverage, List<PendingRewind> rewinds, Source source, UnaryOperator<String> advice) {
     long count = coverage.troubles().size();
     out.println(
         "cluster   "
@@ -87,6 +91,11 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
               out.println("warning   " + text);
               out.println(advice.apply(HINT + DbUsage.HINT));
             });
+    for (PendingRewind rewind : rewinds) {
+      Finding finding = rewind.finding();
+      out.println("warning   " + finding.code().tag(finding.message()));
+      out.println(advice.apply(HINT + finding.hint()));
+    }
     for (Trouble trouble : coverage.troubles()) {
       out.println(
           "alarm     "
@@ -129,6 +138,17 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     json.name("nearly_full").value(db.isNearlyFull()).end();
   }
 
+  private void rewind(Json json, PendingRewind rewind) {
+    json.beginObject()
+        .name("id")
+        .value(rewind.planId())
+        .name("revision")
+        .value(rewind.revision())
+        .name("age_seconds")
+        .value(age(rewind.time()))
+        .end();
+  }
+
   private String drill(DrillRecord drill) {
     return (drill.failure().isEmpty() ? "passed " : "failed ")
         + Ages.ago(drill.time(), clock.instant())
@@ -148,7 +168,7 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1e3);
   }
 
-  private Json json(Coverage coverage, Source source, UnaryOperator<String> advice) {
+  private Json json(Coverage coverage, List<PendingRewind> rewinds, Source source, UnaryOperator<String> advice) {
     Json json =
         new Json()
             .beginObject()
@@ -186,6 +206,11 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                     .name("differing_members")
                     .value(capture.differingCount()));
     coverage.db().ifPresent(db -> usage(json.name("db"), db));
+    if (!rewinds.isEmpty()) {
+      json.name("plans_going_back").beginArray();
+      rewinds.forEach(rewind -> rewind(json, rewind));
+      json.end();
+    }
     json.name("drill");
     coverage
         .drill()

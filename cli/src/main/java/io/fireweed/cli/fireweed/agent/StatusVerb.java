@@ -17,10 +17,15 @@ import io.fireweed.cli.fireweed.flags.MachineFlag;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.hint.Hints;
 import io.fireweed.cli.fireweed.output.WriteOut;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.recovery.backup.MachineBackup;
+import io.fireweed.recovery.plan.PendingRewind;
+import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -31,7 +36,8 @@ public final class StatusVerb {
       Says in a few lines for each cluster whether it is covered: the newest stored and the newest
       proven revision, the last base and the last drill, and then each alarm. Without REPO it asks
       the agent of this machine; if none runs, and with REPO, it reads the repository, and needs no
-      key for that. It also warns if a db has reached 80 % of its quota, which is not an alarm.
+      key for that. It also warns if a db has reached 80 % of its quota, and of an open recovery
+      plan that goes back in time. These warnings are not alarms.
 
       Exit codes: 0 no alarm; 3 an alarm; 5 no backups in REPO; 6 the store did not answer.
       """;
@@ -61,9 +67,12 @@ public final class StatusVerb {
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog all = access.recentCatalog();
       for (String cluster : all.clusters()) {
-        Coverage coverage =
-            RepositoryFacts.of(all.ofCluster(Optional.of(cluster)), cluster, call.now());
-        printer.print(coverage, StatusPrinter.Source.REPOSITORY, hint -> Hints.filled(call, hint));
+        Coverage coverage = RepositoryFacts.of(all.ofCluster(Optional.of(cluster)), cluster, call.now());
+        printer.print(
+            coverage,
+            rewinds(call, access, coverage),
+            StatusPrinter.Source.REPOSITORY,
+            hint -> Hints.filled(call, hint));
         worst = coverage.troubles().isEmpty() ? worst : ExitCode.DAMAGED;
       }
     }
@@ -91,6 +100,7 @@ public final class StatusVerb {
                   : RepositoryFacts.read(access.repository(), cluster.name(), call.now());
           printer.print(
               coverage,
+              rewinds(call, access, coverage),
               told.isPresent() ? StatusPrinter.Source.AGENT : StatusPrinter.Source.REPOSITORY,
               hint -> Hints.about(settings, cluster.name(), location, call, hint));
           code = coverage.troubles().isEmpty() ? ExitCode.DONE : ExitCode.DAMAGED;
@@ -102,5 +112,25 @@ public final class StatusVerb {
       }
     }
     return worst;
+  }
+
+  /// The agent can answer without the store, so unreadable plans must not hide its answer. A store
+  /// that the agent cannot reach is not waited for.
+  private static List<PendingRewind> rewinds(
+      Invocation call, OpenRepository access, Coverage coverage) {
+    if (coverage.troubles().stream().anyMatch(one -> one.code() == Code.STORAGE_UNREACHABLE)) {
+      return List.of();
+    }
+    try {
+      return PendingRewind.all(new Plans(access.repository(), coverage.cluster()), call.now());
+    } catch (Fault | IOException unread) {
+      call.terminal()
+          .err()
+          .println(
+              "warning: "
+                  + Code.CHECK_SKIPPED.tag(
+                      "cannot look for an open recovery plan: " + FailureText.of(unread)));
+      return List.of();
+    }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.node.site.Scenarios;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,26 @@ class EarlierMomentsIT extends Scenarios {
     site.requireRecovered();
     site.requireBackupsGoOn();
     m1.fireweed("points --max-age 1h").ends(0);
+  }
+
+  @Test
+  void anOpenPlanThatGoesBackShowsInTheStatusAndInAPlainRecovery() throws IOException {
+    site.size = 1;
+    site.begin();
+    m1.fireweed("recover").ends(0);
+    assertThat(m1.fireweed("status").ends(0).text()).doesNotContain("plan ");
+    m1.fireweed("recover cancel").ends(0);
+
+    m1.fireweed("recover --at rev:5").ends(0);
+    String id = site.plan().id();
+    String told = "[plan-goes-back] the open plan " + id;
+    m1.fireweed("status").ends(0, "warning   " + told, "revision 5", "fireweed recover cancel");
+    m1.fireweed("status " + site.repository + " -w json")
+        .ends(0, "\"plans_going_back\":[{\"id\":\"" + id + "\",\"revision\":5,");
+
+    m1.kill();
+    m1.node("recover").ends(0, "warning: " + told, "revision 5", "fireweed recover cancel");
+    assertThat(m1.fireweed("status").text()).doesNotContain(told);
   }
 
   @Test
