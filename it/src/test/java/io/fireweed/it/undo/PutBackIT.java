@@ -103,6 +103,58 @@ class PutBackIT {
 
   @Test
   @Slow
+  void aKeyThatAnotherLivingLeaseHoldsNeedsForce() {
+    try (RealEtcd etcd = start("m");
+        Desk desk = new Desk(folder, etcd)) {
+      List.of(0xaL, 0xbL).forEach(id -> desk.client().grantLease(id, Duration.ofHours(1)));
+      hold(desk, "shop/leader", "pg1", 0xa);
+      hold(desk, "shop/pg1", "primary", 0xa);
+      desk.put("shop/config", "old");
+      desk.put("plain", "old");
+      String point = desk.save();
+      hold(desk, "shop/leader", "pg2", 0xb);
+      hold(desk, "shop/pg1", "replica", 0xa);
+      hold(desk, "shop/pg2", "primary", 0xb);
+      hold(desk, "plain", "held", 0xb);
+      long revision = desk.put("shop/config", "new");
+
+      String plan = desk.newFile();
+      String overwrite = point + " --prefix shop/ --overwrite";
+      assertThat(desk.putBack(overwrite + " --output " + plan).requireSuccess().out())
+          .containsPattern("overwrite +shop/leader.*held by the living lease b")
+          .contains("grave: shop/leader is held by another living lease")
+          .doesNotContainPattern("shop/pg1.*held");
+      for (String words :
+          List.of(
+              overwrite,
+              "--plan " + plan,
+              point + " --prefix shop/ --delete-newer",
+              point + " --key plain --overwrite")) {
+        ProgramRun refused = desk.putBack(words + " --confirm");
+        assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(4);
+        assertThat(refused.err()).contains("[put-back-would-harm]", "--force");
+      }
+      assertThat(desk.putBack(overwrite + " --delete-newer").requireSuccess().out())
+          .contains("grave: shop/leader and 1 more key are held");
+      desk.putBack(point + " --prefix shop/ --confirm").requireSuccess();
+      assertThat(desk.revision()).isEqualTo(revision);
+
+      desk.putBack(point + " --key shop/pg1 --key shop/config --overwrite --confirm")
+          .requireSuccess();
+      assertThat(desk.values())
+          .containsEntry("shop/pg1", "primary")
+          .containsEntry("shop/leader", "pg2");
+      desk.putBack(overwrite + " --confirm --force").requireSuccess();
+      assertThat(desk.rows().get("shop/leader").getLease()).isEqualTo(0xa);
+    }
+  }
+
+  private static void hold(Desk desk, String key, String value, long lease) {
+    desk.client().put(Bytes.ofUtf8(key), Bytes.ofUtf8(value), lease);
+  }
+
+  @Test
+  @Slow
   void eachObjectOfKubernetesGetsARevisionOfItsOwn() {
     try (RealEtcd etcd = start("m");
         Desk desk = new Desk(folder, etcd)) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Holds wishes against the living cluster. Those that need a write go into the plan, with the
 /// revision at which their key was seen, and their opposites into the undo file.
@@ -26,6 +27,7 @@ final class Survey {
   private final PlanWriter undo;
   private final Tally tally;
   private final Map<String, Hazards> hazardsByTenant = new TreeMap<>();
+  private final HeldKeys held = new HeldKeys();
   private long seenCount;
 
   Survey(LivingKeys living, PlanWriter plan, PlanWriter undo, Tally tally) {
@@ -40,12 +42,14 @@ final class Survey {
     for (Wish wish : wishes) {
       Optional<KeyValue> row = Optional.ofNullable(rows.get(wish.key()));
       Verdict verdict = judge(wish, row);
-      tally.add(
-          wish.key(),
-          verdict,
-          verdict == Verdict.LEASE_ENDED
-              ? "lease " + Long.toHexString(wish.target().orElseThrow().lease())
-              : wish.reason());
+      String reason = wish.reason();
+      if (verdict == Verdict.LEASE_ENDED) {
+        reason = "lease " + Long.toHexString(wish.target().orElseThrow().lease());
+      } else if ((verdict == Verdict.OVERWRITE || verdict == Verdict.DELETE)
+          && row.filter(now -> HeldKeys.isTaken(wish, now)).isPresent()) {
+        reason = held.add(row.orElseThrow());
+      }
+      tally.add(wish.key(), verdict, reason);
       if (verdict == Verdict.ATTACH) {
         // Already met, so that only its owners are written.
         plan.add(wish.seenAt(0));
@@ -78,7 +82,10 @@ final class Survey {
   }
 
   List<Hazard> hazards() {
-    return hazardsByTenant.values().stream().flatMap(hazards -> hazards.find().stream()).toList();
+    return Stream.concat(
+            hazardsByTenant.values().stream().flatMap(hazards -> hazards.find().stream()),
+            held.findHazard().stream())
+        .toList();
   }
 
   private Verdict judge(Wish wish, Optional<KeyValue> row) {

@@ -71,8 +71,9 @@ public final class PutBackVerb implements Action {
       Writes keys of a point back into the living cluster, and leaves all others alone. Without
       --confirm it only shows what it would do. By default it only creates what is missing. A key
       that has changed since the preview is never overwritten. Keys whose lease has ended are left
-      out. The whole is not atomic; if it is interrupted, call it again. Before its first write it
-      saves a plan that takes its work back, and prints the command for that.
+      out, and a key that another living lease holds needs --force. The whole is not atomic; if it
+      is interrupted, call it again. Before its first write it saves a plan that takes its work
+      back, and prints the command for that.
 
       Objects of Kubernetes keep their UIDs. They bring their dependants, and their missing owners
       and CRD. Events, PersistentVolumes, VolumeAttachments and what the API server allocates are left
