@@ -7,6 +7,7 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.rows.BaseRest;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.rows.RowSource;
+import io.fireweed.archive.rows.Surroundings;
 import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.fault.CorruptException;
@@ -63,6 +64,10 @@ public final class BaseRows implements AutoCloseable {
   /// {@return where the chain stands at its revision}
   public Position position() {
     return Position.of(base.label());
+  }
+
+  public Surroundings surroundings() {
+    return Surroundings.of(tx);
   }
 
   BaseRest rest(ObjectName name) {

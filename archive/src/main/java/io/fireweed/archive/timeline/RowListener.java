@@ -12,6 +12,9 @@ public interface RowListener {
   /// gone.
   void kept(Row row, Seen seen) throws IOException;
 
+  /// Comes before the rows of each object, and may be asked only while those are handed over.
+  default void leases(LaterLeases leases) {}
+
   void gap(Gap gap) throws IOException;
 
   /// Only those within the period are told.

@@ -161,6 +161,7 @@ final class Walk implements AutoCloseable {
       // The gap before it may have needed another base.
       BaseRows rows = open(piece);
       RowSource.Sink sink = dating(stretch, piece, RevisionTimes.NONE, after, upTo);
+      listener.leases(LaterLeases.in(rows::surroundings));
       rows.read(after, upTo, sink);
       arrive(piece, upTo, rows.position());
       return upTo;
@@ -206,6 +207,8 @@ final class Walk implements AutoCloseable {
           });
       return () -> {
         RowSource.Sink sink = dating(stretch, piece, RevisionTimes.of(label), after, upTo);
+        // A tick has only remembered times of leases, which may have ended since.
+        listener.leases(piece.isTick() ? LaterLeases.none() : LaterLeases.in(reader::surroundings));
         if (isHeld) {
           for (Row row : held) {
             sink.take(row);

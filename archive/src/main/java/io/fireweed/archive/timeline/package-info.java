@@ -4,7 +4,7 @@
 /// the one before. A [Walk] follows a stretch from [Piece] to piece, as a [Sweep] offers them and
 /// [Downloads] fetches them, and hands a [RowListener] each row with when it was [Seen], by the
 /// [Times] that names and labels have. It tells each [Gap] and [Restoration] in its place;
-/// [Findings] keeps what was damaged.
+/// [Findings] keeps what was damaged. [LaterLeases] are those that have outlived the rows.
 ///
 /// An [Outline] reads no rows: it has a [Lane] for each line, dated by a [RevisionClock].
 @NullMarked

@@ -2,11 +2,15 @@ package io.fireweed.cli.fireweed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.fireweed.api.rpc.DeleteRangeRequest;
 import io.fireweed.archive.capture.job.BackupJob;
 import io.fireweed.client.RangeQuery;
+import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.wire.Bytes;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -63,6 +67,42 @@ class SavedChangesIT extends TickScene {
     FireweedRun run = repo.run("changes", "").requireExit(3);
     assertThat(run.err()).contains("missing: the changes of the revisions 4 to 8: ");
     assertThat(run.lines().getLast()).matches("<=.* 9  .*");
+  }
+
+  /// The deletion is read from a segment, or from the first base of the repository.
+  @Slow
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void keysOfALeaseThatLivesOnWereDeleted(boolean isSavedBefore) throws IOException {
+    RecordedCluster etcd = only("etcd").lease(5);
+    long lease = etcd.client.grantLease(6, Duration.ofHours(1));
+    List<Bytes> keys = IntStream.range(0, 30).mapToObj(i -> Bytes.ofUtf8("/jobs/" + i)).toList();
+    keys.forEach(key -> etcd.client.put(key, Bytes.ofUtf8("v".repeat(key.length() * 99)), lease));
+    if (isSavedBefore) {
+      repo.save(etcd, "a");
+    }
+    long before = etcd.write(1).revision();
+    etcd.client.ask(
+        Rpc.DELETE_RANGE,
+        DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("/jobs/"))
+            .setRangeEnd(ByteString.copyFromUtf8("/jobs0"))
+            .build());
+    etcd.client.revokeLease(5);
+    repo.save(etcd, "a");
+    List<ShownChange> deletions = changes("--deleted");
+    assertThat(deletions)
+        .map(ShownChange::summary)
+        .containsExactly("transaction /jobs/0 30 " + before);
+    assertThat(deletions.getFirst().command()).startsWith("@rev:" + before + " --prefix /jobs/");
+
+    long returned = 0;
+    for (Bytes key : keys) {
+      returned = etcd.client.put(key, key, lease);
+    }
+    etcd.client.revokeLease(lease);
+    repo.save(etcd, "a");
+    assertThat(changes("--deleted")).map(one -> one.number("returned")).containsExactly(returned);
   }
 
   @Slow

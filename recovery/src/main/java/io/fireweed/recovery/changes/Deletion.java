@@ -48,7 +48,7 @@ public record Deletion(
     TRANSACTION,
     /// Keys under one prefix that went one after the other.
     BURST,
-    /// The keys of one revision, which all hung on one lease.
+    /// The keys of one revision, which all hung on one lease that may have ended with them.
     LEASE
   }
 

@@ -1,6 +1,7 @@
 package io.fireweed.recovery.changes;
 
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.timeline.LaterLeases;
 import io.fireweed.kubernetes.key.ObjectKey;
 import io.fireweed.recovery.changes.Deletion.Beginning;
 import io.fireweed.recovery.changes.Deletion.Kind;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// An object belongs to the deletion in which it was marked, else to that of its namespace, its
 /// definition or an owner. Kubernetes deletes one key a revision, so several in one revision are a
 /// transaction of somebody else, or the end of a lease. What is left may join one of the [Bursts].
+///
+/// etcd does not record why a key went. A revision that deletes only keys of one lease counts as
+/// the end of that lease, unless the backup that holds the revision has still found it alive.
 final class Grouping implements AutoCloseable {
   /// Beyond so many, the group that has been quiet for longest is ended.
   static final int MAX_OPEN_GROUPS = 20_000;
@@ -46,6 +50,7 @@ final class Grouping implements AutoCloseable {
   private long hiddenCount;
   private boolean lacksBeginning;
   private @Nullable Removal removal;
+  private LaterLeases laterLeases = LaterLeases.none();
 
   /// The deletions of one revision that belong to no earlier group.
   private static final class Removal {
@@ -59,9 +64,9 @@ final class Grouping implements AutoCloseable {
     /// Those that the filter selects.
     @Nullable Group group;
 
-    Removal(Step first) {
+    Removal(Step first, boolean mayBeLease) {
       this.first = first;
-      this.isOneLease = first.state().lease() != 0;
+      this.isOneLease = mayBeLease;
     }
   }
 
@@ -71,6 +76,11 @@ final class Grouping implements AutoCloseable {
     this.owners = new LongTable(scratch.fresh("owners"), 1);
     this.missing = new LongTable(scratch.fresh("missing"), 2);
     this.joined = new LongTable(scratch.fresh("joined"), 1);
+  }
+
+  /// Takes the leases that have outlived the next rows.
+  void know(LaterLeases leases) {
+    laterLeases = leases;
   }
 
   /// Takes the put that sets a deletion timestamp. {@return the group of its object}
@@ -130,10 +140,14 @@ final class Grouping implements AutoCloseable {
 
   private void miss(Step step, Group group) throws IOException {
     group.missingCount++;
-    // Keys with a lease come and go in great numbers, and are not followed.
-    if (step.state().lease() == 0) {
+    // Keys go with their leases in great numbers, and are not followed.
+    if (!mayHaveExpired(step)) {
       missing.put(LongTable.hash(step.key()), group.id, step.state().uid());
     }
+  }
+
+  private boolean mayHaveExpired(Step step) {
+    return step.state().lease() != 0 && !laterLeases.has(step.state().lease());
   }
 
   void delete(Step step) throws IOException {
@@ -151,7 +165,7 @@ final class Grouping implements AutoCloseable {
   }
 
   private void collect(Step step) throws IOException {
-    Removal all = removal == null ? new Removal(step) : removal;
+    Removal all = removal == null ? new Removal(step, mayHaveExpired(step)) : removal;
     removal = all;
     all.allCount++;
     all.isOneLease &= step.state().lease() == all.first.state().lease();

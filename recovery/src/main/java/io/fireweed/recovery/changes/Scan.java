@@ -3,6 +3,7 @@ package io.fireweed.recovery.changes;
 import io.fireweed.archive.point.Scratch;
 import io.fireweed.archive.rows.Row;
 import io.fireweed.archive.timeline.Gap;
+import io.fireweed.archive.timeline.LaterLeases;
 import io.fireweed.archive.timeline.Restoration;
 import io.fireweed.archive.timeline.RowListener;
 import io.fireweed.archive.timeline.Seen;
@@ -67,6 +68,11 @@ final class Scan implements RowListener, AutoCloseable {
   @Override
   public void kept(Row row, Seen seen) throws IOException {
     take(row, seen, /* isKept= */ true);
+  }
+
+  @Override
+  public void leases(LaterLeases leases) {
+    grouping.know(leases);
   }
 
   private void take(Row row, Seen seen, boolean isKept) throws IOException {

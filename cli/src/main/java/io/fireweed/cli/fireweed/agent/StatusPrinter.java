@@ -41,7 +41,8 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     }
   }
 
-  private void lines(Coverage coverage, List<PendingRewind> rewinds, Source source, UnaryOperator<String> advice) {
+  private void lines(
+      Coverage coverage, List<PendingRewind> rewinds, Source source, UnaryOperator<String> advice) {
     long count = coverage.troubles().size();
     out.println(
         "cluster   "
@@ -168,7 +169,8 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1e3);
   }
 
-  private Json json(Coverage coverage, List<PendingRewind> rewinds, Source source, UnaryOperator<String> advice) {
+  private Json json(
+      Coverage coverage, List<PendingRewind> rewinds, Source source, UnaryOperator<String> advice) {
     Json json =
         new Json()
             .beginObject()

@@ -67,7 +67,8 @@ public final class StatusVerb {
     try (OpenRepository access = RepositoryFlags.open(call)) {
       Catalog all = access.recentCatalog();
       for (String cluster : all.clusters()) {
-        Coverage coverage = RepositoryFacts.of(all.ofCluster(Optional.of(cluster)), cluster, call.now());
+        Coverage coverage =
+            RepositoryFacts.of(all.ofCluster(Optional.of(cluster)), cluster, call.now());
         printer.print(
             coverage,
             rewinds(call, access, coverage),

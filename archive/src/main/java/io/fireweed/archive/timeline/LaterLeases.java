@@ -1,0 +1,37 @@
+package io.fireweed.archive.timeline;
+
+import io.fireweed.archive.rows.Surroundings;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The leases that a base or segment has found alive after all of its rows. They can be millions,
+/// so they are decoded only for the first question.
+public final class LaterLeases {
+  private final Supplier<Map<Long, Long>> source;
+  private @Nullable Set<Long> ids;
+
+  private LaterLeases(Supplier<Map<Long, Long>> source) {
+    this.source = source;
+  }
+
+  public static LaterLeases none() {
+    return new LaterLeases(Map::of);
+  }
+
+  static LaterLeases in(Supplier<Surroundings> surroundings) {
+    return new LaterLeases(() -> surroundings.get().leases());
+  }
+
+  /// @param id 0 for a key without a lease
+  public boolean has(long id) {
+    if (id == 0) {
+      return false;
+    }
+    if (ids == null) {
+      ids = source.get().keySet();
+    }
+    return ids.contains(id);
+  }
+}
