@@ -25,7 +25,7 @@ public final class Label {
   static final int MAX_BYTES = 1 << 20;
   private static final int FORMAT = 1;
 
-  /// The one kind that has a format 2, for steps that earlier releases must refuse.
+  /// The one kind that has the formats 2 and 3, for steps that earlier releases must refuse.
   private static final String PLAN = "plan";
 
   private static final Pattern FIRST_LINE = Pattern.compile("fireweed (\\d{1,9}) ([a-z]+)\n");
@@ -78,12 +78,12 @@ public final class Label {
           where + ": sha256 of the label expected " + last.group(1) + ", found " + digest.toHex());
     }
     int format = Integer.parseInt(first.group(1));
-    int newest = kind.equals(PLAN) ? 2 : FORMAT;
+    int newest = kind.equals(PLAN) ? 3 : FORMAT;
     if (format < FORMAT || format > newest) {
       throw new UnsupportedException(
           where
               + ": format expected "
-              + (newest > FORMAT ? "1 or " : "")
+              + (newest > FORMAT ? "1 to " : "")
               + newest
               + ", found "
               + first.group(1),

@@ -37,6 +37,8 @@ import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.Node;
+import io.fireweed.recovery.locks.LockPolicy;
+import io.fireweed.recovery.locks.StaleLocks;
 import io.fireweed.recovery.machine.DiskDirectories;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.Revisions;
@@ -86,6 +88,18 @@ public record LocalDbOperations(Node node, Backups backups, Disk disk, DiskDirec
     if (count > 0) {
       node.waiter().say("stored " + count + " objects that waited in this machine's spool");
     }
+  }
+
+  @Override
+  public void warnOfStaleLocks(Plan plan) throws IOException {
+    StaleLocks stale = backups.staleLocks(plan.opening(), LockPolicy.KEEP);
+    // Leases expire while the operator keeps clients out, so only a new holder is news then.
+    plan.opening()
+        .findDroppedLocks()
+        .map(dropped -> stale.only(lock -> lock.fate() == StaleLocks.Fate.MOVED && !dropped.has(lock)))
+        .orElse(stale)
+        .findWarning("keep the former holders stopped until those leases have expired; to leave such keys out, a plan needs --drop-stale-locks")
+        .ifPresent(found -> node.waiter().warn(found.code(), found.message() + (found.hint().isEmpty() ? "" : "; " + found.hint())));
   }
 
   @Override
@@ -346,7 +360,7 @@ public record LocalDbOperations(Node node, Backups backups, Disk disk, DiskDirec
             Proof.DIGEST,
             new Bump.To(verdict.startRevision()),
             verdict.release(),
-            Optional.of(verdict.release()));
+            Optional.of(verdict.release())).leavingOut(backups.droppedRows(plan.opening(), point));
     if (!(restoreOf(point).execute(disk, restore, backups.progress())
         instanceof RestoreOutcome.Restored)) {
       throw new CorruptException(
@@ -358,13 +372,13 @@ public record LocalDbOperations(Node node, Backups backups, Disk disk, DiskDirec
     return new Staged(
         stage,
         point.contents().status().unsignedHash(),
-        hashAtStart(point, verdict.startRevision(), stage));
+        hashAtStart(point, restore, verdict.startRevision(), stage));
   }
 
   /// A point holds only live rows, so the bump adds just one row to its HashKV. The db is hashed
-  /// again only if that row replaces an earlier bump.
-  private long hashAtStart(BuiltPoint point, long revision, MemberDir stage) throws IOException {
-    if (revision > point.revision() && !point.contents().status().hasBumpRecord()) {
+  /// again only if that row replaces an earlier bump, or if keys were left out.
+  private long hashAtStart(BuiltPoint point, RestorePlan restore, long revision, MemberDir stage) throws IOException {
+    if (revision > point.revision() && !point.contents().status().hasBumpRecord() && restore.leftOut().isEmpty()) {
       return Integer.toUnsignedLong(
           Crc32c.update(
               point.contents().hashKv().hash(),

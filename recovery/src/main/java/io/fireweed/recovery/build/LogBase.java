@@ -11,6 +11,7 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.Revision;
 import io.fireweed.recovery.context.Node;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.extract.Cut;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Finds a snapshot in the backups on which to replay a log whose db is lost.
 record LogBase(Node node, Backups backups) {
@@ -131,12 +133,13 @@ record LogBase(Node node, Backups backups) {
                   backups.catalog(),
                   new Moment.AtRevision(restore.get().revision()),
                   Optional.of(restore.get().history()));
+      Set<Revision> leftOut = plan.isPresent() ? earlier.droppedRows(plan.get().opening(), point) : Set.of();
       Path file = backups.scratch().fresh("start.db");
       WrittenSnapshot _ =
           SnapshotWriter.write(
               aside.disk(),
               point.file(),
-              new Cut(point.revision(), KeySelection.ALL, restore.get().startRevision()),
+              new Cut(point.revision(), KeySelection.ALL, restore.get().startRevision(), leftOut),
               file,
               backups.progress());
       return Optional.of(file);

@@ -43,6 +43,9 @@ public interface DbOperations {
   /// Copies into the store what this machine's agent has spooled.
   default void uploadSpool(Plan plan) throws IOException {}
 
+  /// Warns of the locks that a plan for an earlier point would give back to former holders.
+  default void warnOfStaleLocks(Plan plan) throws IOException {}
+
   /// Salvages a stopped member's directory, and stores what it has beyond the repository.
   ///
   /// @param stopped the old voter that this machine had

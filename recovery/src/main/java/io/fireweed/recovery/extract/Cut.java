@@ -1,11 +1,19 @@
 package io.fireweed.recovery.extract;
 
+import io.fireweed.format.schema.Revision;
+import java.util.Set;
+
 /// What of a db goes into a snapshot. `1 <= revision <= startRevision`.
 ///
 /// @param revision the keys are as they were then
 /// @param startRevision where a cluster that is restored from it starts
-public record Cut(long revision, KeySelection keys, long startRevision) {
+/// @param leftOut the rows of living keys that it lacks; needs a bump
+public record Cut(long revision, KeySelection keys, long startRevision, Set<Revision> leftOut) {
   public Cut {
+    leftOut = Set.copyOf(leftOut);
+    if (startRevision == revision && !leftOut.isEmpty()) {
+ throw new IllegalArgumentException("keys can be left out only with a bump");
+}
     if (revision < 1 || startRevision < revision) {
       throw new IllegalArgumentException("revisions " + revision + " and " + startRevision);
     }
@@ -13,7 +21,7 @@ public record Cut(long revision, KeySelection keys, long startRevision) {
 
   /// {@return everything up to a revision}
   public static Cut upTo(long revision) {
-    return new Cut(revision, KeySelection.ALL, revision);
+    return new Cut(revision, KeySelection.ALL, revision, Set.of());
   }
 
   public boolean isBumped() {

@@ -5,8 +5,11 @@ import io.fireweed.archive.point.Scratch;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.Revision;
 import io.fireweed.recovery.history.History;
 import io.fireweed.recovery.history.Moment;
+import io.fireweed.recovery.locks.LockPolicy;
+import io.fireweed.recovery.locks.LockSearch;
 import io.fireweed.recovery.point.LaterWrites;
 import io.fireweed.recovery.point.PointFile;
 import io.fireweed.recovery.point.PointName;
@@ -18,11 +21,13 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 
 /// Makes a plain snapshot of a point.
 ///
 /// @param bump nothing for the one that a restore would compute
-public record Extraction(PointName point, KeySelection keys, Optional<Bump> bump, Path output) {
+/// @param locks [LockPolicy#DROP] needs a bump
+public record Extraction(PointName point, KeySelection keys, Optional<Bump> bump, LockPolicy locks, Path output) {
   /// Writes the snapshot in a hidden directory beside the output, proves it, and gives it its name.
   ///
   /// @param search for later writes, as a restore does
@@ -46,11 +51,12 @@ public record Extraction(PointName point, KeySelection keys, Optional<Bump> bump
                 point,
                 isAsItWas ? PointRequest.Shape.AS_IT_WAS : PointRequest.Shape.COMPACTED,
                 search)) {
+      KeySelection selected = inOneTenant(disk, source);
       Cut cut =
           cut(
-              inOneTenant(disk, source),
+selected,
               source.revision(),
-              bump.isPresent() ? bump.get() : source.autoBump());
+              bump.isPresent() ? bump.get() : source.autoBump(), source.checkLocks(new LockSearch(locks, selected::matches)));
       Path file = beside.fresh("snapshot");
       WrittenSnapshot snapshot;
       try {
@@ -84,7 +90,7 @@ public record Extraction(PointName point, KeySelection keys, Optional<Bump> bump
     }
   }
 
-  private static Cut cut(KeySelection keys, long revision, Bump chosen) {
+  private static Cut cut(KeySelection keys, long revision, Bump chosen, Set<Revision> leftOut) {
     long by = chosen.above(revision);
     if (by > Long.MAX_VALUE - revision) {
       throw new RefusedException(
@@ -92,6 +98,6 @@ public record Extraction(PointName point, KeySelection keys, Optional<Bump> bump
               .formatted(by, Long.MAX_VALUE - revision, revision),
           "a bump of the writes that may be lost is enough; larger ones cannot be taken back");
     }
-    return new Cut(revision, keys, revision + by);
+    return new Cut(revision, keys, revision + by, leftOut);
   }
 }

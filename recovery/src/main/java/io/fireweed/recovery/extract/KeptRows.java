@@ -5,6 +5,7 @@ import io.fireweed.format.bbolt.Cursor;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.KeyValueView;
+import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.format.wire.Origin;
@@ -35,12 +36,16 @@ final class KeptRows {
     while (rows.next() && main() <= cut.revision()) {
       MemorySegment value = rows.value();
       view.require(value, 0, value.byteSize(), where);
-      isLiving = isNewestOfItsKey() && (cut.keys().isAll() || cut.keys().matches(key()));
+      isLiving = isNewestOfItsKey() && (cut.keys().isAll() || cut.keys().matches(key())) && !isLeftOut();
       if (isLiving || !cut.isCompacted()) {
         return true;
       }
     }
     return false;
+  }
+
+  private boolean isLeftOut() {
+    return view.lease() != 0 && cut.leftOut().contains(new Revision(main(), RevisionKey.subAt(rows.key(), 0)));
   }
 
   /// The row that an earlier bump left has the empty key, and is none.

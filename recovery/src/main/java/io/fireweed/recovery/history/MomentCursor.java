@@ -70,6 +70,11 @@ public final class MomentCursor {
     return index.modRevision(ref);
   }
 
+  /// {@return the revision of the key's newest put, which names its row}
+  public Revision lastPut() {
+    return new Revision(index.modRevision(ref), index.modSub(ref));
+  }
+
   public long version() {
     return index.version(ref);
   }
@@ -80,7 +85,7 @@ public final class MomentCursor {
   }
 
   private void seek() {
-    Revision revision = new Revision(index.modRevision(ref), index.modSub(ref));
+    Revision revision = lastPut();
     MemorySegment wanted = RevisionKey.put(revision).encode().segment();
     Cursor cursor = rows.orElseThrow();
     if (!cursor.seek(wanted) || cursor.key().mismatch(wanted) >= 0) {

@@ -15,6 +15,7 @@ import io.fireweed.format.schema.MemberRow;
 import io.fireweed.recovery.compare.RestoreGraph;
 import io.fireweed.recovery.evidence.BackupLineage;
 import io.fireweed.recovery.evidence.SuccessorSearch;
+import io.fireweed.recovery.locks.DroppedLocks;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Plan;
@@ -41,7 +42,11 @@ public record OpenPhase(BackupView backups, Plans plans) {
   /// A plan that is not written yet.
   ///
   /// @param revision that the repository alone gives
-  public record Draft(Opening opening, long revision, long dbBytes, List<String> losses) {}
+  public record Draft(Opening opening, long revision, long dbBytes, List<String> losses) {
+    public Draft dropping(DroppedLocks locks) {
+      return new Draft(opening.dropping(locks), revision, dbBytes, losses);
+    }
+  }
 
   /// @param members the new members; empty to keep those of the lost cluster
   public Draft draft(

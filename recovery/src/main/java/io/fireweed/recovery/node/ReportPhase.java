@@ -320,6 +320,7 @@ final class ReportPhase {
       return;
     }
     node.dbOperations().requireRoom(saved.dbBytes());
+    node.dbOperations().warnOfStaleLocks(plan);
     Optional<Lack> unsaved = new LocalBackups(node, plan).findForReport(saved);
     OldDirectory old = new OldDirectory(node, plan, role().name());
     LinkTargets.requireLinked(node.machine().place());
@@ -536,6 +537,7 @@ final class ReportPhase {
               .formatted(offer.revision(), id),
           "to go back again: fireweed recover cancel REPO; fireweed recover REPO --at "
               + rewind.word(line)
+              + rewind.dropped().map(_ -> " --drop-stale-locks").orElse("")
               + ". To have those writes after all, end both plans: fireweed recover cancel REPO; fireweed recover cancel REPO --id "
               + id
               + ". Then this command on each machine");

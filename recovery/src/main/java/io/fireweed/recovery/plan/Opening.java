@@ -5,6 +5,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.locks.DroppedLocks;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +113,16 @@ public record Opening(
   /// {@return the revision to go back to}
   public Optional<Long> at() {
     return rewind.map(Rewind::revision);
+  }
+
+  /// {@return the keys that are left out of the earlier point, if the operator has asked for that}
+  public Optional<DroppedLocks> findDroppedLocks() {
+    return rewind.flatMap(Rewind::dropped);
+  }
+
+  /// {@return this plan for an earlier point, without some of its keys}
+  public Opening dropping(DroppedLocks locks) {
+    return new Opening(id, cluster, number, time, history, Optional.of(rewind.orElseThrow().dropping(locks)), oldClusters, oldVoters, oldLearners, learnerUrls, members, choice, founder, sawRestores);
   }
 
   /// {@return this with the voters that the cluster had after its last backup}

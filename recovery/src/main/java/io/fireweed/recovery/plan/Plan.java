@@ -32,6 +32,9 @@ import java.util.stream.Stream;
 public final class Plan {
   static final String KIND = "plan";
 
+  /// The format of the step that a release which cannot leave out locks must refuse.
+  private static final int FORMAT_WITHOUT_LOCKS = 3;
+
   private final Plans files;
   private final Opening first;
 
@@ -378,6 +381,16 @@ public final class Plan {
             verdict
                 .into(opening().label())
                 .withAll("object", objects.stream().map(ObjectName::text).toList()));
+  }
+
+  /// Makes release 0.2.0 refuse a plan that leaves out locks, which it would restore.
+  ///
+  /// Every command that follows a plan reads all steps `addresses` before it stops anything. The
+  /// guard and the backups read none of them. They do read `open` and `point`, which keep format 1.
+  void shutOutEarlierReleases() throws IOException {
+    if (first.findDroppedLocks().isPresent()) {
+      Label _ = write(Step.ADDRESSES, "locks@plan", blank().inFormat(FORMAT_WITHOUT_LOCKS));
+    }
   }
 
   public Optional<Verdict> findVerdict() throws IOException {

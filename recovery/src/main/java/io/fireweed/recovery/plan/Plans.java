@@ -312,6 +312,7 @@ public final class Plans {
           "set this machine's clock; if the other was wrong: fireweed recover cancel REPO --id "
               + plans.getLast().id());
     }
+    new Plan(this, wanted).shutOutEarlierReleases();
     Label label = wanted.label().withAll("by", by.stream().toList());
     if (lock == ConditionalWrite.Worth.HOLDS) {
       // The slot of a plan that was deleted is in the way for a day only.

@@ -5,6 +5,7 @@ import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
 import io.fireweed.format.text.ShellWord;
+import io.fireweed.recovery.locks.DroppedLocks;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,10 +18,18 @@ import java.util.Optional;
 /// @param moment what the operator has asked for, as it follows `--at`
 /// @param digests of its base and of its last object; none in the plan of an earlier release
 /// @param losses how it falls short of that moment
-public record Rewind(long revision, String moment, List<String> digests, List<String> losses) {
+/// @param dropped the keys that are left out, if the operator has asked for that
+public record Rewind(long revision, String moment, List<String> digests, List<String> losses, Optional<DroppedLocks> dropped) {
+  private static final String DROPPED = "at-dropped-locks";
+
   public Rewind {
     digests = List.copyOf(digests);
     losses = List.copyOf(losses);
+  }
+
+  /// A point with all its keys.
+  public Rewind(long revision, String moment, List<String> digests, List<String> losses) {
+    this(revision, moment, digests, losses, Optional.empty());
   }
 
   static Optional<Rewind> find(Label label) {
@@ -33,7 +42,8 @@ public record Rewind(long revision, String moment, List<String> digests, List<St
                     revision,
                     label.find("at-moment").orElse("rev:" + revision),
                     label.all("at-object"),
-                    label.all("at-loss")));
+                    label.all("at-loss"),
+ label.find(DROPPED).map(_ -> new DroppedLocks(label.bytes(DROPPED)))));
   }
 
   Label into(Label label) {
@@ -41,7 +51,12 @@ public record Rewind(long revision, String moment, List<String> digests, List<St
         .with("at", revision)
         .withAll("at-moment", digests.isEmpty() ? List.of() : List.of(moment))
         .withAll("at-object", digests)
-        .withAll("at-loss", losses);
+        .withAll("at-loss", losses)
+        .withAll(DROPPED, dropped.map(locks -> locks.bits().toHex()).stream().toList());
+  }
+
+  Rewind dropping(DroppedLocks locks) {
+    return new Rewind(revision, moment, digests, losses, Optional.of(locks));
   }
 
   /// {@return those of its objects that a line still has, the base first}

@@ -7,14 +7,17 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
+import io.fireweed.format.schema.Revision;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.recovery.directory.RevisionCeiling;
 import io.fireweed.recovery.history.History;
+import io.fireweed.recovery.locks.LockSearch;
 import io.fireweed.recovery.restore.Bump;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// A point as a sound file that stays in its place until this is closed, to be copied from.
 public final class PointFile implements AutoCloseable {
@@ -24,7 +27,7 @@ public final class PointFile implements AutoCloseable {
   private sealed interface Source {
     record Given(PointName.OnDisk name, OpenPoint point) implements Source {}
 
-    record Saved(RepositoryPoint point) implements Source {}
+    record Saved(PointName.InRepository name, RepositoryPoint point) implements Source {}
   }
 
   private final PointOpener opener;
@@ -58,7 +61,7 @@ public final class PointFile implements AutoCloseable {
           case PointName.OnDisk given ->
               new Source.Given(given, opener.open(given, History.Trust.PROVEN));
           case PointName.InRepository saved ->
-              new Source.Saved(
+              new Source.Saved(saved,
                   opener.build(
                       saved, shape, PointRequest.Dissent.REFUSED, Optional.empty(), search));
         });
@@ -86,7 +89,7 @@ public final class PointFile implements AutoCloseable {
   public Path file() {
     return switch (source) {
       case Source.Given(_, OpenPoint point) -> point.history().file();
-      case Source.Saved(RepositoryPoint point) -> point.built().file();
+      case Source.Saved(_, RepositoryPoint point) -> point.built().file();
     };
   }
 
@@ -94,7 +97,7 @@ public final class PointFile implements AutoCloseable {
   public long revision() {
     return switch (source) {
       case Source.Given(_, OpenPoint point) -> point.revision();
-      case Source.Saved(RepositoryPoint point) -> point.built().revision();
+      case Source.Saved(_, RepositoryPoint point) -> point.built().revision();
     };
   }
 
@@ -102,7 +105,7 @@ public final class PointFile implements AutoCloseable {
   public Examination.Contents contents() {
     return switch (source) {
       case Source.Given(_, OpenPoint point) -> point.history().contents().orElseThrow();
-      case Source.Saved(RepositoryPoint point) -> point.built().contents();
+      case Source.Saved(_, RepositoryPoint point) -> point.built().contents();
     };
   }
 
@@ -113,9 +116,18 @@ public final class PointFile implements AutoCloseable {
 
   /// {@return how far the point is proven and what it lacks, if it is of a repository}
   public Optional<BuiltPoint> built() {
-    return source instanceof Source.Saved(RepositoryPoint point)
+    return source instanceof Source.Saved(_, RepositoryPoint point)
         ? Optional.of(point.built())
         : Optional.empty();
+  }
+
+  /// Tells the listener of the point's stale locks. {@return the rows to leave out}
+  public Set<Revision> checkLocks(LockSearch search) throws IOException {
+    LockCheck check = new LockCheck(search, opener.listener());
+    return switch (source) {
+      case Source.Given(_, OpenPoint point) -> check.of(point);
+      case Source.Saved(PointName.InRepository name, RepositoryPoint point) -> check.of(point, name.moment());
+    };
   }
 
   /// {@return the bump that a restore of this point would compute}
@@ -124,7 +136,7 @@ public final class PointFile implements AutoCloseable {
   public Bump autoBump() throws IOException {
     return switch (source) {
       case Source.Given(PointName.OnDisk name, _) -> beyondLog(name);
-      case Source.Saved(RepositoryPoint point) -> {
+      case Source.Saved(_, RepositoryPoint point) -> {
         AutoBump bump = AutoBump.of(point.catalog(), 0, opener.clock().instant());
         opener.listener().hear(new PointRemark.BumpBeyondBackups(bump));
         yield new Bump.To(bump.revision());
@@ -152,7 +164,7 @@ public final class PointFile implements AutoCloseable {
   ///
   /// @return whether it is written down
   public boolean recordSnapshot(long startRevision) {
-    if (!(source instanceof Source.Saved(RepositoryPoint point))) {
+    if (!(source instanceof Source.Saved(_, RepositoryPoint point))) {
       return false;
     }
     try {
@@ -170,7 +182,7 @@ public final class PointFile implements AutoCloseable {
   public void close() throws IOException {
     switch (source) {
       case Source.Given(_, OpenPoint point) -> point.close();
-      case Source.Saved(RepositoryPoint point) -> point.close();
+      case Source.Saved(_, RepositoryPoint point) -> point.close();
     }
   }
 }

@@ -5,6 +5,7 @@ import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.recovery.directory.RevisionCeiling;
+import io.fireweed.recovery.locks.StaleLocks;
 import io.fireweed.recovery.packed.Packing;
 import java.nio.file.Path;
 
@@ -40,6 +41,12 @@ public sealed interface PointRemark {
 
   /// The point is known to lack something that was asked for.
   record Missing(String text) implements PointRemark {}
+
+  /// The point would give locks back to their former holders, or could not be checked for that.
+  record LocksKept(Finding warning) implements PointRemark {}
+
+  /// The stale locks of the point are left out, as the operator has asked.
+  record LocksDropped(StaleLocks locks) implements PointRemark {}
 
   /// The directory that is restored is one member of several, and may have been behind.
   record OneOfSeveral(Path directory) implements PointRemark {}

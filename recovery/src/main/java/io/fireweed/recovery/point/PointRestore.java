@@ -17,6 +17,8 @@ import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.schema.hash.HashKv;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.directory.RevisionCeiling;
+import io.fireweed.recovery.locks.LockPolicy;
+import io.fireweed.recovery.locks.LockSearch;
 import io.fireweed.recovery.restore.Bump;
 import io.fireweed.recovery.restore.Proof;
 import io.fireweed.recovery.restore.Restore;
@@ -61,25 +63,27 @@ public final class PointRestore implements AutoCloseable {
   /// @param standby the folder of one, which is used if it fits
   /// @param search for later writes; what it finds, or the evidence has beyond the point, is then
   ///     among its losses
+  /// @param locks [LockPolicy#DROP] needs a bump
   /// @throws RefusedException if a place is taken, or the members do not fit on their disks
   public static PointRestore of(
       PointOpener opener,
       PointName.InRepository name,
       RestoreSource.Evidence evidence,
-      RestorePlan members,
+      RestorePlan wanted,
       Optional<Bump> given,
       Optional<Path> standby,
-      Optional<LaterWrites.Search> search)
+      Optional<LaterWrites.Search> search,
+      LockPolicy locks)
       throws IOException {
     // Mistakes are told before gigabytes are fetched.
-    new Restore(opener.disk(), Progress.NONE).requireFree(members);
+    new Restore(opener.disk(), Progress.NONE).requireFree(wanted);
     RepositoryPoint point =
         opener.build(
             name,
             given.equals(Optional.of(new Bump.None()))
                 ? PointRequest.Shape.AS_IT_WAS
                 : PointRequest.Shape.COMPACTED,
-            members.proof() == Proof.PAGES
+            wanted.proof() == Proof.PAGES
                 ? PointRequest.Dissent.ACCEPTED
                 : PointRequest.Dissent.REFUSED,
             standby,
@@ -87,10 +91,11 @@ public final class PointRestore implements AutoCloseable {
     try {
       RestoreSource source =
           new RestoreSource(opener.disk(), point.built().file(), evidence, opener.listener());
-      Restore.requireRoom(members, point.built().contents().status().sizeBytes());
+      Restore.requireRoom(wanted, point.built().contents().status().sizeBytes());
       QuotaCheck.of(point.catalog())
           .findWarning(point.built())
           .ifPresent(full -> opener.listener().hear(new PointRemark.NearQuota(full)));
+      RestorePlan members = wanted.leavingOut(new LockCheck(LockSearch.ofAllKeys(locks), opener.listener()).of(point, name.moment()));
       RepositoryRestore restore = restoreOf(point);
       Bump bump = given.isPresent() ? given.get() : beyondBackups(restore, source, members, opener);
       List<String> later =

@@ -109,17 +109,18 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
   }
 
   /// {@return the plan that restores the point with a bump} A token that was not given is one that
-  /// no other bump has.
+  /// no other bump has, and no restore that leaves out other keys.
   RestorePlan plan(RestorePlan members, Bump bump) {
     RestorePlan plan = members.withSource(point.file()).withBump(bump);
     long by = bump.above(point.revision());
     if (by == 0 || plan.naming() == RestorePlan.Naming.GIVEN) {
       return plan;
     }
+    String leftOut = plan.leftOut().stream().sorted().map(row -> " " + row).collect(Collectors.joining());
     Bytes digest =
         Sha256Trailer.of(
             Bytes.ofUtf8(
-                    point.contents().status().unsignedHash() + " " + point.revision() + " " + by)
+                    point.contents().status().unsignedHash() + " " + point.revision() + " " + by + leftOut)
                 .segment());
     return plan.withToken("fireweed-" + digest.slice(0, Long.BYTES).toHex());
   }

@@ -8,6 +8,7 @@
 /// | [RepositoryRestore] | bump, token, members and record of any restore from a repository |
 /// | [PointCheck] | what the newest point lacks of the [LaterWrites] within reach |
 /// | [OtherWrites] | whether evidence that is not later has gone another way |
+/// | [LockCheck] | which locks an earlier point would bring back |
 /// | [PointRemark], [PointListener] | what an operator should know, told as it is found |
 /// | [UnpackingDisk], [ScratchFolders] | packed snapshots, and where temporary files go |
 ///

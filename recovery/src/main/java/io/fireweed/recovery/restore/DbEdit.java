@@ -14,8 +14,10 @@ import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.MetaKey;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.Revision;
+import io.fireweed.format.schema.RevisionKey;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /// The change that turns the db of a snapshot into the db of a new cluster, in one transaction.
 ///
@@ -26,6 +28,7 @@ import java.util.Optional;
 /// | `cluster` | created if absent |
 /// | `meta` | `consistent_index` = number of members, `term` = 1 |
 /// | `key`, `meta` | with a bump: see [BumpRecord] |
+/// | `key` | without the rows that the plan leaves out, as if deleted and compacted in the bump |
 ///
 /// The same for every member of the cluster, so it is worked out once, on a draft.
 ///
@@ -55,6 +58,12 @@ final class DbEdit {
         meta.put(MetaKey.TERM.bytes(), MetaRows.encodeNumber(TERM));
       }
       long by = plan.bump().above(last);
+      if (by == 0 && !plan.leftOut().isEmpty()) {
+        throw new IllegalArgumentException("keys can be left out only with a bump");
+      }
+      for (Revision row : new TreeSet<>(plan.leftOut())) {
+        keys.delete(RevisionKey.put(row).encode());
+      }
       long revision = by > 0 ? bump(keys, meta, Revision.of(last), by, file) : last;
       tx.commit();
       return revision;

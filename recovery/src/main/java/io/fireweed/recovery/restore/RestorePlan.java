@@ -8,6 +8,7 @@ import io.fireweed.format.peers.InitialCluster;
 import io.fireweed.format.peers.NewCluster;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.format.schema.EtcdRelease;
+import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.hash.HashKv;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Set;
 /// @param placements the members to build here, at least one; the cluster may have more
 /// @param release whose restore tool the log is written like
 /// @param fit the release the db is made to fit; without it the rows stay as they are
+/// @param leftOut rows of the bucket `key`, each the only one of its key; needs a bump
 public record RestorePlan(
     Path source,
     NewCluster cluster,
@@ -31,7 +33,8 @@ public record RestorePlan(
     Proof proof,
     Bump bump,
     EtcdRelease release,
-    Optional<EtcdRelease> fit) {
+    Optional<EtcdRelease> fit,
+    Set<Revision> leftOut) {
   /// Where the token comes from, and with it the ids of cluster and members.
   public enum Naming {
     /// Somebody gave it.
@@ -42,6 +45,7 @@ public record RestorePlan(
 
   public RestorePlan {
     placements = List.copyOf(placements);
+    leftOut = Set.copyOf(leftOut);
     if (placements.isEmpty()) {
       throw new IllegalArgumentException("a restore needs at least one placement");
     }
@@ -57,7 +61,7 @@ public record RestorePlan(
       Bump bump,
       EtcdRelease release,
       Optional<EtcdRelease> fit) {
-    this(source, cluster, Naming.GIVEN, placements, proof, bump, release, fit);
+    this(source, cluster, Naming.GIVEN, placements, proof, bump, release, fit, Set.of());
   }
 
   /// {@return a plan for one member, as `snapshot restore` is asked for it}
@@ -98,12 +102,7 @@ public record RestorePlan(
     return new RestorePlan(
         source,
         cluster,
-        naming,
-        placements,
-        proof,
-        new Bump.None(),
-        EtcdRelease.V3_7,
-        Optional.empty());
+naming, placements, proof, new Bump.None(), EtcdRelease.V3_7, Optional.empty(), Set.of());
   }
 
   /// The texts that say who a single member is.
@@ -111,22 +110,26 @@ public record RestorePlan(
       String name, String initialCluster, String token, String advertisePeerUrls) {}
 
   public RestorePlan withSource(Path other) {
-    return new RestorePlan(other, cluster, naming, placements, proof, bump, release, fit);
+    return new RestorePlan(other, cluster, naming, placements, proof, bump, release, fit, leftOut);
   }
 
   public RestorePlan withBump(Bump other) {
-    return new RestorePlan(source, cluster, naming, placements, proof, other, release, fit);
+    return new RestorePlan(source, cluster, naming, placements, proof, other, release, fit, leftOut);
+  }
+
+  public RestorePlan leavingOut(Set<Revision> rows) {
+    return new RestorePlan(source, cluster, naming, placements, proof, bump, release, fit, rows);
   }
 
   /// {@return this plan, with the log written as the tool of `other` does}
   public RestorePlan withRelease(EtcdRelease other) {
-    return new RestorePlan(source, cluster, naming, placements, proof, bump, other, fit);
+    return new RestorePlan(source, cluster, naming, placements, proof, bump, other, fit, leftOut);
   }
 
   /// {@return this plan, with log and db made for `target`}
   public RestorePlan fitting(EtcdRelease target) {
     return new RestorePlan(
-        source, cluster, naming, placements, proof, bump, target, Optional.of(target));
+        source, cluster, naming, placements, proof, bump, target, Optional.of(target), leftOut);
   }
 
   /// {@return this plan, with a token that is made from the content if none was given}
@@ -149,7 +152,7 @@ public record RestorePlan(
                     new Placement(
                         named.requireMember(placement.member().name()), placement.places()))
             .toList();
-    return new RestorePlan(source, named, how, moved, proof, bump, release, fit);
+    return new RestorePlan(source, named, how, moved, proof, bump, release, fit, leftOut);
   }
 
   private static void requireDistinctDirectories(List<Placement> placements) {

@@ -23,7 +23,12 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.schema.EtcdVersion;
+import io.fireweed.format.schema.Revision;
 import io.fireweed.host.Progress;
+import io.fireweed.recovery.locks.DroppedLocks;
+import io.fireweed.recovery.locks.LockPolicy;
+import io.fireweed.recovery.locks.LockSearch;
+import io.fireweed.recovery.locks.StaleLocks;
 import io.fireweed.recovery.plan.Offer;
 import io.fireweed.recovery.plan.Opening;
 import io.fireweed.recovery.plan.Plan;
@@ -37,6 +42,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -207,6 +213,21 @@ public final class Backups implements BackupView {
     BuiltPoint point =
         kept.isPresent() ? kept.get() : build(catalog, moment, Optional.of(opening.history()), pin);
     return point.lacking(opening.rewind().map(Rewind::losses).orElse(List.of()));
+  }
+
+  /// {@return the stale locks in the point of a plan} The newest point has none.
+  public StaleLocks staleLocks(Opening opening, LockPolicy policy) throws IOException {
+    if (opening.at().isEmpty()) {
+      return StaleLocks.NONE;
+    }
+    BuiltPoint point = build(opening);
+    return LockSearch.ofAllKeys(policy).inBackups(catalog, point, scratch, progress);
+  }
+
+  /// {@return the rows that a plan leaves out of its point}
+  public Set<Revision> droppedRows(Opening opening, BuiltPoint point) throws IOException {
+    Optional<DroppedLocks> locks = opening.findDroppedLocks();
+    return locks.isPresent() ? locks.get().rowsIn(scratch.disk(), point) : Set.of();
   }
 
   /// {@return a pin on the objects that made up a plan's point when the plan was written}

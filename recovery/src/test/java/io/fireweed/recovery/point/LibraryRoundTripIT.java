@@ -28,6 +28,7 @@ import io.fireweed.host.Progress;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.directory.RevisionCeiling;
 import io.fireweed.recovery.history.History;
+import io.fireweed.recovery.locks.LockPolicy;
 import io.fireweed.recovery.repository.OpenRepository;
 import io.fireweed.recovery.restore.MembersFile;
 import io.fireweed.recovery.restore.Proof;
@@ -137,9 +138,7 @@ class LibraryRoundTripIT {
             latest,
             RestoreSource.Evidence.NONE,
             members,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty())) {
+Optional.empty(), Optional.empty(), Optional.empty(), LockPolicy.KEEP)) {
       RestoreReport report = restore.execute();
       assertThat(report.snapshotRevision()).isEqualTo(6);
       assertThat(report.revision()).isEqualTo(6 + RevisionCeiling.MARGIN);

@@ -4,6 +4,7 @@ import io.fireweed.archive.catalog.Span;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.print.Table;
+import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.node.OpenPhase;
 import io.fireweed.recovery.plan.Offer;
@@ -101,6 +102,7 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                             .map(revision -> "revision " + revision)
                             .orElse("the newest that the backups or a disk hold")
                         + ", once every machine has reported"));
+        opening.findDroppedLocks().ifPresent(locks -> out.println("locks     " + Humanize.count(locks.count(), "key") + " left out as stale"));
       }
       case JSON -> {
         Json json =
@@ -131,6 +133,7 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                     .value(line.disk())
                     .end());
         json.end();
+        opening.findDroppedLocks().ifPresent(locks -> json.name("dropped_locks").value(locks.count()));
         verdict.ifPresent(fixed -> describe(json, fixed));
         out.println(json.end());
       }

@@ -14,6 +14,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.command.ProgressLine;
 import io.fireweed.cli.fireweed.flags.Configuration;
 import io.fireweed.cli.fireweed.flags.DryRunFlag;
+import io.fireweed.cli.fireweed.flags.LocksFlag;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.RemarkPrinter;
@@ -28,6 +29,9 @@ import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.peers.PeerUrl;
 import io.fireweed.recovery.context.OperatorDecisions;
 import io.fireweed.recovery.evidence.SuccessorSearch;
+import io.fireweed.recovery.locks.DroppedLocks;
+import io.fireweed.recovery.locks.LockPolicy;
+import io.fireweed.recovery.locks.StaleLocks;
 import io.fireweed.recovery.node.AbandonCommand;
 import io.fireweed.recovery.node.OpenPhase;
 import io.fireweed.recovery.node.PlanCommand;
@@ -86,6 +90,7 @@ public final class RecoverVerb {
                 "latest",
                 "the `point`; any other than latest leaves out what surviving disks hold"),
             Flag.string("founder", "", "the `name` of the member that starts alone"),
+            LocksFlag.flag(),
             DryRunFlag.flag(),
             DryRunFlag.synonym(),
             Flag.string(ID, "", "the `plan` to show or to cancel"));
@@ -231,7 +236,7 @@ public final class RecoverVerb {
       boolean hasOnlyDecisions =
           !decisions.isEmpty()
               && Stream.of(
-                      "members", "at", "founder", "history", DryRunFlag.NAME, DryRunFlag.SYNONYM)
+                      "members", "at", "founder", "history", LocksFlag.NAME, DryRunFlag.NAME, DryRunFlag.SYNONYM)
                   .noneMatch(call::isGiven);
       Plan plan;
       if (hasOnlyDecisions) {
@@ -274,6 +279,9 @@ public final class RecoverVerb {
                             + Moment.findMistake(word).map("; "::concat).orElse("")));
     if (moment instanceof Moment.AtTime(Instant time)) {
       call.terminal().err().println("note: --at is read as " + time);
+    }
+    if (moment instanceof Moment.Latest) {
+      LocksFlag.refuse(call, "an earlier point in --at");
     }
     Catalog catalog = recent.reaching(moment);
     Optional<List<Peer>> members =
@@ -334,8 +342,26 @@ public final class RecoverVerb {
                                     StoredText.shown(wrong.machine()),
                                     StoredText.shown(wrong.text()))));
       }
-      return draft;
+      return checkLocks(call, backups, draft);
     }
+  }
+
+  /// {@return the draft, without its stale locks if the operator has asked for that}
+  private static OpenPhase.Draft checkLocks(Invocation call, Backups backups, OpenPhase.Draft draft)
+      throws IOException {
+    LockPolicy policy = LocksFlag.policy(call);
+    StaleLocks stale = backups.staleLocks(draft.opening(), policy);
+    if (policy == LockPolicy.DROP) {
+      DroppedLocks dropped = DroppedLocks.of(stale);
+      RemarkPrinter.note(call, stale.toldAsDropped());
+      return draft.dropping(dropped);
+    }
+    stale
+        .findWarning(
+            "to leave those keys out, run the command again with --drop-stale-locks"
+                + (DryRunFlag.isOn(call) ? "" : ", after: fireweed recover cancel REPO"))
+        .ifPresent(warning -> call.terminal().err().println("warning: " + warning.printed()));
+    return draft;
   }
 
   private static List<Peer> members(Invocation call) throws IOException {

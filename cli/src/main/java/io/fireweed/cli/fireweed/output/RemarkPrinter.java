@@ -14,6 +14,7 @@ import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.ShellWord;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.directory.RevisionCeiling;
+import io.fireweed.recovery.locks.StaleLocks;
 import io.fireweed.recovery.packed.Packing;
 import io.fireweed.recovery.point.PointListener;
 import io.fireweed.recovery.point.PointRemark;
@@ -75,6 +76,8 @@ public final class RemarkPrinter implements PointListener {
               + " without the link key of the recovery kit, forged objects would not be noticed";
       case PointRemark.BackupInDoubt(String text) -> "warning: " + text;
       case PointRemark.Missing(String text) -> "missing: " + text;
+      case PointRemark.LocksKept(Finding warning) -> "warning: " + warning.printed();
+      case PointRemark.LocksDropped(StaleLocks locks) -> "note: " + locks.toldAsDropped();
       case PointRemark.OneOfSeveral(Path directory) ->
           "warning: "
               + directory

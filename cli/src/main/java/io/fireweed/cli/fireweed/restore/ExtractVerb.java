@@ -7,6 +7,7 @@ import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
+import io.fireweed.cli.fireweed.flags.LocksFlag;
 import io.fireweed.cli.fireweed.flags.ObjectFlags;
 import io.fireweed.cli.fireweed.flags.PastFlags;
 import io.fireweed.cli.fireweed.flags.PointFlags;
@@ -21,6 +22,7 @@ import io.fireweed.format.wire.Bytes;
 import io.fireweed.recovery.extract.ExtractReport;
 import io.fireweed.recovery.extract.Extraction;
 import io.fireweed.recovery.extract.KeySelection;
+import io.fireweed.recovery.locks.LockPolicy;
 import io.fireweed.recovery.point.LaterWrites;
 import io.fireweed.recovery.point.PointName;
 import io.fireweed.recovery.restore.Bump;
@@ -67,7 +69,7 @@ public record ExtractVerb(Disk disk) implements Action {
             ObjectFlags.namespaceFlag(),
             ObjectFlags.etcdPrefixFlag(),
             PastFlags.hexFlag(),
-            Flag.string("bump", "none", "how far to raise the revision: `auto|N|none`")),
+            Flag.string("bump", "none", "how far to raise the revision: `auto|N|none`"), LocksFlag.flag()),
         new Command.Body.Leaf(ArgumentCount.exactly(1), PointFlags.unpacking(ExtractVerb::new)));
   }
 
@@ -76,6 +78,7 @@ public record ExtractVerb(Disk disk) implements Action {
     WriteOut format = WriteOut.of(call);
     KeySelection keys = keys(call);
     Optional<Bump> bump = bump(call.text("bump"));
+    LockPolicy locks = LocksFlag.policy(call, bump);
     Path output = call.pathFlag("output");
     SalvageVerb.requireNew(disk, output);
     PointName point = PointFlags.name(disk, call, 0);
@@ -85,7 +88,7 @@ public record ExtractVerb(Disk disk) implements Action {
                 call, saved, RepositoryFlags.findSettings(call, saved.location()))
             : Optional.empty();
     ExtractReport report =
-        new Extraction(point, keys, bump, output).run(PointFlags.opener(disk, call), search);
+        new Extraction(point, keys, bump, locks, output).run(PointFlags.opener(disk, call), search);
     new ExtractPrinter(call.terminal(), format).print(report);
     return PointQuality.exitCode(report.built(), ExitCode.DONE);
   }

@@ -9,6 +9,7 @@ import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.fireweed.flags.DryRunFlag;
+import io.fireweed.cli.fireweed.flags.LocksFlag;
 import io.fireweed.cli.fireweed.flags.PointFlags;
 import io.fireweed.cli.fireweed.flags.RepositoryFlags;
 import io.fireweed.cli.fireweed.output.PointQuality;
@@ -107,6 +108,7 @@ public final class RestoreVerb implements Action {
             Flag.onOff(
                 "accept-damage",
                 "restore what is left of a snapshot whose rows are damaged or missing"),
+            LocksFlag.flag(),
             DryRunFlag.flag(),
             DryRunFlag.synonym()),
         new Command.Body.Leaf(ArgumentCount.exactly(1), PointFlags.unpacking(RestoreVerb::new)));
@@ -150,15 +152,16 @@ public final class RestoreVerb implements Action {
       new Restore(disk, Progress.NONE).requireFree(members);
       Optional<Settings> settings = RepositoryFlags.findSettings(call, name.get().location());
       Optional<LaterWrites.Search> search = LaterSources.findSearch(call, name.get(), settings);
+      Optional<Bump> bump = givenBump(call, "auto");
       PointRestore restore =
           PointRestore.of(
               opener,
               name.get(),
               evidence(call),
               members,
-              givenBump(call, "auto"),
+bump,
               settings.flatMap(found -> found.agent().standby()),
-              search);
+search, LocksFlag.policy(call, bump));
       Optional<Settings.Member> own =
           settings.filter(found -> found.clusters().size() == 1).flatMap(Settings::member);
       if (own.isPresent() && search.isPresent() && !call.isGiven("evidence")) {
@@ -166,6 +169,7 @@ public final class RestoreVerb implements Action {
       }
       return restore;
     }
+    LocksFlag.refuse(call, "a point of a repository, which knows what happened later");
     RestoreSource source =
         new RestoreSource(disk, call.pathArgument(0), evidence(call), opener.listener());
     return PointRestore.of(

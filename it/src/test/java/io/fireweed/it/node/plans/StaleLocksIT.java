@@ -1,0 +1,285 @@
+package io.fireweed.it.node.plans;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.fixtures.EarlierRelease;
+import io.fireweed.fixtures.ProgramRun;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.it.node.site.Box;
+import io.fireweed.it.node.site.Call;
+import io.fireweed.it.node.site.Scenarios;
+import io.fireweed.it.node.site.Site;
+import io.fireweed.recovery.plan.Step;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Keys that had a lease at an earlier point, and were deleted or moved to another lease since.
+@Slow
+class StaleLocksIT extends Scenarios {
+  private static final String WARNING = "warning: [stale-locks]";
+  private static final String FLAG = " --drop-stale-locks";
+  private static final List<String> STALE = List.of("/leader", "/released", "/app/events/a/b");
+  private static final List<String> HARMLESS =
+      List.of(
+          "/held",
+          "/taken-again",
+          "/registry/events/shop/started",
+          "/registry/masterleases/10.0.0.1",
+          "/tenant/events/shop/started");
+
+  private final Map<String, String> pinned = new HashMap<>();
+
+  private String grant() {
+    return m1.etcdctl("lease grant 3600").requireSuccess().out().split(" ", -1)[1];
+  }
+
+  private void put(String key, String lease) {
+    String value = key.startsWith("/tenant/") ? "k8s:enc:" + lease : "x".repeat(key.length() * 90);
+    m1.etcdctl("put %s %s --lease %s".formatted(key, value, lease)).requireSuccess();
+  }
+
+  private void delete(String key) {
+    m1.etcdctl("del " + key).requireSuccess();
+  }
+
+  /// The last write before the pin is a lock that moves. {@return the revision of the pin}
+  private long pinAndPassLocksOn() {
+    site.begin();
+    String first = grant();
+    HARMLESS.forEach(key -> put(key, first));
+    m1.put("/plain");
+    STALE.reversed().forEach(key -> put(key, first));
+    site.backup();
+    m1.fireweed("pin " + site.repository + "@latest --name good").ends(0);
+    pinned.putAll(m1.keys());
+    long revision = m1.header().getRevision();
+
+    String second = grant();
+    List.of("/leader", "/registry/masterleases/10.0.0.1").forEach(key -> put(key, second));
+    List.of("/released", "/app/events/a/b", "/taken-again", "/plain").forEach(this::delete);
+    List.of("/registry/events/shop/started", "/tenant/events/shop/started").forEach(this::delete);
+    List.of("/held", "/taken-again").forEach(key -> put(key, first));
+    site.write("undone");
+    site.backup();
+    return revision;
+  }
+
+  private void expectPinWithoutStaleLocks() {
+    STALE.forEach(pinned::remove);
+    site.forgetAllBut(pinned);
+  }
+
+  private static void requireNamed(String said) {
+    assertThat(said).contains("3 keys").contains(STALE).doesNotContain(HARMLESS);
+    assertThat(said).doesNotContain("/plain");
+  }
+
+  private String restore(String point, String directory) {
+    return "restore %s@%s --members %s --format 3.4 --output-dir %s"
+        .formatted(site.repository, point, site.initialCluster(m1), site.folder.resolve(directory));
+  }
+
+  private String extract(String point, String file) {
+    return "extract %s --output %s".formatted(point, site.folder.resolve(file));
+  }
+
+  @Test
+  void everyWayToAnEarlierPointWarns() throws IOException {
+    site.size = 1;
+    long revision = pinAndPassLocksOn();
+    Path saved = site.folder.resolve("now.db");
+    m1.etcdctl("snapshot save " + saved).requireSuccess();
+    String pin = site.repository + "@pin:good";
+
+    for (String words :
+        List.of(
+            restore("pin:good", "a") + " --dry-run",
+            restore("rev:" + revision, "a") + " --bump none",
+            extract(pin, "a.db"),
+            extract(saved + "@rev:" + revision, "b.db"),
+            "recover --at pin:good --dry-run",
+            "recover --at pin:good")) {
+      requireNamed(m1.fireweed(words).ends(0, WARNING, FLAG).text());
+    }
+    for (String words :
+        List.of(
+            restore("latest", "b") + " --dry-run",
+            restore("rev:5", "b") + " --dry-run",
+            extract(pin, "c.db") + " --prefix /held")) {
+      assertThat(m1.fireweed(words).ends(0).text()).doesNotContain("stale-locks");
+    }
+    m1.kill();
+    requireNamed(m1.node("recover").ends(0, WARNING).text());
+
+    site.forgetAllBut(pinned);
+    site.requireRecovered();
+    assertThat(site.plan().has(Step.ADDRESSES, "locks@plan")).isFalse();
+    assertThat(site.plan().opening().findDroppedLocks()).isEmpty();
+  }
+
+  @Test
+  void aPlanLeavesThemOutOnAllMachinesBeforeAClientStarts() throws IOException {
+    for (Box box : site.all()) {
+      box.settings =
+          "clients: {stop: 'true', start: '%s get --prefix / --keys-only --endpoints %s >%s'}"
+              .formatted(box.kind.programs().etcdctl(), box.clientUrl, box.home.resolve("seen"));
+    }
+    pinAndPassLocksOn();
+
+    Call written = m1.fireweed("recover --at pin:good" + FLAG).ends(0, "locks     3 keys");
+    requireNamed(written.text());
+    m1.fireweed("recover status -w json").ends(0, "\"dropped_locks\":3");
+    site.all().forEach(Box::kill);
+    assertThat(written.text() + site.recover()).doesNotContain(WARNING);
+
+    for (Box box : site.all()) {
+      assertThat(Files.readAllLines(box.home.resolve("seen")))
+          .containsAll(HARMLESS)
+          .doesNotContainAnyElementsOf(STALE);
+    }
+    Optional.ofNullable(System.getProperty("record"))
+        .ifPresent(to -> Site.run("cp", "-r", site.store().resolve("plans"), to));
+    expectPinWithoutStaleLocks();
+    site.requireRecovered();
+    site.requireBackupsGoOn();
+    site.backup(m2);
+    m1.fireweed("points --max-age 1h").ends(0);
+  }
+
+  @Test
+  void aMemberThatJoinsTheFounderLacksThemToo() {
+    site.size = 2;
+    pinAndPassLocksOn();
+    m1.fireweed("recover --at pin:good --founder m1" + FLAG).ends(0);
+    site.all().forEach(Box::kill);
+
+    site.finish(List.of(m1.node("restore"), m2.node("join")), 0);
+
+    expectPinWithoutStaleLocks();
+    site.requireRecovered();
+  }
+
+  @Test
+  void aLockThatMovesAfterThePlanIsNamedByTheMachine() {
+    site.size = 1;
+    pinAndPassLocksOn();
+    m1.fireweed("recover --at pin:good" + FLAG).ends(0);
+    put("/held", grant());
+    delete("/taken-again");
+    site.backup();
+    m1.kill();
+
+    Call call = m1.node("recover").ends(0, WARNING, "1 key ", "/held");
+
+    assertThat(call.text()).doesNotContain("/taken-again", "/leader");
+  }
+
+  @Test
+  void locksThatMovedAfterAnEarlierRecoveryCount() {
+    site.size = 1;
+    pinAndPassLocksOn();
+    m1.kill();
+    site.recover();
+    put("/held", grant());
+    site.backup();
+
+    m1.fireweed("recover --at pin:good --dry-run").ends(0, WARNING, "4 keys", "/held");
+  }
+
+  /// A transaction in the log would take the other branch on a point that has the lock.
+  @Test
+  void aLogWithoutItsDbIsReplayedOnThePointWithoutThem() throws IOException {
+    site.size = 1;
+    pinAndPassLocksOn();
+    m1.fireweed("recover --at pin:good" + FLAG).ends(0);
+    m1.kill();
+    site.recover();
+    expectPinWithoutStaleLocks();
+    site.write("unsaved");
+    m1.noteCommitted();
+    m1.kill();
+    Files.delete(m1.db());
+
+    site.recover();
+
+    site.requireRecovered();
+  }
+
+  @Test
+  void restoreAndExtractLeaveThemOut() {
+    site.size = 1;
+    pinAndPassLocksOn();
+    String extract = extract(site.repository + "@pin:good", "a.db") + FLAG;
+    m1.fireweed("recover" + FLAG).ends(2, "--at");
+    m1.fireweed(restore("pin:good", "a") + " --bump none" + FLAG).ends(2, "--bump");
+    m1.fireweed(extract).ends(2, "--bump");
+
+    requireNamed(m1.fireweed(extract + " --bump auto").ends(0).text());
+    String listed = m1.fireweed("ls " + site.folder.resolve("a.db")).ends(0).text();
+    assertThat(listed).contains(HARMLESS).doesNotContain(STALE);
+    m1.fireweed("restore %s --members m1=%s%s".formatted(site.folder.resolve("a.db"), m1.peerUrl, FLAG))
+        .ends(2, "repository");
+
+    m1.kill();
+    String said = m1.fireweed(restore("pin:good", "a") + FLAG).ends(0).text();
+    requireNamed(said);
+    assertThat(said).doesNotContain(WARNING);
+    m1.putBack(site.folder.resolve("a/m1"));
+    m1.start();
+    expectPinWithoutStaleLocks();
+    site.requireRecovered();
+    site.requireBackupsGoOn();
+  }
+
+  /// Members with other keys must never get one cluster id.
+  @Test
+  void aRestoreWithoutThemMakesAnotherCluster() {
+    site.size = 1;
+    pinAndPassLocksOn();
+    String words = restore("pin:good", "a") + " --bump 1000 --dry-run";
+    Function<String, List<String>> token =
+        more -> Stream.of(m1.fireweed(words + more).ends(0).text().split("[^a-z0-9-]+", -1))
+            .filter(word -> word.matches("fireweed-[0-9a-f]{16}")).distinct().toList();
+
+    assertThat(token.apply(FLAG)).hasSize(1).isEqualTo(token.apply(FLAG)).isNotEqualTo(token.apply(""));
+  }
+
+  @Test
+  void theEarlierReleaseRefusesThePlanBeforeItStopsAnything() throws IOException {
+    EarlierRelease earlier = EarlierRelease.assume("4fd1e051");
+    Function<String, ProgramRun> onM3 =
+        words -> earlier.run(List.of((words + " -c " + m3.configure()).split(" ")));
+    Path stopped = m3.home.resolve("stopped");
+    m3.settings = "clients: {stop: 'touch %s', start: 'true'}".formatted(stopped);
+    pinAndPassLocksOn();
+    m1.fireweed("recover --at pin:good" + FLAG).ends(0);
+    onM3.apply("backup").requireSuccess();
+    List.of(m1, m2).forEach(Box::kill);
+
+    ProgramRun refused = onM3.apply("node recover");
+    assertThat(refused.err()).contains("format expected 1 or 2, found 3", "upgrade fireweed");
+    assertThat(refused.exitCode()).isNotZero();
+    assertThat(m3.findPid()).isPresent();
+    assertThat(stopped).doesNotExist();
+    assertThat(site.plan().standing("m3")).isEqualTo("awaited");
+
+    m3.kill();
+    site.onEach(List.of(m1, m2), "recover --without m3", 0);
+    ProgramRun guard = onM3.apply("node guard");
+    assertThat(guard.exitCode()).as(guard.err()).isEqualTo(4);
+    assertThat(guard.err()).contains("has replaced");
+
+    // The plan is over, so the member gets its data from the leader.
+    onM3.apply("node join").requireSuccess();
+    expectPinWithoutStaleLocks();
+    site.requireRecovered();
+  }
+}

@@ -1,0 +1,79 @@
+package io.fireweed.recovery.locks;
+
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.format.disk.Disk;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.Revision;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.recovery.history.History;
+import io.fireweed.recovery.history.Moment;
+import io.fireweed.recovery.history.MomentCursor;
+import io.fireweed.storage.mvcc.KeyRange;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.Set;
+
+/// The keys that a plan leaves out of its point.
+///
+/// A plan is not encrypted and must stay small, so it names no key. It has one bit for each key of
+/// the point that has a lease, in the order of keys: the key at position `n` has bit `n % 8` of
+/// byte `n / 8`. Missing bytes count as 0. For example, `0502` leaves out the positions 0, 2 and 9.
+///
+/// Source: `docs/internals/recovery-protocol.md`.
+public record DroppedLocks(Bytes bits) {
+  /// In hexadecimal these take a quarter of a label. The objects of a point can take half of it.
+  static final int MAX_POSITIONS = 1_000_000;
+
+  /// @throws RefusedException if they do not fit into a plan
+  public static DroppedLocks of(StaleLocks stale) {
+    BitSet positions = new BitSet();
+    stale.locks().forEach(lock -> positions.set(lock.position()));
+    if (positions.length() > MAX_POSITIONS) {
+      throw new RefusedException(
+          Code.STALE_LOCKS,
+          "cannot write a plan that leaves out stale locks: the point has more than %d keys with a lease"
+              .formatted(MAX_POSITIONS),
+          "run the command again without --drop-stale-locks, and keep clients out until those leases have expired");
+    }
+    return new DroppedLocks(positions.isEmpty() ? Bytes.of((byte) 0) : Bytes.of(positions.toByteArray()));
+  }
+
+  public int count() {
+    return positions().cardinality();
+  }
+
+  public boolean has(StaleLocks.Lock lock) {
+    int index = lock.position() / Byte.SIZE;
+    return index < bits.length() && ((bits.at(index) >> (lock.position() % Byte.SIZE)) & 1) == 1;
+  }
+
+  private BitSet positions() {
+    return BitSet.valueOf(bits.toArray());
+  }
+
+  /// {@return the rows of these keys in the bucket `key` of the plan's point}
+  public Set<Revision> rowsIn(Disk disk, BuiltPoint point) throws IOException {
+    BitSet positions = positions();
+    Set<Revision> rows = new HashSet<>();
+    int leasedCount = 0;
+    try (History history = History.open(disk, point.examination(), History.Trust.PROVEN);
+        Moment moment = history.at(history.revision(), KeyRange.all())) {
+      for (MomentCursor keys = moment.cursor(); keys.next(); ) {
+        if (keys.lease() != 0 && positions.get(leasedCount++)) {
+          rows.add(keys.lastPut());
+        }
+      }
+    }
+    if (leasedCount < positions.length()) {
+      throw new CorruptException(
+          Code.PLAN_OUTDATED,
+          "the plan does not fit its point: expected at least %d keys with a lease, found %d"
+              .formatted(positions.length(), leasedCount),
+          "for a new plan, first: fireweed recover cancel REPO");
+    }
+    return rows;
+  }
+}

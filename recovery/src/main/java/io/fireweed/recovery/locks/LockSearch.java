@@ -1,0 +1,137 @@
+package io.fireweed.recovery.locks;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Line;
+import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment.Latest;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.PointBuilder;
+import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.Scratch;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.CorruptException;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.schema.Revision;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.Progress;
+import io.fireweed.kubernetes.key.ObjectKey;
+import io.fireweed.kubernetes.meta.Metadata;
+import io.fireweed.recovery.history.History;
+import io.fireweed.recovery.history.Moment;
+import io.fireweed.recovery.history.MomentCursor;
+import io.fireweed.storage.mvcc.KeyRange;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Finds the [StaleLocks] of a point.
+///
+/// It compares two states, and does not read the changes between them, which may have expired. So a
+/// key that is back on its old lease is not stale. The events and master leases of Kubernetes are
+/// ignored: they expire all the time, and grant nothing.
+///
+/// @param selection the keys that are restored
+public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
+  public static LockSearch ofAllKeys(LockPolicy policy) {
+    return new LockSearch(policy, _ -> true);
+  }
+
+  private record Leased(Bytes key, long lease, int position, Revision row) {}
+
+  /// Compares an earlier revision of a db with its newest.
+  public StaleLocks inFile(History db, long revision) {
+    return revision < db.revision() ? compare(leased(db, revision), db) : StaleLocks.NONE;
+  }
+
+  /// Compares a point with the newest backup of its cluster, or of the cluster that has replaced
+  /// it. That backup is built only if the point has a key that could be stale.
+  ///
+  /// @throws Fault if the backup cannot be built, and the policy is to leave the keys out
+  public StaleLocks inBackups(Catalog catalog, BuiltPoint point, Scratch scratch, Progress progress)
+      throws IOException {
+    try {
+      Lines lines = new Lines(catalog);
+      Line own = lines.choose(new Latest(), Optional.of(point.route().folder().id()));
+      Optional<String> heir = lines.findHeir(own).map(Folder::id);
+      if (heir.isEmpty() && own.lastRevision() <= point.revision()) {
+        return StaleLocks.NONE;
+      }
+      List<Leased> leased;
+      try (History db = History.open(scratch.disk(), point.examination(), History.Trust.NONE)) {
+        leased = leased(db, db.revision());
+      }
+      if (leased.isEmpty()) {
+        return StaleLocks.NONE;
+      }
+      PointRequest request =
+          new PointRequest(
+              new Latest(),
+              Optional.of(heir.orElse(own.id())),
+              PointRequest.Shape.COMPACTED,
+              PointRequest.Dissent.REFUSED);
+      try (Scratch aside = new Scratch(Files.createDirectory(scratch.fresh("newest")))) {
+        BuiltPoint newest = new PointBuilder(catalog, request, aside, progress).build(List.of());
+        if (heir.isEmpty() && newest.revision() <= point.revision()) {
+          throw new CorruptException(
+              Code.BACKUP_DAMAGED,
+              "stale locks cannot be found, because no backup after revision %d can be read"
+                  .formatted(point.revision()),
+              "run the command again without --drop-stale-locks, and keep clients out until the restored leases have expired");
+        }
+        try (History db = History.open(aside.disk(), newest.examination(), History.Trust.PROVEN)) {
+          return compare(leased, db);
+        }
+      }
+    } catch (Fault | IOException failure) {
+      if (policy == LockPolicy.DROP
+          || failure instanceof InterruptedIOException
+          || Thread.currentThread().isInterrupted()) {
+        throw failure;
+      }
+      return new StaleLocks(List.of(), Optional.of(FailureText.of(failure)));
+    }
+  }
+
+  private List<Leased> leased(History db, long revision) {
+    List<Leased> leased = new ArrayList<>();
+    try (Moment moment = db.at(revision, KeyRange.all())) {
+      int position = 0;
+      for (MomentCursor keys = moment.cursor(); keys.next(); ) {
+        if (keys.lease() != 0) {
+          if (selection.test(keys.key()) && !isOfKubernetes(keys)) {
+            leased.add(new Leased(keys.key(), keys.lease(), position, keys.lastPut()));
+          }
+          position++;
+        }
+      }
+    }
+    return leased;
+  }
+
+  private static boolean isOfKubernetes(MomentCursor keys) {
+    return Metadata.findKey(keys.key(), Bytes.of(keys.value()))
+        .filter(ObjectKey::isNoise)
+        .isPresent();
+  }
+
+  private static StaleLocks compare(List<Leased> leased, History later) {
+    List<StaleLocks.Lock> stale = new ArrayList<>();
+    try (Moment now = later.at(later.revision(), KeyRange.all())) {
+      for (Leased old : leased) {
+        MomentCursor found = now.cursorFrom(old.key());
+        boolean exists = found.next() && found.key().equals(old.key());
+        if (!exists || found.lease() != old.lease()) {
+          StaleLocks.Fate fate = exists ? StaleLocks.Fate.MOVED : StaleLocks.Fate.DELETED;
+          stale.add(new StaleLocks.Lock(old.key(), old.position(), old.row(), fate));
+        }
+      }
+    }
+    return new StaleLocks(stale, Optional.empty());
+  }
+}
