@@ -31,6 +31,7 @@ class CoverageTest {
     "docs/restore/by-hand.md, ToolPagesIT BackupPageIT",
     "docs/restore/control.md, RecoverPageIT",
     "docs/restore/export.md, ExtractPageIT",
+    "docs/restore/patroni.md, ../patroni/PatroniIT",
     "docs/restore/prepare.md, RecoverPageIT",
     "docs/restore/runbook.md, EmergencyPageIT UndoPageIT RecoverPageIT",
     "docs/restore/salvage.md, ToolPagesIT",

@@ -96,10 +96,18 @@ public record LocalDbOperations(Node node, Backups backups, Disk disk, DiskDirec
     // Leases expire while the operator keeps clients out, so only a new holder is news then.
     plan.opening()
         .findDroppedLocks()
-        .map(dropped -> stale.only(lock -> lock.fate() == StaleLocks.Fate.MOVED && !dropped.has(lock)))
+        .map(
+            dropped ->
+                stale.only(lock -> lock.fate() == StaleLocks.Fate.MOVED && !dropped.has(lock)))
         .orElse(stale)
-        .findWarning("keep the former holders stopped until those leases have expired; to leave such keys out, a plan needs --drop-stale-locks")
-        .ifPresent(found -> node.waiter().warn(found.code(), found.message() + (found.hint().isEmpty() ? "" : "; " + found.hint())));
+        .findWarning(
+            "keep the former holders stopped until those leases have expired; to leave such keys out, a plan needs --drop-stale-locks")
+        .ifPresent(
+            found ->
+                node.waiter()
+                    .warn(
+                        found.code(),
+                        found.message() + (found.hint().isEmpty() ? "" : "; " + found.hint())));
   }
 
   @Override
@@ -354,13 +362,14 @@ public record LocalDbOperations(Node node, Backups backups, Disk disk, DiskDirec
     MemberDir stage = directories.clearStage();
     RestorePlan restore =
         new RestorePlan(
-            point.file(),
-            cluster,
-            List.of(new Placement(member, stage)),
-            Proof.DIGEST,
-            new Bump.To(verdict.startRevision()),
-            verdict.release(),
-            Optional.of(verdict.release())).leavingOut(backups.droppedRows(plan.opening(), point));
+                point.file(),
+                cluster,
+                List.of(new Placement(member, stage)),
+                Proof.DIGEST,
+                new Bump.To(verdict.startRevision()),
+                verdict.release(),
+                Optional.of(verdict.release()))
+            .leavingOut(backups.droppedRows(plan.opening(), point));
     if (!(restoreOf(point).execute(disk, restore, backups.progress())
         instanceof RestoreOutcome.Restored)) {
       throw new CorruptException(
@@ -377,8 +386,11 @@ public record LocalDbOperations(Node node, Backups backups, Disk disk, DiskDirec
 
   /// A point holds only live rows, so the bump adds just one row to its HashKV. The db is hashed
   /// again only if that row replaces an earlier bump, or if keys were left out.
-  private long hashAtStart(BuiltPoint point, RestorePlan restore, long revision, MemberDir stage) throws IOException {
-    if (revision > point.revision() && !point.contents().status().hasBumpRecord() && restore.leftOut().isEmpty()) {
+  private long hashAtStart(BuiltPoint point, RestorePlan restore, long revision, MemberDir stage)
+      throws IOException {
+    if (revision > point.revision()
+        && !point.contents().status().hasBumpRecord()
+        && restore.leftOut().isEmpty()) {
       return Integer.toUnsignedLong(
           Crc32c.update(
               point.contents().hashKv().hash(),

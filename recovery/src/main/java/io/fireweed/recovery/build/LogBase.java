@@ -133,7 +133,8 @@ record LogBase(Node node, Backups backups) {
                   backups.catalog(),
                   new Moment.AtRevision(restore.get().revision()),
                   Optional.of(restore.get().history()));
-      Set<Revision> leftOut = plan.isPresent() ? earlier.droppedRows(plan.get().opening(), point) : Set.of();
+      Set<Revision> leftOut =
+          plan.isPresent() ? earlier.droppedRows(plan.get().opening(), point) : Set.of();
       Path file = backups.scratch().fresh("start.db");
       WrittenSnapshot _ =
           SnapshotWriter.write(

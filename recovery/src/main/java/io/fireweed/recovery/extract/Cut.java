@@ -12,8 +12,8 @@ public record Cut(long revision, KeySelection keys, long startRevision, Set<Revi
   public Cut {
     leftOut = Set.copyOf(leftOut);
     if (startRevision == revision && !leftOut.isEmpty()) {
- throw new IllegalArgumentException("keys can be left out only with a bump");
-}
+      throw new IllegalArgumentException("keys can be left out only with a bump");
+    }
     if (revision < 1 || startRevision < revision) {
       throw new IllegalArgumentException("revisions " + revision + " and " + startRevision);
     }

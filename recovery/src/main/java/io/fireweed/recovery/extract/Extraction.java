@@ -27,7 +27,8 @@ import java.util.Set;
 ///
 /// @param bump nothing for the one that a restore would compute
 /// @param locks [LockPolicy#DROP] needs a bump
-public record Extraction(PointName point, KeySelection keys, Optional<Bump> bump, LockPolicy locks, Path output) {
+public record Extraction(
+    PointName point, KeySelection keys, Optional<Bump> bump, LockPolicy locks, Path output) {
   /// Writes the snapshot in a hidden directory beside the output, proves it, and gives it its name.
   ///
   /// @param search for later writes, as a restore does
@@ -54,9 +55,10 @@ public record Extraction(PointName point, KeySelection keys, Optional<Bump> bump
       KeySelection selected = inOneTenant(disk, source);
       Cut cut =
           cut(
-selected,
+              selected,
               source.revision(),
-              bump.isPresent() ? bump.get() : source.autoBump(), source.checkLocks(new LockSearch(locks, selected::matches)));
+              bump.isPresent() ? bump.get() : source.autoBump(),
+              source.checkLocks(new LockSearch(locks, selected::matches)));
       Path file = beside.fresh("snapshot");
       WrittenSnapshot snapshot;
       try {

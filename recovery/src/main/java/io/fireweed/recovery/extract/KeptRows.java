@@ -36,7 +36,8 @@ final class KeptRows {
     while (rows.next() && main() <= cut.revision()) {
       MemorySegment value = rows.value();
       view.require(value, 0, value.byteSize(), where);
-      isLiving = isNewestOfItsKey() && (cut.keys().isAll() || cut.keys().matches(key())) && !isLeftOut();
+      isLiving =
+          isNewestOfItsKey() && (cut.keys().isAll() || cut.keys().matches(key())) && !isLeftOut();
       if (isLiving || !cut.isCompacted()) {
         return true;
       }
@@ -45,7 +46,8 @@ final class KeptRows {
   }
 
   private boolean isLeftOut() {
-    return view.lease() != 0 && cut.leftOut().contains(new Revision(main(), RevisionKey.subAt(rows.key(), 0)));
+    return view.lease() != 0
+        && cut.leftOut().contains(new Revision(main(), RevisionKey.subAt(rows.key(), 0)));
   }
 
   /// The row that an earlier bump left has the empty key, and is none.

@@ -38,7 +38,8 @@ public record DroppedLocks(Bytes bits) {
               .formatted(MAX_POSITIONS),
           "run the command again without --drop-stale-locks, and keep clients out until those leases have expired");
     }
-    return new DroppedLocks(positions.isEmpty() ? Bytes.of((byte) 0) : Bytes.of(positions.toByteArray()));
+    return new DroppedLocks(
+        positions.isEmpty() ? Bytes.of((byte) 0) : Bytes.of(positions.toByteArray()));
   }
 
   public int count() {

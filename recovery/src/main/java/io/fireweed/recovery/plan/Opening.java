@@ -122,7 +122,21 @@ public record Opening(
 
   /// {@return this plan for an earlier point, without some of its keys}
   public Opening dropping(DroppedLocks locks) {
-    return new Opening(id, cluster, number, time, history, Optional.of(rewind.orElseThrow().dropping(locks)), oldClusters, oldVoters, oldLearners, learnerUrls, members, choice, founder, sawRestores);
+    return new Opening(
+        id,
+        cluster,
+        number,
+        time,
+        history,
+        Optional.of(rewind.orElseThrow().dropping(locks)),
+        oldClusters,
+        oldVoters,
+        oldLearners,
+        learnerUrls,
+        members,
+        choice,
+        founder,
+        sawRestores);
   }
 
   /// {@return this with the voters that the cluster had after its last backup}

@@ -19,7 +19,12 @@ import java.util.Optional;
 /// @param digests of its base and of its last object; none in the plan of an earlier release
 /// @param losses how it falls short of that moment
 /// @param dropped the keys that are left out, if the operator has asked for that
-public record Rewind(long revision, String moment, List<String> digests, List<String> losses, Optional<DroppedLocks> dropped) {
+public record Rewind(
+    long revision,
+    String moment,
+    List<String> digests,
+    List<String> losses,
+    Optional<DroppedLocks> dropped) {
   private static final String DROPPED = "at-dropped-locks";
 
   public Rewind {
@@ -43,7 +48,7 @@ public record Rewind(long revision, String moment, List<String> digests, List<St
                     label.find("at-moment").orElse("rev:" + revision),
                     label.all("at-object"),
                     label.all("at-loss"),
- label.find(DROPPED).map(_ -> new DroppedLocks(label.bytes(DROPPED)))));
+                    label.find(DROPPED).map(_ -> new DroppedLocks(label.bytes(DROPPED)))));
   }
 
   Label into(Label label) {

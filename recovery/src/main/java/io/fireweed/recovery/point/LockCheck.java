@@ -21,7 +21,8 @@ record LockCheck(LockSearch search, PointListener listener) {
     }
     StaleLocks stale;
     try {
-      stale = search.inBackups(point.catalog(), point.built(), point.scratch(), listener.progress());
+      stale =
+          search.inBackups(point.catalog(), point.built(), point.scratch(), listener.progress());
     } finally {
       listener.stepsEnded();
     }
@@ -32,7 +33,8 @@ record LockCheck(LockSearch search, PointListener listener) {
     switch (search.policy()) {
       case KEEP ->
           stale
-              .findWarning("to leave those keys out, restore or extract the point with a bump and --drop-stale-locks")
+              .findWarning(
+                  "to leave those keys out, restore or extract the point with a bump and --drop-stale-locks")
               .ifPresent(warning -> listener.hear(new PointRemark.LocksKept(warning)));
       case DROP -> listener.hear(new PointRemark.LocksDropped(stale));
     }

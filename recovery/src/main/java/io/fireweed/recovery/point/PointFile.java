@@ -61,7 +61,8 @@ public final class PointFile implements AutoCloseable {
           case PointName.OnDisk given ->
               new Source.Given(given, opener.open(given, History.Trust.PROVEN));
           case PointName.InRepository saved ->
-              new Source.Saved(saved,
+              new Source.Saved(
+                  saved,
                   opener.build(
                       saved, shape, PointRequest.Dissent.REFUSED, Optional.empty(), search));
         });
@@ -126,7 +127,8 @@ public final class PointFile implements AutoCloseable {
     LockCheck check = new LockCheck(search, opener.listener());
     return switch (source) {
       case Source.Given(_, OpenPoint point) -> check.of(point);
-      case Source.Saved(PointName.InRepository name, RepositoryPoint point) -> check.of(point, name.moment());
+      case Source.Saved(PointName.InRepository name, RepositoryPoint point) ->
+          check.of(point, name.moment());
     };
   }
 

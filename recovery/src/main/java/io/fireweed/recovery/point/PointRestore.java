@@ -95,7 +95,10 @@ public final class PointRestore implements AutoCloseable {
       QuotaCheck.of(point.catalog())
           .findWarning(point.built())
           .ifPresent(full -> opener.listener().hear(new PointRemark.NearQuota(full)));
-      RestorePlan members = wanted.leavingOut(new LockCheck(LockSearch.ofAllKeys(locks), opener.listener()).of(point, name.moment()));
+      RestorePlan members =
+          wanted.leavingOut(
+              new LockCheck(LockSearch.ofAllKeys(locks), opener.listener())
+                  .of(point, name.moment()));
       RepositoryRestore restore = restoreOf(point);
       Bump bump = given.isPresent() ? given.get() : beyondBackups(restore, source, members, opener);
       List<String> later =

@@ -116,11 +116,17 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
     if (by == 0 || plan.naming() == RestorePlan.Naming.GIVEN) {
       return plan;
     }
-    String leftOut = plan.leftOut().stream().sorted().map(row -> " " + row).collect(Collectors.joining());
+    String leftOut =
+        plan.leftOut().stream().sorted().map(row -> " " + row).collect(Collectors.joining());
     Bytes digest =
         Sha256Trailer.of(
             Bytes.ofUtf8(
-                    point.contents().status().unsignedHash() + " " + point.revision() + " " + by + leftOut)
+                    point.contents().status().unsignedHash()
+                        + " "
+                        + point.revision()
+                        + " "
+                        + by
+                        + leftOut)
                 .segment());
     return plan.withToken("fireweed-" + digest.slice(0, Long.BYTES).toHex());
   }

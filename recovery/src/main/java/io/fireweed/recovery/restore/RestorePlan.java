@@ -102,7 +102,13 @@ public record RestorePlan(
     return new RestorePlan(
         source,
         cluster,
-naming, placements, proof, new Bump.None(), EtcdRelease.V3_7, Optional.empty(), Set.of());
+        naming,
+        placements,
+        proof,
+        new Bump.None(),
+        EtcdRelease.V3_7,
+        Optional.empty(),
+        Set.of());
   }
 
   /// The texts that say who a single member is.
@@ -114,7 +120,8 @@ naming, placements, proof, new Bump.None(), EtcdRelease.V3_7, Optional.empty(), 
   }
 
   public RestorePlan withBump(Bump other) {
-    return new RestorePlan(source, cluster, naming, placements, proof, other, release, fit, leftOut);
+    return new RestorePlan(
+        source, cluster, naming, placements, proof, other, release, fit, leftOut);
   }
 
   public RestorePlan leavingOut(Set<Revision> rows) {

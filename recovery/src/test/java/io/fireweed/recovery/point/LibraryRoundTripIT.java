@@ -138,7 +138,10 @@ class LibraryRoundTripIT {
             latest,
             RestoreSource.Evidence.NONE,
             members,
-Optional.empty(), Optional.empty(), Optional.empty(), LockPolicy.KEEP)) {
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            LockPolicy.KEEP)) {
       RestoreReport report = restore.execute();
       assertThat(report.snapshotRevision()).isEqualTo(6);
       assertThat(report.revision()).isEqualTo(6 + RevisionCeiling.MARGIN);

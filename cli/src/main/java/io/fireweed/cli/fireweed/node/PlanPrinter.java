@@ -102,7 +102,14 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                             .map(revision -> "revision " + revision)
                             .orElse("the newest that the backups or a disk hold")
                         + ", once every machine has reported"));
-        opening.findDroppedLocks().ifPresent(locks -> out.println("locks     " + Humanize.count(locks.count(), "key") + " left out as stale"));
+        opening
+            .findDroppedLocks()
+            .ifPresent(
+                locks ->
+                    out.println(
+                        "locks     "
+                            + Humanize.count(locks.count(), "key")
+                            + " left out as stale"));
       }
       case JSON -> {
         Json json =
@@ -133,7 +140,9 @@ record PlanPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                     .value(line.disk())
                     .end());
         json.end();
-        opening.findDroppedLocks().ifPresent(locks -> json.name("dropped_locks").value(locks.count()));
+        opening
+            .findDroppedLocks()
+            .ifPresent(locks -> json.name("dropped_locks").value(locks.count()));
         verdict.ifPresent(fixed -> describe(json, fixed));
         out.println(json.end());
       }

@@ -236,7 +236,13 @@ public final class RecoverVerb {
       boolean hasOnlyDecisions =
           !decisions.isEmpty()
               && Stream.of(
-                      "members", "at", "founder", "history", LocksFlag.NAME, DryRunFlag.NAME, DryRunFlag.SYNONYM)
+                      "members",
+                      "at",
+                      "founder",
+                      "history",
+                      LocksFlag.NAME,
+                      DryRunFlag.NAME,
+                      DryRunFlag.SYNONYM)
                   .noneMatch(call::isGiven);
       Plan plan;
       if (hasOnlyDecisions) {

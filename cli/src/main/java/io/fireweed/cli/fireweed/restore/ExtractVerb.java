@@ -69,7 +69,8 @@ public record ExtractVerb(Disk disk) implements Action {
             ObjectFlags.namespaceFlag(),
             ObjectFlags.etcdPrefixFlag(),
             PastFlags.hexFlag(),
-            Flag.string("bump", "none", "how far to raise the revision: `auto|N|none`"), LocksFlag.flag()),
+            Flag.string("bump", "none", "how far to raise the revision: `auto|N|none`"),
+            LocksFlag.flag()),
         new Command.Body.Leaf(ArgumentCount.exactly(1), PointFlags.unpacking(ExtractVerb::new)));
   }
 

@@ -159,9 +159,10 @@ public final class RestoreVerb implements Action {
               name.get(),
               evidence(call),
               members,
-bump,
+              bump,
               settings.flatMap(found -> found.agent().standby()),
-search, LocksFlag.policy(call, bump));
+              search,
+              LocksFlag.policy(call, bump));
       Optional<Settings.Member> own =
           settings.filter(found -> found.clusters().size() == 1).flatMap(Settings::member);
       if (own.isPresent() && search.isPresent() && !call.isGiven("evidence")) {

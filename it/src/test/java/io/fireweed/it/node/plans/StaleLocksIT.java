@@ -225,7 +225,8 @@ class StaleLocksIT extends Scenarios {
     requireNamed(m1.fireweed(extract + " --bump auto").ends(0).text());
     String listed = m1.fireweed("ls " + site.folder.resolve("a.db")).ends(0).text();
     assertThat(listed).contains(HARMLESS).doesNotContain(STALE);
-    m1.fireweed("restore %s --members m1=%s%s".formatted(site.folder.resolve("a.db"), m1.peerUrl, FLAG))
+    m1.fireweed(
+            "restore %s --members m1=%s%s".formatted(site.folder.resolve("a.db"), m1.peerUrl, FLAG))
         .ends(2, "repository");
 
     m1.kill();
@@ -246,10 +247,16 @@ class StaleLocksIT extends Scenarios {
     pinAndPassLocksOn();
     String words = restore("pin:good", "a") + " --bump 1000 --dry-run";
     Function<String, List<String>> token =
-        more -> Stream.of(m1.fireweed(words + more).ends(0).text().split("[^a-z0-9-]+", -1))
-            .filter(word -> word.matches("fireweed-[0-9a-f]{16}")).distinct().toList();
+        more ->
+            Stream.of(m1.fireweed(words + more).ends(0).text().split("[^a-z0-9-]+", -1))
+                .filter(word -> word.matches("fireweed-[0-9a-f]{16}"))
+                .distinct()
+                .toList();
 
-    assertThat(token.apply(FLAG)).hasSize(1).isEqualTo(token.apply(FLAG)).isNotEqualTo(token.apply(""));
+    assertThat(token.apply(FLAG))
+        .hasSize(1)
+        .isEqualTo(token.apply(FLAG))
+        .isNotEqualTo(token.apply(""));
   }
 
   @Test
