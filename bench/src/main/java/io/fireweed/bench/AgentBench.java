@@ -21,7 +21,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.DoubleSupplier;
 
-/// How far the agent is behind, and what it costs; `docs/internals/benchmarks.md` has the method.
+/// How far the agent is behind, and what it costs; `docs/internals/benchmarks.md` has the figures.
+///
+/// Each figure is taken over windows of 30 seconds. The lag is measured with one member, so that
+/// all fits into two cores. The agent that keeps a standby also backs up, and its memory includes
+/// the mapped db.
 final class AgentBench {
   /// The last three run only when they are named; `flat` takes half an hour.
   static final List<String> PARTS =

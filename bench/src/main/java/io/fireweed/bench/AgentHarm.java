@@ -22,6 +22,10 @@ import java.util.concurrent.Future;
 /// Whether three agents stall three of Go's members, which a client writes to and compacts.
 ///
 /// Each run has a new cluster, and is measured from its third compaction on.
+///
+/// By default it measures for 10 minutes with a compaction every 2 minutes, three times without
+/// agents and three times with them. Arguments such as
+/// `megabytes=100 compaction=60 seconds=120 runs=1` change the scale.
 final class AgentHarm {
   private static final int MEMBER_COUNT = 3;
   private static final int PUTS_PER_SECOND = 50;

@@ -11,7 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// What backups cost, and how long the way back takes; `docs/internals/benchmarks.md` has the
-/// method.
+/// figures.
+///
+/// The part `runs` needs upstream etcd and rclone, `harm` and `base` need upstream etcd, and `s3`
+/// needs the S3Proxy that `.ci/store-servers` fetches. Generated repositories are kept under
+/// `.fireweed/bench`. Their small base has 40,000 keys, and the large one a million.
 final class BackupBench {
   static final List<String> PARTS =
       List.of("runs", "harm", "replay", "tenfold", "file", "s3", "base");

@@ -24,6 +24,11 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
 /// What a run of `fireweed backup` costs Go's members after the writes that are dearest to read.
+///
+/// Processor time and memory come from `/proc`, the memory every 20 ms. Keys have 200 bytes. There
+/// is one member, and for the leases three. A large delete still costs memory, because nothing
+/// shows its size until the member has built the response of the watch. Go keeps the heap that its
+/// start took, which hides a part of each rise.
 final class BackupHarm {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final Duration SAMPLE_PAUSE = Duration.ofMillis(20);

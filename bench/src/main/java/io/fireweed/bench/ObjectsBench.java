@@ -15,7 +15,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// What a million objects in a repository cost, beside 10,000; `docs/internals/benchmarks.md` has
-/// the method.
+/// the figures.
+///
+/// The past has a segment every 30 seconds, a proof and a checksum every 5 minutes, and a base
+/// every 6 hours. The agent is watched for 60 seconds with a put every second, and runs and lists
+/// ten times as often as usual. A directory cannot be read from a name on, so each listing of
+/// `file:` still passes all names.
 final class ObjectsBench {
   static final Map<String, Integer> USUAL = Map.of("objects", 1_000_000, "seconds", 60);
   static final List<String> STORES = List.of("file", "s3");

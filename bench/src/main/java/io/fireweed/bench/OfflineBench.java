@@ -14,6 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /// The offline tools, ours and Go's, over the same snapshot in the same run.
+///
+/// The input is generated under `.fireweed/bench`, with keys of 40 and values of 300 bytes. The
+/// heap limit is 256 MB. `etcdctl 3.4` is Debian's package `etcd-client`; where it is not
+/// installed, only ours is measured.
 final class OfflineBench {
   /// Enough that the rate is not that of a JVM that is still warming up.
   private static final int SALVAGED_PUTS = 1_000_000;

@@ -12,6 +12,15 @@ import java.util.Map;
 /// Seconds from the first command to the first write, when all members of Go's etcd are dead.
 ///
 /// The machines are folders of this one, and work at the same time in every row.
+///
+/// The benchmark needs 20 GB of disk. With `megabytes=N` the db has that size and values of 1,000
+/// bytes, and `members=1` measures one machine alone. It also times the first `fireweed backup`
+/// beside `etcdctl snapshot save`.
+///
+/// Part of each time is etcd's own start. Fireweed hands etcd a compacted db, while the guide's
+/// snapshot has all revisions. A surviving db takes longer if its log ends with a compaction, the
+/// end of a lease, or more than 2,000 entries that the db lacks: the salvage then builds an index
+/// of all keys.
 final class RecoverBench {
   static final List<String> ROWS = List.of("guide", "lost", "survive", "standby");
 

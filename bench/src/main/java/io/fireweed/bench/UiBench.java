@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/// How long the page waits for its server; `docs/internals/benchmarks.md` has the method.
+/// How long the page waits for its server; `docs/internals/benchmarks.md` has the figures.
 final class UiBench {
   private static final GeneratedRepository.Size MANY_OBJECTS =
       new GeneratedRepository.Size(1_000, 89_000, 1_000, 1);

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /// How long it takes to serve a point, and to put 100,000 keys back; `docs/internals/benchmarks.md`
-/// has the method.
+/// has the figures.
 final class UndoBench {
   private static final int KEYS = 100_000;
   private static final int VALUE_BYTES = 1_000;

@@ -16,6 +16,11 @@ import java.util.List;
 ///
 /// Only a run of its machine clears an alarm. So that of a machine that has stopped is told, but
 /// does not count for ever.
+///
+/// A machine's last history has lost its head if it has a readable base, no readable head, and no
+/// file `ended`. This does not apply to a copy of only one machine's or one history's folder. If
+/// the file `split` is there, the lost head counts until another machine has saved more, over 10
+/// minutes later.
 public final class Alarms {
 
   /// The same where runs are more frequent, or a head does not say how frequent.

@@ -27,6 +27,21 @@ import java.util.stream.Stream;
 /// Finds out whether folders hold one history, by their records, their rows and their times.
 ///
 /// Rows are compared at the [Meeting]. That they cannot be is never taken for agreement.
+///
+/// Two folders belong to different lines in any of these cases:
+///
+/// - The record of one contradicts the other, their cluster ids differ, or their tips differ.
+/// - One head has a higher revision and a lower auth revision than the other, or both have the same
+///   `accounts` and another `roster`.
+/// - One cluster was still at a lower revision more than a minute after the other had reached a
+///   higher one; a clock that is proven to be behind widens that margin. If their last rows cannot
+///   be compared and neither `agrees` with the other, a second is enough.
+/// - The rows of the compared revision are lost, damaged or archived, or a `history` record is
+///   unreadable and no rows show agreement. A third folder that agrees with both makes up for this.
+///
+/// A command that builds a point also parts them if a witness or fingerprint of one does not fit
+/// the rows of the other, even if one continues the other. It does the same if one ended before the
+/// other began or in a hole of it, and old rows that live in the later one differ.
 final class Kinship {
   /// Of the loose ends in a folder, the newest are looked at: older ones are those of killed runs.
   private static final int MAX_LOOSE_ENDS = 4;

@@ -28,6 +28,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// The lines of history of one cluster's name, and which of them a point means.
+///
+/// A folder that ends in a hole of another counts as one line with it, unless a record or their
+/// times part them, because a retired machine leaves the same. The newest point then comes from the
+/// folder that went on. A point inside the hole exits with 3, unless a third folder links the two
+/// or `--history` names one.
+///
+/// If only one line holds a revision or time, it is taken with a warning. If that line began by
+/// contradicting the other, the command exits with 3. A folder without a readable head, base or
+/// segment is ignored, unless a record contradicts it.
 public final class Lines {
 
   private final Catalog catalog;

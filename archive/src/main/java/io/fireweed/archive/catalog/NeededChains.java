@@ -18,6 +18,11 @@ import java.util.function.Predicate;
 ///
 /// Those are the chains in which a history ends, ticks were left or a restore began. A folder
 /// in doubt is listed in full.
+///
+/// A folder is in doubt if its head names an old object, if no recent base is readable, or if none
+/// of its recent witnesses agreed: the newest or the proven point may then need an old chain. It is
+/// also in doubt if it seems to have outrun another folder, or the reverse, because only older
+/// times tell a wrong clock from another cluster.
 final class NeededChains {
   /// A chain that is added may show a hole, which moves a [Meeting] into an older chain.
   private static final int MAX_ROUNDS = 4;

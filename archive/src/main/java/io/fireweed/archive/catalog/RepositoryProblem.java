@@ -11,6 +11,11 @@ import java.util.stream.Stream;
 
 /// One finding of an [Overview].
 ///
+/// A missing base is excused for 10 minutes from the head's `stale-since`, or for 20 runs if that
+/// is longer. `fireweed verify REPO` exits with 3 for every problem except the age, the settings
+/// and files of machines, and writes after a restore. Its verdict is then `in doubt` if no file is
+/// damaged. With `--history` it only checks the files.
+///
 /// @param expectedUntil up to this time a backup run in progress explains it, so it is no alarm yet
 public record RepositoryProblem(Subject subject, Code code, String text, Instant expectedUntil) {
   /// What is wrong, which decides the commands that report it.

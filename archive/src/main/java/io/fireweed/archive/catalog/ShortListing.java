@@ -19,6 +19,12 @@ import java.util.stream.IntStream;
 ///
 /// All bases, ticks and records are listed, and the names of the bases tell what can be skipped. So
 /// there is no index that could be wrong.
+///
+/// On S3 the listing jumps with `start-after`; a server that ignores it is listed in full. In a
+/// directory all names are read, but only the needed ones are kept and examined. Readers list
+/// everything for an older point, for expiry, and after a restore has met damage or another
+/// cluster's hash. To compare a disk or another repository, they add the chain with its last
+/// revision.
 public final class ShortListing {
   /// What is skipped, counted in the serials of bases and segments.
   ///

@@ -15,6 +15,11 @@ import java.util.stream.Stream;
 
 /// What the newest point of a line lacks, as far as names and heads tell. Restores and monitoring
 /// both ask here, so that they cannot differ.
+///
+/// A point lacks users if it is built from a base from before their change, and lies after the
+/// start of the segment that tells of the change: the revision of the change is unknown, unless the
+/// runs of another machine narrow it down. The newest point also lacks them while `locked-out`
+/// equals `reached` in the newest head, and authentication is off in its base.
 public final class Shortfall {
   /// Of two folders with one revision, that with the newer leases and users.
   public static final Comparator<Route> FURTHER =

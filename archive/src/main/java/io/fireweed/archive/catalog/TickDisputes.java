@@ -22,6 +22,11 @@ import java.util.stream.Stream;
 ///
 /// Two rows of objects are compared at the highest revision that both hold. Where these keys do not
 /// open them, names and heads may still tell. A tick that cannot be read disputes nothing.
+///
+/// If a tick has other rows than another folder, every point after the start of its run is refused
+/// until `--history` names one. If it has other rows than its own folder, its run is left out,
+/// which counts as a loss until a base has passed it. Monitoring reads no more than it compares, so
+/// a damaged tick of a plausible size shows only in `verify` and `restore`.
 public final class TickDisputes {
   /// Of the runs of ticks in a folder, the newest are looked at: older ones lie in holes.
   private static final int MAX_RUNS = 4;

@@ -50,6 +50,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Which revision of a line a moment means, by which route, and what that is known to lack.
+///
+/// Users, roles, members, alarms and leases come from the machine whose run was closest before the
+/// point. Runs are compared by revision, and within one revision by the machines' clocks. Backups
+/// whose users are certain are preferred, then those with newer leases, then those that are proven.
+/// At one revision, the newest point comes from the folder with the higher `base-users`.
+///
+/// A point by time is the highest revision that a name or a `seen-at` dates up to that time. If
+/// another agent saw that revision more than 5 seconds after the time, or two clocks give different
+/// revisions, the command names both revisions and refuses.
+///
+/// If a tick is missing or damaged and a later one is there, the point ends before it, with a loss.
+/// Missing newest ticks show only in the point's age. A witness that contradicts a segment also
+/// rules out the later ticks of that folder. Ticks of a replaced history count only for its own
+/// points.
 final class Choice {
 
   /// A few runs: a point that is further from the time that was asked for is worth a word.

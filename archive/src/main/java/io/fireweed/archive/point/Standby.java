@@ -40,6 +40,10 @@ import java.util.stream.Stream;
 ///
 /// The db is built once, as for any restore, and then [moved on][#advance]. That handles the plain
 /// case alone: at anything odd it fails, and a new build from the store decides.
+///
+/// The agent lists the repository every second. It compares the rows with every machine's newest
+/// witness, and reads each new base once, in the background. It builds the db anew at each start,
+/// and after a hole, a new machine or a differing hash.
 public final class Standby implements AutoCloseable {
 
   /// Beyond this, a db that is mostly empty pages is built anew.

@@ -42,6 +42,11 @@ import java.util.stream.Stream;
 ///
 /// A mark alone deletes nothing: the rule must still let go of it then. The chain to a folder's
 /// newest revision, the one to its head, whatever a plan names and the [Evidence] always stay.
+///
+/// For a folder that clones of a machine have filled with different rows, nothing expires. Where
+/// the rows cannot be decrypted, a chain that nothing goes on from stays if it has several segments
+/// of its own, or if a record contradicts its history. With `--identity`, nothing is deleted from a
+/// folder that is still written unless that identity opens its newest chain.
 public final class Expiry {
   /// Long enough for any restore that began before the mark.
   private static final Duration GRACE = Duration.ofDays(1);

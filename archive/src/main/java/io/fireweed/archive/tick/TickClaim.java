@@ -18,6 +18,10 @@ import java.util.function.LongSupplier;
 ///
 /// The writer says in the store how far it has come. Another takes over when a revision that it has
 /// seen itself stays beyond that. So an idle cluster costs no request. For one thread at a time.
+///
+/// The writer renews the claim at most every 5 seconds, and another agent waits 9 seconds for it.
+/// It does not wait if the claim is of another cluster, is beyond the cluster's revision, or has
+/// another tip.
 public final class TickClaim {
   private static final String KIND = "claim";
   private static final Duration RENEWAL = Duration.ofSeconds(5);

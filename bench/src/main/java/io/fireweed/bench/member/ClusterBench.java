@@ -17,6 +17,10 @@ import java.util.Map;
 ///
 /// Rows are the words of [#rows], `first` and `join`; without any, all of them. All but `join` run
 /// over TLS, unless the word `plain` is among them.
+///
+/// Puts have 256 bytes and go through all members, those of one client through the leader. Gets are
+/// linearizable. In `kubernetes`, 64 clients compare and put values of 2 kB under 500 watchers,
+/// beside paged lists and compactions. CPU is that of all three members for one call.
 public final class ClusterBench {
   private static final int MEMBERS = 3;
   private static final String JOIN = "join";

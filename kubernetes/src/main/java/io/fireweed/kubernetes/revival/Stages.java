@@ -21,6 +21,11 @@ import java.util.stream.Stream;
 /// | [#DEFINITIONS], [#NAMESPACES] | the gates |
 /// | [#VOLUMES] | PersistentVolumes, which would be released without their claims |
 /// | [#STOPPING_PODS] | pods that have to wait for their kubelet |
+///
+/// Before a namespace or CRD is written, what has vanished again is written once more. If a key has
+/// changed since the preview, the namespace or CRD is held back, so that a second call still finds
+/// it absent. Dependants that went first get their owners back if no controller has adopted them,
+/// owners first.
 final class Stages {
   private static final int ROOTS = Revival.MAX_DEPTH + 1;
   private static final int LATE = ROOTS + Revival.MAX_DEPTH + 1;

@@ -34,6 +34,24 @@ import java.util.Optional;
 
 /// Checks whether a later state has all writes of a data directory. If the later state has
 /// compacted too much to show that, the directory's last revision is looked up in the backups.
+///
+/// A later state lacks writes of the directory in these cases:
+///
+/// - Its revision is lower, or it would take more changes to get its users and roles than its auth
+///   revision is higher by.
+/// - It has the directory's last revision, and the keys there differ.
+/// - It has compacted that revision, and has a row or key from up to then that did not live in the
+///   directory, or a key with another create revision or an impossible version.
+/// - Its backups have other rows at that revision, or in the segments that lead there since the
+///   last base and the directory's compaction.
+///
+/// etcd 3.4 salts a password anew on each member, so another hash shows nothing by itself. A
+/// password counts as changed only if the directory's log still has the entry that set it; with 3.4
+/// that must be one of the last 16.
+///
+/// If the directory's last revision is in a hole of the backups or beyond them, a key without a
+/// lease counts as missing if it was created after the last row that both have, and the later state
+/// has no trace of it.
 abstract sealed class DiskComparison implements DbOperations.Later {
   final LocalDbOperations dbOperations;
   final Backups backups;

@@ -68,6 +68,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /// Salvages a stopped member's directory, and stores what it has beyond the repository.
+///
+/// All keys at the last saved revision are compared, or after a compaction the rows that it left.
+/// If the disk has no trace of a key that the backups gained after the last row that both have,
+/// deletions may explain that. The disk is then used with a warning, provided that it belongs to a
+/// known member, shares a row with the backups, was neither forced nor bumped, and has no lower
+/// raft term or index. Otherwise the operator decides with `--directory`, as also for a disk of an
+/// unknown cluster that is ahead of the backups. A disk with later writes that lacks saved changes
+/// of users contradicts the backups.
+///
+/// If a db names its member and does not fit its log, the log is used, and the db is reported as
+/// missing unless a majority of several voters have intact logs.
 final class DiskSalvage {
   private static final int MAX_LISTED = 1000;
 

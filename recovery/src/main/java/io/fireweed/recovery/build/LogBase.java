@@ -35,6 +35,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Finds a snapshot in the backups on which to replay a log whose db is lost.
+///
+/// That is the newest base, if the two share their last writes. Otherwise the log of a restored
+/// cluster is replayed on the restored point. Only a plan names that point exactly: after
+/// `fireweed restore`, or if the point has expired, the recovery exits with 3.
 record LogBase(Node node, Backups backups) {
   /// Writes a db snapshot, if the backups hold a suitable one.
   private interface Maker {

@@ -41,6 +41,17 @@ import java.util.stream.Stream;
 /// Decides whether a running cluster is the right one. `node start`, `wait`, `join`, `recover` and
 /// `doctor` all use this check, so that none accepts or recommends what another refuses.
 ///
+/// If two sides of a split both serve under one cluster id, neither is accepted. The other side is
+/// also looked for wherever a backup has seen a member in the last 30 days. Members that a head
+/// records as removed are refused while they list a silent member that went on without them.
+///
+/// Members that answer only at their peer port are an objection if they have a higher revision, and
+/// belong to a cluster that no backup or plan knows, to the same restore, to this cluster with
+/// other members, or to the cluster that was restored.
+///
+/// Servers whose TLS handshake fails block a restored cluster if they hold a majority of the old
+/// addresses, and otherwise cause a warning.
+///
 /// @param unchecked gets a warning for each comparison that could not be made
 public record ClusterCheck(
     Machine machine,

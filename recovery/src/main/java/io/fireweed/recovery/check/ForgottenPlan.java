@@ -24,6 +24,15 @@ import java.util.stream.Stream;
 
 /// Detects a plan that is left from an earlier outage. A plan stays open for a day, even if its
 /// outage has ended in another way. `--plan` confirms that the operator still wants it.
+///
+/// A plan looks forgotten in these cases:
+///
+/// - It has `--at`, and the cluster was still backed up 30 minutes after the plan was written.
+/// - It has `--lost` or `--without`, and the cluster was backed up more than a minute later.
+/// - It is one of these two kinds, and is dated that far in the future.
+/// - No member is in yet, and another cluster has since been backed up beyond the plan's backups,
+///   or for 30 minutes. Without `--at` and `--history`, the first backup of a recovered cluster
+///   counts too, from a minute before the plan.
 public record ForgottenPlan(Node node, Plan plan) {
 
   private static final String AHEAD = "it was dated by a clock that is ahead of this machine's";

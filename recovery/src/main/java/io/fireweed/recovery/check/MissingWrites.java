@@ -43,6 +43,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Lists the writes that this machine has or knows of, and that the point of a plan lacks.
+///
+/// A disk is compared with the point if it comes late, if it lies beside the reported one, if the
+/// reports do not cover all its new revisions, or if it may have other users. Only its own machine
+/// then exits with 3, as it does if the point can no longer be read. The directory of another
+/// member is ignored if it cannot be read, or if that member or a majority has reported a whole
+/// log.
+///
+/// However many logs are intact, these count as missing: a directory of another cluster, a backup
+/// that this machine remembers and the point lacks, and a disk that is beyond the backup from which
+/// `fireweed restore` made the cluster.
 public final class MissingWrites {
   private final Node node;
   private final Plan plan;

@@ -54,6 +54,30 @@ import java.util.stream.Stream;
 
 /// Compares a stopped member's directory with its cluster and its backups, for `node start` and
 /// `doctor`. It refuses a directory that would overwrite the cluster's writes, or lose its own.
+///
+/// If the cluster runs, a directory is refused if it is another or a removed member's, has writes
+/// that the cluster lacks, or has a different raft log. It is also refused in these cases, most of
+/// which are checked only while the cluster is down:
+///
+/// - Its WAL is damaged or ends before its db, or its db does not follow from its WAL.
+/// - Another cluster serves at `cluster.endpoints`, or a recently restored cluster accepts
+///   connections at most of its peer URLs.
+/// - A backup saw this member removed, at a later revision, or as the only member on another
+///   machine.
+/// - Its WAL is behind the backups, and its voters could form a quorum without those added later.
+/// - It is a lone member that is behind the backups, or whose cluster had several members.
+/// - It belongs to another cluster than the backups, has a db from before the recovery, or was
+///   restored before later backups or from another history than `--history` names.
+/// - It was built by a plan with `--at` that was cancelled before any member had joined.
+/// - It was restored by hand, and this machine's spool or a member of an earlier restore has later
+///   writes.
+///
+/// A directory that was restored by hand and has no backups yet is also refused while an earlier
+/// cluster has a quorum or later keys, or is unreachable and still backed up. The same holds while
+/// the cluster of a plan or of another restore accepts connections or is unreachable.
+///
+/// Some conflicts show only once the cluster has a quorum. If this member has completed that
+/// quorum, `node start` stops it again.
 public final class StartCheck {
   private static final Disk DISK = new LocalDisk();
   private static final String INSTEAD_OF_OLD_COPY =

@@ -55,6 +55,14 @@ import java.util.stream.Stream;
 ///
 /// Ids are no proof: members that start empty derive the same ids from their flags again.
 ///
+/// What this machine has saved to another repository counts for the revision that the cluster must
+/// have reached. Its spool, and what a disk has reported to a cancelled plan, count for their last
+/// rows too; an encrypted report does so only with the identity.
+///
+/// A cluster whose plan was abandoned is refused. If the newest point was restored and the old
+/// cluster went on, the restored one is refused for the first day of its backups. For an earlier
+/// point that is a warning, unless the old cluster still saved writes 30 minutes after the restore.
+///
 /// @param history the history that the operator has chosen, if the backups have several
 /// @param remembered the last head that this machine wrote, to any repository or spool
 /// @param comparedRevision backups that end by this revision are not worth a snapshot, because

@@ -17,6 +17,9 @@ import java.util.Set;
 ///
 /// If a member was down for long, compactions leave nothing to compare. That is normal, unless the
 /// later cluster may have been started with `--force-new-cluster`.
+///
+/// In that case, writes that cannot be shown to be present count as missing. That includes those of
+/// a damaged directory, the uncommitted end of its log, and its users if they were changed since.
 public record LeftoverDirectory(Node node, MemberDir place) {
   /// Why a later state may not have all the writes of the directory.
   public enum Difference {

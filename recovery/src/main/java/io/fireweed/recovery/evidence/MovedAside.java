@@ -23,6 +23,9 @@ import java.util.Optional;
 
 /// Compares the data directory with directories that the operator has moved out of the way. While
 /// the cluster is down, nothing else would show that the data directory is an old copy.
+///
+/// A moved directory counts until the backups have gone on for a week after its last write. For a
+/// recovery, one with a higher revision counts at any age.
 public record MovedAside(Node node) {
   /// The ending of the work file with the id of the member that a join has made.
   private static final String JOINED = ".joined";

@@ -32,6 +32,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Finds this machine's old directory for a plan, and refuses to ignore one that has more writes.
+///
+/// A directory that `node join` or a plan without a cluster has moved aside is used if it is ahead
+/// of the data directory. If any other directory of this member is ahead of it, the recovery
+/// refuses. These places are searched:
+///
+/// - a renamed folder `member`, and a parent or log with a suffix, such as `etcd.bak/default` or
+///   `wal.lost`;
+/// - a directory of any name in a folder beside or inside the data directory;
+/// - a directory of the same name in a folder beside the parent;
+/// - the directory in which a backup last saw the member, also as the target of a link;
+/// - a db of any name in or beside the data directory.
 public final class OldDirectory {
   private final Node node;
   private final Plan plan;

@@ -19,6 +19,11 @@ import java.util.Set;
 
 /// Compares a directory from before a bump with the restored cluster. A restore can only have given
 /// up the writes that the backups or a plan knew of, and the old members may have run since.
+///
+/// Such writes are shown if no history has the directory's last rows and one has others there, or
+/// if the directory is beyond all that backups and plans knew of. Unless a restore went back in
+/// time, they are also shown by a row of the point from up to then that did not live in the
+/// directory.
 public record PreRestoreDirectory(Catalog catalog, List<Plan> plans) {
   /// {@return `CONTAINED` unless something shows writes that nobody knew of}
   ///

@@ -23,6 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Compares the point of a recovery with the other repository, and with other `cluster.name`s.
+///
+/// The bump of the new cluster goes beyond the revisions of both repositories.
 public final class RemoteBackups {
   private final BackupView backups;
   private final Plans plans;

@@ -28,6 +28,9 @@ import java.util.stream.Stream;
 ///
 /// A report never expires, so that machines can arrive hours apart, and the guard keeps the member
 /// down. Without a guard, only the member's answer or a new backup shows that it has started.
+///
+/// The plan is refused if a reported member answers with later revisions, if a backup has read from
+/// the old cluster after a report, or if the backups have passed its point.
 public record RestartedMembers(Node node, Plan plan) {
 
   private static final String TIME = "time";

@@ -47,6 +47,13 @@ import java.util.stream.Stream;
 ///
 /// A machine that opens a plan by itself refuses on such a sign. An operator who writes the plan
 /// overrules the sign, and only gets a warning.
+///
+/// A plan for a history that a restore has replaced counts the voters of the later plans. No plan
+/// is written for the backups of an abandoned cluster, unless `--history` names them.
+///
+/// A plan that no member is in yet is refused if another cluster was restored from either
+/// repository since it was opened. Once members are in, it is refused only if the other cluster has
+/// backups, or serves while the plan's cluster does not.
 public record SuccessorSearch(BackupView backups, Plans plans) {
   private static final String REPLACED = "another cluster may have replaced this one: ";
 

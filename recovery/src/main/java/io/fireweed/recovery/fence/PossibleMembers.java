@@ -38,6 +38,11 @@ import java.util.stream.Stream;
 /// An **unknown address** is one that some machine has recorded, but that belongs to no member of
 /// the plan. If it is silent, it may be a quorum by itself. It becomes known when a member that is
 /// not behind the backups lists it.
+///
+/// If a member or disk that is not behind the backups knows an additional voter, or a voter at
+/// another address, its machine writes the step `voters`. The plan uses the list of the member that
+/// is furthest ahead, also for the new cluster unless the operator gave `--members`. Every machine
+/// needs a release that knows this step.
 public final class PossibleMembers {
 
   private final Node node;

@@ -32,6 +32,18 @@ import java.util.stream.Stream;
 
 /// Waits until the old cluster cannot have a quorum, and refuses if it has one. Each public method
 /// checks once, and may pause before it tells the caller to try again.
+///
+/// Clocks may differ, so the first machine also watches the repository for the time of one backup
+/// run, at most a minute. A new read or tick in that time proves a quorum. A tick does not count if
+/// its machine takes part in the plan, or if `--lost` does not name its member.
+///
+/// While the last read still counts, `down` steps are enough only if those of machines that have
+/// backed up their members leave no quorum, or if every machine with such a read takes part.
+/// Otherwise the machines watch in the same way. A read or tick in the first 15 seconds begins the
+/// watch again, and a later one is a refusal.
+///
+/// If the furthest disk lists fewer voters than the backups, neither list may have a quorum. The
+/// machines also wait for the report of a learner, whose disk may hold the newest writes.
 public final class QuorumLossWait {
   /// Right after a crash, the last backup still shows a quorum. Machines that begin together get
   /// this long to report to each other that it is gone, even if another backup appears meanwhile.

@@ -36,6 +36,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Decides whether etcd may start on this machine's directory.
+///
+/// Unless a plan has put a directory aside on this machine, a directory of any cluster counts as
+/// old if a file of its log is older than the plan.
 public final class Guard {
   private static final String JOIN =
       "bring this machine in with: fireweed node join; its directory is kept";

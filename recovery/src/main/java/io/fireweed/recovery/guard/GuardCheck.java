@@ -39,6 +39,9 @@ import java.util.function.Consumer;
 ///
 /// A repository that fails or hangs must not keep etcd down. So every read has a time limit, and a
 /// read that fails is named in a note and otherwise ignored.
+///
+/// The plans are read for at most 5 seconds. For an empty directory, the heads are read and the
+/// cluster is asked as well.
 public final class GuardCheck {
   private static final Duration STORE_LIMIT = Duration.ofSeconds(5);
 

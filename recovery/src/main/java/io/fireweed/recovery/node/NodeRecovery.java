@@ -48,6 +48,10 @@ import java.util.List;
 import java.util.Optional;
 
 /// `fireweed node recover`, `restore` and `join`: finds or opens the plan, and goes through it.
+///
+/// The point of the backups is built before anything is stopped. Its keys come from the stopped
+/// member's db if that has the hash of the last witness or checksum, and all else from the label of
+/// the base.
 public final class NodeRecovery {
   /// Without conditional writes, each machine waits this long for every machine before it, so that
   /// only one opens a plan.

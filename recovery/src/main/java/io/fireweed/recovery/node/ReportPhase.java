@@ -56,6 +56,16 @@ import java.util.stream.Stream;
 /// The first half of a recovery on one machine. It waits until the old cluster cannot have a
 /// quorum, stops the member, and reports what its disk holds. When all machines have reported, it
 /// chooses the restore point.
+///
+/// Before it builds its offers, a machine uploads its agent's spools, and refuses if it cannot read
+/// one. If the backups grow beyond the best offer before the point is fixed, the plan is refused,
+/// and the next one has those writes. It is also refused if the backups have grown since the report
+/// with that offer, unless its tail is a segment with the same rows, or the same log was reported
+/// later.
+///
+/// A cluster that went back in time with `--at` differs from the backups on purpose. Until it has a
+/// backup, a further recovery uses its disks without comparing them, and is refused if none
+/// survives.
 final class ReportPhase {
 
   /// More names would not fit into a label. The base and the last segment imply the others.

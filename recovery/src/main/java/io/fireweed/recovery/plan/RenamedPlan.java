@@ -19,6 +19,10 @@ import java.util.stream.Stream;
 ///
 /// A clone has the same ids, and is rightly given another name. But beside a clone's plan the
 /// backups of the original go on, or they have other rows.
+///
+/// Under this name, `node recover` and `node join` then refuse, `node wait` waits, and
+/// `restore @latest` exits with 3. The plan does not count if this name has a later plan. The guard
+/// does not remember such a plan.
 public record RenamedPlan(Plan plan) {
   /// {@return the last that is open, or has made a cluster}
   ///

@@ -26,6 +26,10 @@ import java.util.function.Predicate;
 
 /// Backups of a cluster that must not run: a plan has replaced it and they go on, or it was given
 /// up and they are the newest.
+///
+/// The alarm about a replaced cluster ends when the plan is abandoned, or when those backups have
+/// stopped for 20 runs and at least 10 minutes. The backups of an abandoned cluster raise it until
+/// they are deleted or replaced.
 public record ReplacedBackups(Code code, String text, String hint) {
 
   /// {@return the first in a catalog} Plans that cannot be read are left to `doctor`.

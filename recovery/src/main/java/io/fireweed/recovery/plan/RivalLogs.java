@@ -11,6 +11,9 @@ import java.util.function.Predicate;
 ///
 /// `etcdutl snapshot restore` keeps the ids, and its bump puts an old snapshot above every later
 /// write. Neither revisions nor terms tell then which side counts, so the operator must.
+///
+/// The operator cancels the plan, and gives one side `--directory ignore`. The new cluster starts
+/// beyond the revisions of both.
 public final class RivalLogs {
   private RivalLogs() {}
 

@@ -19,6 +19,9 @@ import java.util.Optional;
 
 /// What a disk has added to the backups for a plan that made no cluster. It lies in the repository,
 /// and the disk may have died since.
+///
+/// If old copies pass those writes, monitoring, `restore @latest` and `node wait` report that for a
+/// day, provided that a segment holds their revisions.
 public record UnusedReport(Plan plan, String seat, Report report) {
   /// {@return those of some plans, the furthest first}
   public static List<UnusedReport> all(List<Plan> plans) throws IOException {

@@ -20,6 +20,12 @@ import java.util.stream.Stream;
 
 /// The fixed point of a plan. It follows from the reports alone, so every machine finds the same.
 ///
+/// If a majority of the voters have intact logs, `--uncommitted drop` drops nothing, and the damage
+/// of other disks is no loss, unless such a disk shows a committed entry beyond those logs.
+/// Committed writes that differ from the chosen log or from the backups are a loss however many
+/// logs are intact. The uncommitted end of a log that the chosen log lacks is only a warning,
+/// unless the chosen member was forced.
+///
 /// @param source the machine whose offer was taken
 /// @param committedRevision up to which it is certain that clients could be told of it
 /// @param droppedRevision how far the best log went, if the operator had the rest dropped; else 0

@@ -9,6 +9,18 @@ import io.fireweed.recovery.pod.PodFacts.Volume;
 
 /// What a pod does next. No action opens a plan or gives up data, and each command still makes all
 /// its own checks.
+///
+/// The rows are tried in this order:
+///
+/// - A permit beside a blank, replaced or removed member is revoked.
+/// - A plan that an operator has begun is followed.
+/// - After `node stop`, or a refusal that protects writes on its volume, the pod waits for an
+///   operator.
+/// - A whole member is started, and after a recovery the pod waits for all members.
+/// - If there are a quorum and backups, the pod joins.
+/// - The first pod founds the cluster if its volume is blank, the repository is initialised and
+///   empty, and no pod runs etcd.
+/// - In any other case the pod waits, raises the alarm `member`, and prints the command.
 public sealed interface PodAction {
   /// The pod acts.
   enum Work implements PodAction {

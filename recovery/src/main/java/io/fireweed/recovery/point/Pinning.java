@@ -39,6 +39,10 @@ import java.util.stream.Stream;
 
 /// Makes a [Pin] of a point. Names tell what it needs, so that takes no identity.
 ///
+/// If no agent makes a segment of a point that only ticks hold, the ticks are stored as a segment
+/// here. With encryption, that requires the identity and the recipients. Without an identity
+/// `seen-at` cannot be read, so a time gives the last revision that a name dates.
+///
 /// @param waits hears when it waits for an agent
 public record Pinning(
     OpenRepository repository,

@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 
 /// Searches the backups under other `cluster.name`s. A machine that was restored from an old image
 /// may still have the name from before the cluster was renamed.
+///
+/// If the repository has the cluster under a newer name, a recovery refuses, or exits with 3 if it
+/// has an old disk. The cluster check blocks a cluster below the newer name's revision.
 public final class OtherClusterNames {
   private final Listing listing;
   private Optional<Catalog> whole = Optional.empty();

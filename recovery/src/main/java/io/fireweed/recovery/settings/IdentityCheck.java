@@ -21,6 +21,11 @@ import java.util.stream.Stream;
 
 /// Verifies that the configured member and directories are really this machine's, before a command
 /// reports that member as stopped, stops it or removes it.
+///
+/// In a plan, `--peer-urls` with another address is refused, unless the machine's directory or
+/// backups show that it is that member's. The machine of a new member needs the address that the
+/// plan has for it, or `--peer-urls`, unless it has built that member or a backup has seen it there
+/// behind NAT.
 public record IdentityCheck(Node node) {
   /// A member that is starting listens a moment before it has locked its files.
   private static final int ATTEMPTS = 4;

@@ -19,6 +19,9 @@ import java.util.TreeMap;
 
 /// Detects that a member has moved to another machine, and has left its name and an old directory
 /// here. This machine then cannot know whether the member is stopped, or what its disk holds.
+///
+/// The machine may speak for the member again if it has the member's directory back, or with
+/// `--history`.
 public record MovedMember(Node node) {
   /// Refuses to report for a moved member in a recovery, unless `--lost` names it.
   public void requireHere(Opening opening) throws IOException {

@@ -16,6 +16,15 @@ import java.util.Optional;
 
 /// The part that this machine plays in a plan.
 ///
+/// The disk of a member that the plan drops may be read on any machine. If a backup or a plan has
+/// seen that member on another, this requires `--peer-urls` or `--lost`.
+///
+/// If a plan moves a name, each of the two machines finds out from its addresses, or from
+/// `--peer-urls`, whether it is the old or the new one. The plan waits for the old one too, unless
+/// `--lost` names the member. The new machine speaks for the old member only if a backup or a plan
+/// has seen that run on it, or if it has the member's disk and they have seen it on no other
+/// machine.
+///
 /// @param name the name under which it writes its steps
 /// @param voter the voter of the old cluster that it may report as stopped
 public record PlanRole(String name, Optional<Peer> voter) {

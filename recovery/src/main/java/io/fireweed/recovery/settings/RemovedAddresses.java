@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 ///
 /// `--force-new-cluster` removes members too, and those may run on as a quorum. It leaves one of
 /// the earlier voters, so a removal is ordinary if it leaves at least two.
+///
+/// Such an address in `cluster.endpoints` raises no alarm.
 public record RemovedAddresses(Set<Address> addresses) {
 
   /// {@return the addresses that some head saw removed, and that no later member list has}

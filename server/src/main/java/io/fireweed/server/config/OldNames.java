@@ -9,6 +9,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Flags of etcd 3.4, 3.5 and 3.6 that 3.7 no longer has, and what they are now.
+///
+/// An old name works in flags, the environment and the file, with a warning that names today's flag
+/// or feature gate. An old switch together with its gate is refused, as in 3.6.
 final class OldNames {
   private static final String PREFIX = "experimental-";
 

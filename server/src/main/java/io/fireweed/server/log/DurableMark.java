@@ -30,6 +30,11 @@ import org.slf4j.LoggerFactory;
 /// itself only with segments, snapshots and at the end, so after a power cut it may say less than
 /// it could. The end of a program costs it nothing.
 ///
+/// The place in the log decides, and not the term and index of its last entry. A log is only
+/// appended to, so its place never goes back, whereas its last entry does when an uncommitted tail
+/// is overwritten. The place also covers records that are no entries, such as a vote. A log without
+/// a mark, as a restore makes it, gets one with its first write.
+///
 /// Source: this project; etcd 3.4.23 to 3.5.30 ignore the file.
 final class DurableMark implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DurableMark.class);

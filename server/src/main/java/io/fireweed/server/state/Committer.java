@@ -15,6 +15,10 @@ import java.util.concurrent.locks.ReentrantLock;
 /// A turn takes all that has gathered, commits it, then does one step of a compaction. Whatever
 /// fails while the db is written is the end: nothing more becomes durable. No thread is in here:
 /// [Turns] takes the turns, and other work on the db comes [between][#between] them.
+///
+/// Rows and the log index that they reflect become durable in one transaction, so a crash leaves a
+/// db that the log continues. Readers look at the rows that gather, then at those being committed,
+/// then at the db. At most 64 MB wait here; then applying waits.
 final class Committer {
   /// Work on the db that no commit may disturb.
   @FunctionalInterface

@@ -26,6 +26,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Checks whether a running cluster contradicts a head. The head must have been read before `now`.
+///
+/// A cluster contradicts a head in any of these cases:
+///
+/// - It has another id, or its revision, raft index or auth revision has gone back. A lower raft
+///   term counts if the saved revision is compacted.
+/// - Its revision has risen by more than its raft log has entries, as after a bump.
+/// - The last saved revision has other rows. Of more than 1,000 rows, the last is enough. If the
+///   revision was compacted, the older rows that the compaction left are compared.
+/// - Its HashKV at that revision differs, which is asked in every run only of a small db. If a
+///   compaction has changed the hash, the new one is compared with the ledger; unless they agree, a
+///   snapshot is compared with the head's `living`. After a compaction at that very revision, or
+///   without `living`, the count of keys and the first keys are compared.
 public record Continuity(Keys keys, LinearizableRead now) {
 
   /// {@return the id or counter that contradicts the head} No rows are read.

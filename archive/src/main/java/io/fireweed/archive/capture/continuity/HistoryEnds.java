@@ -18,6 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// Finds the last saved state of each history in a catalog, even if its head was replaced.
+///
+/// For a history without a head, the copy in the work directory is used, and otherwise the newest
+/// object that can be decrypted.
 public record HistoryEnds(Catalog catalog, Workspace workspace) {
   private static final String ENDED = "ended-";
 

@@ -24,6 +24,9 @@ import java.util.function.LongSupplier;
 /// The tick with which a history ends. Its name tells a cluster from a copy that was made after the
 /// last segment, and has written something else since.
 ///
+/// The cluster's rows since the head must give the link in that name. If a compaction has taken
+/// some of them, only the tip is compared.
+///
 /// @param from the head, if the tick's link goes on from there and so stands for all rows between
 public record LastTick(ObjectName name, Optional<Position> from) {
   /// {@return the last tick of a folder, unless its head or a base is as far}

@@ -23,6 +23,10 @@ import java.util.Optional;
 /// Finds the users and roles of a head's base. An old copy of the cluster can pass the saved auth
 /// revision with different changes, so the revision alone does not reveal it.
 ///
+/// Each change adds or removes one thing, and raises the auth revision by one. So a snapshot that
+/// differs from the saved users in more things than its auth revision has risen by is of another
+/// history.
+///
 /// @param stored nothing if the repository is out of reach
 /// @param work the folder of a `Workspace`, which may have them as [KeptUsers]
 public record SavedUsers(Optional<Stored> stored, Optional<Path> work) {

@@ -22,6 +22,19 @@ import java.util.Optional;
 /// Compares a cluster that has compacted beyond the head with what any machine saved in that gap.
 /// No digest links the two sides of a gap, so without this check a member started with
 /// `--force-new-cluster` could pass for the cluster that it left.
+///
+/// Each folder that ends inside the gap is compared by the tip of its last revision, ticks
+/// included. If the compaction removed that revision, the folder is read from the newest row that
+/// is left. The two differ if a remaining row is another in the folder, if the folder has changed
+/// or deleted a key whose older row is left, or if a key was created before the folder's end and
+/// did not live there. A folder that cannot be decrypted is compared by the `written` of its head,
+/// which leaves out its ticks. So a command that builds a point after the hole compares again; a
+/// standby skips the comparison of created keys.
+///
+/// With the work directory or the identity, a new history also begins if a key's version or create
+/// revision does not fit the saved rows, or if no saved row is left and most keys without a lease
+/// are gone. One run exits with 3 if most keys are gone although a row is left. It also does so if
+/// nothing confirms a folder's last revision, and at most one of the last run's members is left.
 public record GapCheck(BackupRun run, ObservedCluster observed, TakenSnapshot taken) {
   /// {@return why a new history must begin in place of the hole}
   public Optional<String> findBreak() {

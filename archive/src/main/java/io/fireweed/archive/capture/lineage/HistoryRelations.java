@@ -30,6 +30,18 @@ import java.util.Set;
 /// Works out which histories of all machines a new history continues, replaces or contradicts.
 ///
 /// That needs the running cluster, so the result is stored in a record for later readers.
+///
+/// A restore record explains the cluster if it has the cluster's id, and the cluster has the row of
+/// its bump, or without a bump its last rows.
+///
+/// The restored history, or one that an earlier restore has made, may have grown between the
+/// restore and this first backup. It is then replaced only by one of its own machines, with the
+/// work directory that saved its last revision. That run exits with 3, once, and monitoring reports
+/// those writes for a day. Any other history that has saved writes since the restore is also
+/// replaced only by one of its own machines, but without that alarm.
+///
+/// If this machine's own history was removed, the next one inherits its rivals, unless the cluster
+/// contradicts the removed head or has the last rows of a rival.
 public final class HistoryRelations {
   private final Catalog catalog;
   private final HistoryEnds ends;

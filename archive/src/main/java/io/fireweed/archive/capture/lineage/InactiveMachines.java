@@ -17,6 +17,8 @@ import java.util.Optional;
 /// No other run compares their last writes with the cluster, and `points` can do so only while
 /// those are recent. So each head is compared once with this machine's ledger, which costs the
 /// member nothing.
+///
+/// A machine counts as inactive when it has missed three runs.
 record InactiveMachines(BackupRun run) {
   /// A file in the `Workspace`: a line for each head that was compared.
   private static final String COMPARED = "compared";

@@ -25,6 +25,9 @@ import java.util.stream.Stream;
 
 /// Copies the record of a restore from the other repository. Without it, the restored cluster would
 /// count as an unrelated one here.
+///
+/// If several clusters have had the old id, and no rows show which was restored, nothing is copied.
+/// The new history then contradicts the old ones until the operator accepts it.
 public final class RestoreRecordImport {
   private RestoreRecordImport() {}
 

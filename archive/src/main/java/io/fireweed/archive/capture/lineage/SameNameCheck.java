@@ -36,6 +36,21 @@ import java.util.stream.Collectors;
 /// Looks for other clusters that were saved under the same name since this history began.
 ///
 /// The check lists all objects, so it runs only with a witness or after a sign of trouble.
+///
+/// The signs are an election, a pause of the runs, a run that failed or was killed, and a head that
+/// a clone has replaced. The check reports a folder that contradicts this one and that no restore
+/// has replaced, and a plan that has fixed the point from which this cluster is replaced.
+///
+/// A history with a higher revision or auth revision than the cluster is a clone's, or that of the
+/// other side of a split. If only one member is left, so is one with other users at the same auth
+/// revision. Such histories are also looked for during the alarm of a split, in the run that ends
+/// it, and in a run that finds at most one of several members left. The new history then
+/// contradicts that one, but its own parent only if the ticks in question are in this machine's
+/// folder.
+///
+/// Ticks are listed before the linearizable read, so no clock is involved. Those with which another
+/// machine's folder ends are compared with the head's tips, and after a sign of trouble with a
+/// watch.
 public final class SameNameCheck {
 
   /// A cluster that was not saved for more runs than this may have been replaced meanwhile.

@@ -17,6 +17,9 @@ import java.util.Optional;
 
 /// Raises an alarm while another cluster runs beside a restored one. The other cluster may have no
 /// backups, so nothing else would report it. The checks end with the first run that finds none.
+///
+/// They ask every address where the backups saw a member, with the configured login, and go on for
+/// a day at most.
 public record SecondClusterCheck(BackupRun run) {
   /// The file in the work directory that is not empty while a check is due.
   private static final String DUE = "look-beside";

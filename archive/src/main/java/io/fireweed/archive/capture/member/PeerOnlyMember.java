@@ -18,6 +18,10 @@ import java.util.function.Consumer;
 
 /// A member that answers only at its peer port. Go's etcd does so from its start until it has had a
 /// quorum, so the last survivor of a cluster looks stopped to a client once it has restarted.
+///
+/// That port reports the cluster id and members (`/members`) and the revision (`/members/hashkv`)
+/// without a login. A revision costs the member a hash of all keys, unless it is not beyond the one
+/// that is asked for.
 public record PeerOnlyMember(PeerPort port, ListedCluster cluster) {
   /// {@return the members that answer at some peer URLs, which are asked in parallel}
   ///

@@ -10,6 +10,11 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /// Decides whether a snapshot is the cheaper way for a member to deliver the unsaved changes.
+///
+/// That is so if the backup is 100,000 revisions behind, or an eighth of the db within the bounds
+/// below. It is also so after many new leases, or many keys that were created or deleted in one
+/// response of over 8 MiB, unless the db is large for their number. Without disk space for the
+/// snapshot, the run asks for the watch all the same, and prints a note.
 public record Backlog(Workspace workspace, LinearizableRead now) {
   /// A member needs three to four times a watch's backlog in memory. A backlog up to the lower
   /// bound is always accepted, and up to the upper bound if the db is eight times as large.

@@ -14,6 +14,10 @@ import java.util.stream.Stream;
 /// The current users, recipients and etcd release. A change of any of them needs a new base, and
 /// causes no watch event.
 ///
+/// A run that finds other users writes a segment that says so, even without rows, and then takes a
+/// base. It also takes a base if the head has no `roster`. With etcd 3.4, a new history begins if
+/// the metrics or a snapshot have a lower auth revision than the head's `base-users`.
+///
 /// @param accounts see [AuthState]
 /// @param roster see [AuthState#findRoster]
 /// @param counted see [AuthState#findRevisionInMetrics]

@@ -61,6 +61,12 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /// Writes one machine's folder in the order of `docs/internals/repository.md`, and keeps its head.
+///
+/// A machine that was set back has an old head in its work directory. The store's head is taken if
+/// it is of the same history, and has saved or seen more. Without such a head, an object beyond the
+/// machine's head begins a new history. That contradicts the old one if the cluster is behind the
+/// folder, or if its rows do not give the link of the furthest segment. An agent makes the same
+/// check before it stores its spool.
 public final class HistoryWriter {
   private static final long SEGMENT_BYTES = 64L << 20;
   private static final String ADOPTED = "adopted";

@@ -37,6 +37,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// The state of the cluster as one attempt read it, and whether it continues the saved history.
+///
+/// The HashKV of a large db is compared with the ledger only in a new raft term, or if the last
+/// successful run ended 1.5 times `backup.every` ago. A member that has delivered damaged rows
+/// since the last witness then causes a new history too. Otherwise only the next witness finds a
+/// difference, and the snapshot that follows is a contradiction if it has other rows up to the last
+/// witness that agreed.
 public final class ObservedCluster {
   private static final String SURROUNDINGS = "surroundings";
   private static final String TERM = "term";

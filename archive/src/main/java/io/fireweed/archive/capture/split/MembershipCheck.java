@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 
 /// Compares the current member list with the lists that earlier runs have seen.
 ///
+/// If a removed member is back while a listed one is silent, the silent one is `apart`, and the
+/// head keeps both of its lists as they are.
+///
 /// @param seen for the next head
 /// @param forced silent members that had removed some of those who serve now
 record MembershipCheck(SeenMembers seen, List<Long> forced) {

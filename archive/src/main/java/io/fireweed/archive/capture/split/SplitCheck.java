@@ -40,6 +40,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// Finds members that answer for another cluster than the one that was saved.
+///
+/// It asks the configured endpoints, all members that they list, and for 30 days the addresses of
+/// removed members. Members that serve reads must agree on the member list, the leader and the
+/// revision.
+///
+/// After a split, runs go on saving from the members in the head's `side`, as long as those have a
+/// leader. A member that is `apart`, or that was added during the alarm, may extend the history
+/// only if it agrees with a member of that side.
 public final class SplitCheck {
 
   private static final int MAX_ADDRESSES = 64;
