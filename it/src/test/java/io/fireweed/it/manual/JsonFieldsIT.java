@@ -111,7 +111,8 @@ class JsonFieldsIT {
     aVerbPrintsItsFields("points", "~/fresh; ~/backups");
   }
 
-  /// The repository has an alarm, since its backups are old. The agent has all else.
+  /// The repository has an alarm, since its backups are old. The agent has all else, and its
+  /// repository a plan that goes back in time.
   @Slow
   @Test
   void statusPrintsItsFields() throws IOException {
@@ -132,6 +133,9 @@ class JsonFieldsIT {
                   .formatted(etcd.clientUrl(), programs.etcd()));
       try (RunningAgent agent = new RunningAgent(file, Map.of())) {
         agent.await(coverage -> coverage.drill().isPresent() && coverage.standby().isPresent());
+        assertThat(
+                Samples.printed(Fireweed.program(), "recover", "--at=rev:2", "-c", file.toString()))
+            .contains("plan");
         aVerbPrintsItsFields("status", "-c ~/agent.yaml; ~/backups");
       }
     }
