@@ -37,7 +37,7 @@ class FullClustersIT extends Scenarios {
     fill(60);
     fill(60);
     raiseAlarm();
-    site.backup();
+    site.all().forEach(site::backup);
     assertThat(m1.fireweed("doctor").ends(0).text()).doesNotContain(NEAR_QUOTA);
 
     assertThat(loseAndRecover())
@@ -50,7 +50,7 @@ class FullClustersIT extends Scenarios {
   @Test
   void nearlyFullClusterIsWarnedOfAndTakesWrites() throws IOException {
     fill(85);
-    site.backup();
+    site.all().forEach(site::backup);
     m1.fireweed("doctor").ends(0, NEAR_QUOTA, "at 100 %");
 
     assertThat(loseAndRecover()).contains(NEAR_QUOTA, "at 100 %", "raise --quota-backend-bytes");
@@ -62,7 +62,7 @@ class FullClustersIT extends Scenarios {
   void keysThatDoNotFitFailTheDoctorAndAreRecoveredWithTheRemedy() throws IOException {
     fill(120);
     raiseAlarm();
-    site.backup();
+    site.all().forEach(site::backup);
     m1.fireweed("doctor").ends(3, NEAR_QUOTA, "with that quota etcd refuses new writes");
 
     assertThat(loseAndRecover())
@@ -87,9 +87,9 @@ class FullClustersIT extends Scenarios {
         });
   }
 
-  /// A hash commits the db, and the next write finds it full.
+  /// A snapshot commits the db, and the next write finds it full.
   private void raiseAlarm() {
-    m1.etcdctl("endpoint hashkv").requireSuccess();
+    m1.etcdctl("snapshot save " + site.folder.resolve("full.db")).requireSuccess();
     assertThat(m1.etcdctl("put one more").err()).contains("database space exceeded");
   }
 
