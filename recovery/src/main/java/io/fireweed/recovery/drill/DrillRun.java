@@ -115,7 +115,7 @@ final class DrillRun {
   }
 
   private Optional<Path> loseCluster(EtcdProgram program, Duration load) throws IOException {
-    origin = "three members of etcd " + program.version() + ", destroyed for this drill";
+    origin = "three members of " + program.describe() + ", destroyed for this drill";
     LostCluster cluster =
         new LostCluster(
             program,
@@ -252,14 +252,14 @@ final class DrillRun {
         skipStart();
         return;
       }
-      watch.begin("waiting for members of etcd " + program.version() + " to be healthy");
+      watch.begin("waiting for members of " + program.describe() + " to be healthy");
       long start = System.nanoTime();
       Path directory = membersDirectory(restore);
       TrialCluster cluster = TrialCluster.launch(program, ports, directory, area);
       boolean again = false;
       switch (cluster.awaitHealthy(plan.healthLimit())) {
         case TrialCluster.Start.Healthy() -> {
-          StepResult healthy = new StepResult.Passed("healthy: etcd " + program.version());
+          StepResult healthy = new StepResult.Passed("healthy: " + program.describe());
           add(DrillStep.Kind.START, "", healthy, start);
           readBack(cluster, ports, restore, tx, told, start);
           return;

@@ -38,6 +38,14 @@ public record EtcdProgram(Path path, EtcdVersion version, EtcdRelease release, M
     record Unusable(String reason) implements Search {}
   }
 
+  /// {@return whose server this is, and its version}
+  public String describe() {
+    return switch (maker) {
+      case ETCD -> "etcd " + version;
+      case FIREWEED -> "Fireweed's own server (compatible with etcd " + version + ")";
+    };
+  }
+
   /// Looks for the program of that choice, and asks it for its version.
   ///
   /// @param scratch a directory for what it prints

@@ -74,7 +74,7 @@ final class LostCluster {
   /// {@return what is left of the cluster; nothing if it failed before it was destroyed, which the
   /// steps tell}
   Optional<Remains> live(Duration loadTime) throws IOException {
-    watch.begin("starting three members of etcd " + program.version());
+    watch.begin("starting three members of " + program.describe());
     long start = System.nanoTime();
     for (int attempt = 1; ; attempt++) {
       Path directory = area.directory().resolve("lost-" + attempt);
@@ -85,7 +85,7 @@ final class LostCluster {
         case TrialCluster.Start.Healthy() -> {
           steps.add(
               DrillStep.Kind.START_NEW,
-              new StepResult.Passed("healthy: etcd " + program.version()),
+              new StepResult.Passed("healthy: " + program.describe()),
               start);
           return liveOn(cluster, ports, directory, loadTime);
         }

@@ -8,6 +8,7 @@ import io.fireweed.format.text.ShellWord;
 import io.fireweed.recovery.drill.Difference;
 import io.fireweed.recovery.drill.DrillReport;
 import io.fireweed.recovery.drill.DrillStep;
+import io.fireweed.recovery.drill.EtcdProgram;
 import io.fireweed.recovery.drill.SourceFacts;
 import io.fireweed.recovery.drill.StepResult;
 import java.io.PrintStream;
@@ -19,8 +20,8 @@ import java.util.Locale;
 ///
 /// JSON, stable: `verdict` (`proven`, `proven_on_files`, `different`, `unhealthy`, `damaged`),
 /// `source {origin, revision, compact_revision, hashkv, hash, keys, rows, leases, alarms, users,
-/// bytes, sha256_proven, auth_enabled}` (only `origin` if damaged), `etcd {path, version}` if one
-/// was used, `adjusted[]`, `steps[] {step, member, result, detail, seconds, count, lines[]}` with
+/// bytes, sha256_proven, auth_enabled}` (only `origin` if damaged), `etcd {path, version,
+/// maker}` if one was used, `adjusted[]`, `steps[] {step, member, result, detail, seconds, count, lines[]}` with
 /// `result` one of `passed`, `different`, `skipped`, `damaged`, `unhealthy`, `kept` if so asked,
 /// and `seconds`.
 final class DrillPrinter {
@@ -44,9 +45,7 @@ final class DrillPrinter {
   private void table(DrillReport report) {
     out.println("source    " + report.origin());
     report.facts().ifPresent(facts -> out.println("holds     " + holds(facts)));
-    report
-        .etcd()
-        .ifPresent(etcd -> out.println("etcd      " + etcd.version() + ", " + etcd.path()));
+    report.etcd().ifPresent(etcd -> out.println("etcd      " + server(etcd)));
     report
         .adjusted()
         .forEach(change -> out.println("adjusted  so that this etcd can open it: " + change));
@@ -70,6 +69,11 @@ final class DrillPrinter {
     }
     report.kept().ifPresent(path -> out.println("kept      " + path));
     out.println("verdict   " + verdict(report));
+  }
+
+  private static String server(EtcdProgram etcd) {
+    String whose = etcd.maker() == EtcdProgram.Maker.FIREWEED ? ", Fireweed's own server" : "";
+    return etcd.version() + ", " + etcd.path() + whose;
   }
 
   private static String holds(SourceFacts facts) {
@@ -137,7 +141,8 @@ final class DrillPrinter {
         .ifPresent(
             etcd -> {
               json.name("etcd").beginObject().name("path").value(etcd.path().toString());
-              json.name("version").value(etcd.version().toString()).end();
+              json.name("version").value(etcd.version().toString());
+              json.name("maker").value(etcd.maker().name().toLowerCase(Locale.ROOT)).end();
             });
     json.name("adjusted").beginArray();
     report.adjusted().forEach(json::value);
