@@ -2,6 +2,7 @@ package io.fireweed.net.dial;
 
 import io.fireweed.net.tls.TlsFiles;
 import io.grpc.ManagedChannel;
+import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -144,6 +145,9 @@ public final class GrpcDialler implements AutoCloseable {
   }
 
   private NettyChannelBuilder onLoop(NettyChannelBuilder way) {
+    // Otherwise gRPC searches the whole class path for OpenCensus, twice for every channel.
+    InternalNettyChannelBuilder.setStatsEnabled(way, false);
+    InternalNettyChannelBuilder.setTracingEnabled(way, false);
     return way.eventLoopGroup(loop).withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis);
   }
 
