@@ -13,8 +13,14 @@ jobs:
     with:
       script: .ci/run
 
+  data:
+    uses: ./.github/workflows/debian.yml
+    with:
+      script: .ci/nightly
+      argument: data
+
   packages:
-    needs: gate
+    needs: [gate, data]
     uses: ./.github/workflows/debian.yml
     with:
       script: .ci/release

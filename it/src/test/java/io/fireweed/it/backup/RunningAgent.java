@@ -18,7 +18,7 @@ import io.fireweed.recovery.kubeadm.KubeadmSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +43,11 @@ public final class RunningAgent implements AutoCloseable {
   private volatile Duration ahead = Duration.ZERO;
 
   public RunningAgent(Path configuration, Map<String, String> more) throws IOException {
+    this(configuration, more, InstantSource.system());
+  }
+
+  public RunningAgent(Path configuration, Map<String, String> more, InstantSource clock)
+      throws IOException {
     this.configuration = configuration;
     this.environment = new HashMap<>(more);
     environment.putIfAbsent("PATH", System.getenv("PATH"));
@@ -55,7 +60,7 @@ public final class RunningAgent implements AutoCloseable {
                 settings.machineId().orElseThrow(),
                 environment,
                 Optional.empty(),
-                () -> Instant.now().plus(ahead),
+                () -> clock.instant().plus(ahead),
                 (cluster, text) -> log.append(cluster + ": " + text + "\n"),
                 (_, _, text) -> text));
     CountDownLatch ready = new CountDownLatch(1);

@@ -79,8 +79,8 @@ class DrillCommandIT {
     assertThat(run.err()).isEmpty();
     assertThat(run.out())
         .contains("three members of Fireweed's own server")
-.contains("etcd      3.7.1, " + etcd + ", Fireweed's own server")
-.doesNotContain("members of etcd", "healthy: etcd")
+        .contains("etcd      3.7.1, " + etcd + ", Fireweed's own server")
+        .doesNotContain("members of etcd", "healthy: etcd")
         .contains("writes acknowledged")
         .contains("destroy the three members")
         .contains("read back by API")
@@ -111,7 +111,7 @@ class DrillCommandIT {
     assertThat(run.exitCode()).as("%s", run).isZero();
     assertThat(run.out())
         .contains("etcd      " + programs.version())
-.doesNotContain("own server")
+        .doesNotContain("own server")
         .contains("verdict   PROVEN: ")
         .doesNotContain("skipped");
     assertThat(names(work)).isEmpty();

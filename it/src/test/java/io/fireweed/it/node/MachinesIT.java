@@ -1,6 +1,7 @@
 package io.fireweed.it.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.Slow;
@@ -23,11 +24,13 @@ import io.fireweed.it.node.plans.TogetherIT;
 import io.fireweed.it.node.settings.SettingsIT;
 import io.fireweed.it.node.settings.WrongSettingsIT;
 import io.fireweed.it.node.site.Call;
-import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.it.node.site.Site;
+import io.fireweed.it.slow.Outcome;
+import io.fireweed.it.slow.SideBySide;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,51 +38,66 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.platform.commons.annotation.Testable;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 
 /// The basic scenarios again, on machines with a network namespace and a disk image each.
 ///
 /// The kinds of member share the scenarios among them, by a new draw in each run. With
 /// `-Dnode.members=KIND` that kind plays all of them, and with `-Dtimes=3` each kind does.
 class MachinesIT {
-  private static final List<Supplier<Scenarios>> ALL =
+  private static final List<Class<?>> ALL =
       List.of(
-          KilledIT::new,
-          TogetherIT::new,
-          SurvivorsIT::new,
-          QuorumIT::new,
-          FounderIT::new,
-          PlansIT::new,
-          SettingsIT::new,
-          MistakesIT::new,
-          ChangesIT::new,
-          WrongSettingsIT::new,
-          WrongClusterIT::new,
-          OutdatedEvidenceIT::new,
-          DyingIT::new);
+          KilledIT.class,
+          TogetherIT.class,
+          SurvivorsIT.class,
+          QuorumIT.class,
+          FounderIT.class,
+          PlansIT.class,
+          SettingsIT.class,
+          MistakesIT.class,
+          ChangesIT.class,
+          WrongSettingsIT.class,
+          WrongClusterIT.class,
+          OutdatedEvidenceIT.class,
+          DyingIT.class);
 
   private static final List<Kind> KINDS = List.of(Kind.GO_3_4, Kind.GO_3_5, Kind.OURS);
   private static final int DRAW = new Random().nextInt(KINDS.size());
 
-  static List<Kind> thePromiseHolds() {
-    return KINDS;
+  @TestFactory
+  @Slow
+  @Timeout(value = 4, unit = TimeUnit.HOURS)
+  Stream<DynamicTest> thePromiseHoldsForEtcd34(@TempDir Path folder) throws Exception {
+    return play(Kind.GO_3_4, folder);
   }
 
-  @ParameterizedTest
-  @MethodSource
+  @TestFactory
   @Slow
-  @org.junit.jupiter.api.Timeout(value = 4, unit = TimeUnit.HOURS)
-  void thePromiseHolds(Kind kind, @TempDir Path folder) throws Exception {
+  @Timeout(value = 4, unit = TimeUnit.HOURS)
+  Stream<DynamicTest> thePromiseHoldsForEtcd35(@TempDir Path folder) throws Exception {
+    return play(Kind.GO_3_5, folder);
+  }
+
+  @TestFactory
+  @Slow
+  @Timeout(value = 4, unit = TimeUnit.HOURS)
+  Stream<DynamicTest> thePromiseHoldsForOurMembers(@TempDir Path folder) throws Exception {
+    return play(Kind.OURS, folder);
+  }
+
+  /// {@return a test for each scenario, which passes, fails or is skipped as the scenario was}
+  private static Stream<DynamicTest> play(Kind kind, Path folder) throws Exception {
     Assumptions.assumeTrue(
         System.getProperty("node.members", kind.name()).equals(kind.name()),
         "other members were asked for");
@@ -97,68 +115,70 @@ class MachinesIT {
     System.getProperties().stringPropertyNames().stream()
         .filter(name -> name.matches("(fireweed|node)\\..*"))
         .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
+    Path outcomes = Files.createDirectory(folder.resolve("outcomes"));
     command.addAll(
         List.of(
             "-Xmx1g",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
+            "-Dslow=true",
+            "-Dnode.form=MACHINES",
+            "-Dnode.members=" + kind,
             "-cp",
             OwnJvm.classPath(),
             MachinesIT.class.getName(),
-            kind.name(),
-            folder.toString(),
+            outcomes.toString(),
             Integer.toString(step),
             Integer.toString(DRAW + KINDS.indexOf(kind))));
-    assertThat(Call.process(command, Map.of()).run(System.out))
-        .as("scenarios that failed, as printed")
-        .isZero();
+    assertThat(Call.process(command, Map.of()).run(System.out)).as("the exit code").isZero();
+    List<Path> files = new LocalDisk().list(outcomes);
+    assertThat(files).as("the scenarios that were played").isNotEmpty();
+    return files.stream()
+        .map(file -> dynamicTest(String.valueOf(file.getFileName()), () -> report(file)));
   }
 
-  /// Plays in a new network namespace, and ends with the number of failures.
+  /// The file has the result in its first line, and then the detail.
+  private static void report(Path outcome) throws IOException {
+    String text = Files.readString(outcome);
+    Assumptions.assumeFalse(text.startsWith(Outcome.Result.SKIPPED.name()), text);
+    assertThat(text).as("%s", outcome.getFileName()).startsWith(Outcome.Result.PASSED.name());
+  }
+
+  /// Plays in a new network namespace.
   ///
-  /// @param args the kind, a folder, the distance between two scenarios that are played, and its
-  ///     offset
+  /// @param args a folder for the outcomes, the distance between two scenarios that are played, and
+  ///     its offset
   static void main(String[] args) {
     Host.makeBridge();
-    Kind kind = Kind.valueOf(args[0]);
     Pattern wanted = Pattern.compile(System.getProperty("node.only", ""));
-    int step = Integer.parseInt(args[2]);
-    int place = Integer.parseInt(args[3]);
-    List<Future<Boolean>> played = new ArrayList<>();
-    try (ExecutorService players =
-        Executors.newFixedThreadPool(Integer.getInteger("node.jobs", 3))) {
-      for (Supplier<Scenarios> group : ALL) {
-        Method[] methods = group.get().getClass().getDeclaredMethods();
-        Arrays.sort(methods, Comparator.comparing(Method::getName));
-        for (Method method : methods) {
-          if (method.isAnnotationPresent(Test.class)
-              && wanted.matcher(method.getName()).lookingAt()
-              && place++ % step == 0) {
-            Path folder = Path.of(args[1], "site" + played.size());
-            played.add(players.submit(() -> holds(group.get(), method, kind, folder)));
-          }
+    int step = Integer.parseInt(args[1]);
+    int place = Integer.parseInt(args[2]);
+    LauncherDiscoveryRequestBuilder scenarios = LauncherDiscoveryRequestBuilder.request();
+    for (Class<?> group : ALL) {
+      Method[] methods = group.getDeclaredMethods();
+      Arrays.sort(methods, Comparator.comparing(Method::getName));
+      for (Method method : methods) {
+        if (AnnotationSupport.isAnnotated(method, Testable.class)
+            && wanted.matcher(method.getName()).lookingAt()
+            && place++ % step == 0) {
+          scenarios.selectors(DiscoverySelectors.selectMethod(group, method));
         }
       }
     }
-    assertThat(played).as("scenarios that begin with %s", wanted).isNotEmpty();
-    System.exit((int) played.stream().filter(one -> !one.resultNow()).count());
+    SideBySide.run(
+        scenarios,
+        Integer.getInteger("node.jobs", 3),
+        report -> report.outcomes().forEach(outcome -> keep(outcome, Path.of(args[0]))));
+    System.exit(0);
   }
 
-  private static boolean holds(Scenarios group, Method method, Kind kind, Path folder)
-      throws IOException {
-    try (AutoCloseable _ = group::end) {
-      group.on(new Site(folder, kind, Site.Form.MACHINES));
-      method.setAccessible(true);
-      method.invoke(group);
-    } catch (Exception | AssertionError thrown) {
-      Throwable failure = thrown instanceof InvocationTargetException ? thrown.getCause() : thrown;
-      boolean isSkipped = failure instanceof org.opentest4j.TestAbortedException;
-      IO.println((isSkipped ? "skipped " : "FAILED ") + kind + " " + method.getName());
-      failure.printStackTrace(System.out);
-      return isSkipped;
+  private static void keep(Outcome outcome, Path folder) {
+    IO.println(outcome.result() + " " + outcome.title());
+    try {
+      Files.writeString(
+          folder.resolve(outcome.title()), outcome.result() + "\n" + outcome.detail());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    new LocalDisk().deleteTree(folder);
-    IO.println("held " + kind + " " + method.getName());
-    return true;
   }
 }

@@ -21,39 +21,66 @@ class SlowPartsTest {
 
   @Test
   void everyTestClassIsInExactlyOnePart() {
-    assertThat(names().flatMap(part -> dev("parts", part).requireSuccess().out().lines()))
+    assertThat(names(tables().getFirst()).flatMap(SlowPartsTest::classesOf))
         .isNotEmpty()
         .containsExactlyInAnyOrderElementsOf(
             CLASSES.stream().filter(name -> name.matches(".*(Test|IT)")).toList());
   }
 
   @Test
-  void whatAPartNamesExistsAndNoOtherPartNamesIt() {
-    assertThat(table().flatMap(line -> Stream.of(line.split(" +")).skip(1)))
-        .doesNotHaveDuplicates()
-        .allMatch(
-            place ->
-                CLASSES.stream()
-                    .anyMatch(name -> (name + ".").startsWith("io.fireweed." + place + ".")));
+  void whatAPartNamesExistsAndNoOtherPartOfItsTableNamesIt() {
+    for (String table : tables()) {
+      assertThat(table.lines().flatMap(line -> Stream.of(line.split(" +")).skip(1)))
+          .doesNotHaveDuplicates()
+          .allMatch(
+              place ->
+                  CLASSES.stream()
+                      .anyMatch(name -> (name + ".").startsWith("io.fireweed." + place + ".")));
+    }
+  }
+
+  @Test
+  void aSelectionHasItsClassesWhicheverPartTheyAreIn() {
+    assertThat(classesOf("backup"))
+        .contains("io.fireweed.it.backup.RowsIT", "io.fireweed.it.backup.RoundsIT")
+        .doesNotContain("io.fireweed.it.backup.AgentIT");
+    assertThat(classesOf("data"))
+        .contains("io.fireweed.it.backup.RowsIT", "io.fireweed.it.backup.AgentIT")
+        .doesNotContain("io.fireweed.it.backup.RoundsIT");
+  }
+
+  @Test
+  void theNightlyWorkflowRunsEachPartOnceAndNoneThatNeedsRealNodes() {
+    String listed = run(".ci/nightly", "--list").requireSuccess().out();
+
+    assertThat(listed.replaceAll("[^a-z,-]", "").split(","))
+        .contains("data")
+        .doesNotContain("agent-unit", "daemonset", "chart", "chart-others", "node-pods")
+        .isSubsetOf(names(tables().getFirst()).toList());
   }
 
   @Test
   void anUnknownPartIsRefusedWithTheNamesOfAll() {
-    ProgramRun run = dev("parts", "nothing");
+    ProgramRun run = run("dev", "parts", "nothing");
     assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(run.err()).contains(names().toList());
+    assertThat(run.err()).contains(tables().stream().flatMap(SlowPartsTest::names).toList());
   }
 
-  private static Stream<String> names() {
-    return table().filter(line -> !line.startsWith(" ")).map(line -> line.split(" ")[0]);
+  private static Stream<String> classesOf(String part) {
+    return run("dev", "parts", part).requireSuccess().out().lines();
   }
 
-  private static Stream<String> table() {
-    return dev("parts").requireSuccess().out().lines();
+  private static Stream<String> names(String table) {
+    return table.lines().filter(line -> !line.startsWith(" ")).map(line -> line.split(" ")[0]);
   }
 
-  private static ProgramRun dev(String... words) {
-    String script = Checkout.root().resolve("dev").toString();
+  /// {@return the parts, and then the selections}
+  private static List<String> tables() {
+    return List.of(run("dev", "parts").requireSuccess().out().split("\n\n"));
+  }
+
+  private static ProgramRun run(String program, String... words) {
+    String script = Checkout.root().resolve(program).toString();
     return ProgramRun.of(
         Stream.concat(Stream.of(script), Stream.of(words)).toList(),
         Map.of(),

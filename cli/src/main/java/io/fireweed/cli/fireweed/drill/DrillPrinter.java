@@ -21,9 +21,9 @@ import java.util.Locale;
 /// JSON, stable: `verdict` (`proven`, `proven_on_files`, `different`, `unhealthy`, `damaged`),
 /// `source {origin, revision, compact_revision, hashkv, hash, keys, rows, leases, alarms, users,
 /// bytes, sha256_proven, auth_enabled}` (only `origin` if damaged), `etcd {path, version,
-/// maker}` if one was used, `adjusted[]`, `steps[] {step, member, result, detail, seconds, count, lines[]}` with
-/// `result` one of `passed`, `different`, `skipped`, `damaged`, `unhealthy`, `kept` if so asked,
-/// and `seconds`.
+/// maker}` if one was used, `adjusted[]`, `steps[] {step, member, result, detail, seconds, count,
+/// lines[]}` with `result` one of `passed`, `different`, `skipped`, `damaged`, `unhealthy`, `kept`
+/// if so asked, and `seconds`.
 final class DrillPrinter {
   private static final double NANOS_PER_SECOND = 1e9;
 

@@ -61,7 +61,7 @@ class AgentsIT extends Scenarios {
 
   private RunningAgent start(Box box) throws IOException {
     backedBy.add(box);
-    agents.add(new RunningAgent(box.configure(), Map.of()));
+    agents.add(box.agent());
     return agents.getLast();
   }
 
@@ -177,7 +177,7 @@ class AgentsIT extends Scenarios {
   void aMachineWithAStandbyBuildsTheSameDbAsThoseWithout(boolean hasDisk) throws IOException {
     m2.settings = "capture: off\ndrill: off\nstandby: {dir: standby}";
     long ticked = begin(m1);
-    try (RunningAgent spare = new RunningAgent(m2.configure(), Map.of())) {
+    try (RunningAgent spare = m2.agent()) {
       if (hasDisk) {
         stopAgents();
         site.write("on-disk");
@@ -186,7 +186,7 @@ class AgentsIT extends Scenarios {
       } else {
         site.lose(m1, m2, m3);
       }
-      Instant lost = Instant.now();
+      Instant lost = site.now();
       spare.await(keeps(kept -> kept.revision() == ticked && kept.time().isAfter(lost)));
 
       assertThat(site.recover()).containsOnlyOnce("comes from the standby");
@@ -211,7 +211,7 @@ class AgentsIT extends Scenarios {
     site.backup(m1);
     site.backup(m2);
     m3.settings = "capture: off\ndrill: off\nstandby: {dir: standby}";
-    try (RunningAgent spare = new RunningAgent(m3.configure(), Map.of())) {
+    try (RunningAgent spare = m3.agent()) {
       spare.await(keeps(kept -> kept.revision() == last));
     }
     site.lose(m1, m2, m3);
@@ -247,7 +247,7 @@ class AgentsIT extends Scenarios {
     site.every = "1h";
     site.all().forEach(Box::start);
     long first = site.write("base");
-    try (LoggedProcess killed = RunningAgent.process(m1.configure(), Map.of())) {
+    try (LoggedProcess killed = m1.agentProcess()) {
       killed.awaitLog("revision " + first);
       m3.kill();
       tick(killed);
@@ -518,7 +518,7 @@ class AgentsIT extends Scenarios {
   void aTimeInsideASegmentThatAnAgentHasDatedIsExact() throws IOException {
     site.size = 1;
     long wanted = begin(m1);
-    Instant time = Instant.now();
+    Instant time = site.now();
     ticked("bad");
     Eventually.within(
         Site.PATIENCE,
@@ -625,7 +625,7 @@ class AgentsIT extends Scenarios {
     long first = site.write("base");
     List.of(saving).forEach(site::backup);
     List<Box> copied = List.of(m2, m3);
-    try (LoggedProcess killed = RunningAgent.process(m1.configure(), Map.of())) {
+    try (LoggedProcess killed = m1.agentProcess()) {
       killed.awaitLog("revision " + first);
       for (Box box : copied) {
         box.signal("STOP");
@@ -731,7 +731,7 @@ class AgentsIT extends Scenarios {
     site.every = "1h";
     site.all().forEach(Box::start);
     long first = site.write("base");
-    try (LoggedProcess killed = RunningAgent.process(m1.configure(), Map.of())) {
+    try (LoggedProcess killed = m1.agentProcess()) {
       killed.awaitLog("revision " + first);
       tick(killed);
     }
@@ -825,7 +825,7 @@ class AgentsIT extends Scenarios {
   void thePinOfATimeInTheTicksKeepsTheBaseOfThatTime() throws IOException {
     site.size = 1;
     begin(m1);
-    Instant time = Instant.now();
+    Instant time = site.now();
     ObjectName base = site.catalog().folders().getFirst().all(ObjectKind.BASE).getLast();
     m1.addUser("later");
 

@@ -13,7 +13,6 @@ import io.fireweed.archive.object.Repository;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.node.site.Scenarios;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -55,7 +54,7 @@ class LongHistoryIT extends Scenarios {
 
     site.requireRecovered();
     site.backup();
-    assertThat(Overview.faults(Catalog.readRecent(site.catalog().repository(), ""), Instant.now()))
+    assertThat(Overview.faults(Catalog.readRecent(site.catalog().repository(), ""), site.now()))
         .isEmpty();
   }
 

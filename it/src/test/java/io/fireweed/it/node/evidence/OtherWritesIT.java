@@ -191,7 +191,7 @@ class OtherWritesIT extends Scenarios {
                   Progress.NONE)
               .build();
       new RepositoryRestore(catalog, point)
-          .recordOnce(new ClusterId(7), 1_000_000_000, 0, Instant.now().minus(Duration.ofHours(1)));
+          .recordOnce(new ClusterId(7), 1_000_000_000, 0, site.now().minus(Duration.ofHours(1)));
     }
     m1.node("recover").ends(4, "may run elsewhere");
   }
@@ -419,7 +419,7 @@ class OtherWritesIT extends Scenarios {
 
   /// Writes a plan that is two hours old.
   private void openPlan(Moment moment) throws IOException {
-    openPlan(moment, Instant.now().minus(Duration.ofHours(2)));
+    openPlan(moment, site.now().minus(Duration.ofHours(2)));
   }
 
   private void openPlan(Moment moment, Instant time) throws IOException {
@@ -506,7 +506,7 @@ class OtherWritesIT extends Scenarios {
   @Test
   void aClockThatWasAheadDoesNotMakeSuchAPlanSeemRecent() throws IOException {
     site.begin();
-    openPlan(new Moment.Latest(), Instant.now().plus(Duration.ofMinutes(30)));
+    openPlan(new Moment.Latest(), site.now().plus(Duration.ofMinutes(30)));
     m1.fireweed("recover --lost m2,m3 --without m2,m3").ends(0);
     site.backup();
     site.all().forEach(Box::kill);

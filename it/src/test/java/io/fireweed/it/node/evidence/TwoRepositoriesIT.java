@@ -2,7 +2,6 @@ package io.fireweed.it.node.evidence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.GateSample;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
@@ -389,10 +388,10 @@ class TwoRepositoriesIT extends Scenarios {
   void aReplacedClusterThatReachesOnlyTheOtherRepositoryKeepsClientsOut() throws IOException {
     begin();
     replaceByTheSecond();
-    Instant late = Instant.now().plusSeconds(6);
+    Instant late = site.now().plusSeconds(6);
     Optional<String> far = site.second;
     m1.start();
-    Eventually.within(Site.PATIENCE, late::toString, () -> Instant.now().isAfter(late));
+    site.clock.pass(late);
     site.second = Optional.empty();
     site.every = "1h";
     site.backup(m1);

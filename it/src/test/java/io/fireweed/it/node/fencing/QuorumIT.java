@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +52,7 @@ public class QuorumIT extends Scenarios {
     List.of(m2, m3).forEach(Box::start);
     // The members may be found while they start, or when they have a quorum.
     waiting.ends(4, "a quorum", "nothing was touched");
-    assertThat(site.plan().state(Instant.now())).isEqualTo(Plan.State.CANCELLED);
+    assertThat(site.plan().state(site.now())).isEqualTo(Plan.State.CANCELLED);
     site.requireOneCluster(site.all());
   }
 

@@ -13,7 +13,6 @@ import io.fireweed.recovery.plan.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -275,7 +274,7 @@ class FormerClustersIT extends Scenarios {
     site.begin();
     site.write("wanted");
     site.awaitStaleBackup();
-    String at = "recover --plan --at " + Instant.now();
+    String at = "recover --plan --at " + site.now();
     site.write("bad");
 
     m1.fireweed(at).ends(4, Code.POINT_UNAVAILABLE, "--at rev:9");
@@ -288,7 +287,7 @@ class FormerClustersIT extends Scenarios {
     site.size = 1;
     site.begin();
     site.awaitStaleBackup();
-    String at = "recover --at " + Instant.now();
+    String at = "recover --at " + site.now();
     m1.wipe();
     Path out = site.folder.resolve("out");
     m1.fireweed(
@@ -390,7 +389,7 @@ class FormerClustersIT extends Scenarios {
     m1.fireweed("recover --at rev:5").ends(0);
     m1.node("recover").ends(0);
 
-    m1.fireweed("recover --plan --at " + Instant.now())
+    m1.fireweed("recover --plan --at " + site.now())
         .ends(4, "went back to revision 5", "--at rev:5");
   }
 

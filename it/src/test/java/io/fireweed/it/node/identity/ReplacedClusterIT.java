@@ -23,7 +23,7 @@ class ReplacedClusterIT extends Scenarios {
   void whatAPlanHasUndoneIsNotTheNewestPoint() throws IOException {
     site.size = 1;
     site.begin();
-    Instant before = Instant.now();
+    Instant before = site.now();
     m1.kill();
     site.awaitStaleBackup();
     m1.fireweed("recover --at rev:5").ends(0);
@@ -45,7 +45,7 @@ class ReplacedClusterIT extends Scenarios {
     site.awaitStaleBackup();
     m1.node("recover").ends(0);
 
-    m2.fireweed("ls @" + Instant.now()).ends(3, "has no backup yet");
+    m2.fireweed("ls @" + site.now()).ends(3, "has no backup yet");
     m2.fireweed("ls @latest").ends(0);
     String restore =
         "restore @latest --plan --members m2=" + m2.peerUrl + " --output-dir " + m2.data;

@@ -145,7 +145,7 @@ final class Production implements AutoCloseable {
   }
 
   void startAgent(Box box) {
-    agents.put(box, RunningAgent.process(box.configure(), Map.of()));
+    agents.put(box, box.agentProcess());
   }
 
   void stopAgent(Box box) {

@@ -25,7 +25,7 @@ class EarlierMomentsIT extends Scenarios {
     m1.etcdctl("user grant-role root root").requireSuccess();
     site.backup();
     m1.fireweed("pin " + site.repository + "@latest --name good").ends(0);
-    String time = Instant.now().toString();
+    String time = site.now().toString();
     site.backup();
     return time;
   }
@@ -124,7 +124,7 @@ class EarlierMomentsIT extends Scenarios {
     site.size = 1;
     site.begin();
     m1.put("before", "also-before");
-    Instant time = Instant.now();
+    Instant time = site.now();
     m1.put("after", "also-after");
     m1.compact();
     site.backup();
@@ -145,7 +145,7 @@ class EarlierMomentsIT extends Scenarios {
     m1.kill();
     restorePoint("@pin:good", List.of(m1));
     m1.header();
-    Instant time = Instant.now();
+    Instant time = site.now();
     site.backup();
 
     m1.fireweed("ls @" + time).ends(3, "a cluster that was replaced");
@@ -158,7 +158,7 @@ class EarlierMomentsIT extends Scenarios {
     m1.kind = Kind.GO_3_4;
     site.begin();
     m1.etcdctl(change).requireSuccess();
-    Instant time = Instant.now();
+    Instant time = site.now();
     m1.kill();
     m1.kind = Kind.GO_3_5;
     m1.id = "upgraded";

@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -181,7 +180,7 @@ public class MistakesIT extends Scenarios {
               .store()
               .put(
                   path,
-                  head.with("reached", Instant.now().minus(Duration.ofHours(1))).encode(Keys.NONE));
+                  head.with("reached", site.now().minus(Duration.ofHours(1))).encode(Keys.NONE));
           return true;
         };
     Eventually.within(Site.PATIENCE, () -> path, backUpAnHourBehind::call);

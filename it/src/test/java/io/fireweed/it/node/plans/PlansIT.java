@@ -34,7 +34,7 @@ public class PlansIT extends Scenarios {
   @Slow
   void aPlanFoundMonthsLaterIsRefused() throws IOException {
     loseAllButTheFirst();
-    Plan old = open(draft(Instant.now().minus(Duration.ofDays(100))));
+    Plan old = open(draft(site.now().minus(Duration.ofDays(100))));
     old.note(Step.LOST, "m1");
     m1.node("recover --plan " + old.id()).ends(4, "expired", "without --plan");
     m1.node("recover --plan " + site.store().resolve(old.path(Step.OPEN, ""))).ends(4, "expired");
@@ -49,7 +49,7 @@ public class PlansIT extends Scenarios {
   void aForeignPlanIsRefused() throws IOException {
     loseAllButTheFirst();
     String foreign =
-        Files.readString(site.store().resolve(open(draft(Instant.now())).path(Step.OPEN, "")));
+        Files.readString(site.store().resolve(open(draft(site.now())).path(Step.OPEN, "")));
     String id = site.plan().id();
     anew();
     loseAllButTheFirst();
@@ -69,7 +69,7 @@ public class PlansIT extends Scenarios {
     site.awaitStaleBackup();
     site.repository = "rclone:here:" + site.store();
     site.settings = "environment: {RCLONE_CONFIG_HERE_TYPE: local, RCLONE_CONFIG: /dev/null}";
-    Opening rival = draft(Instant.now());
+    Opening rival = draft(site.now());
     Call first = m1.node("recover").says("waiting for");
     String id = site.plan().id();
     open(rival);
@@ -85,7 +85,7 @@ public class PlansIT extends Scenarios {
   @Slow
   void aClockThatIsDaysBehindOpensNoPlanOverTheOthers() throws IOException {
     loseAllButTheFirst();
-    Plan ahead = open(draft(Instant.now().plus(Duration.ofDays(3))));
+    Plan ahead = open(draft(site.now().plus(Duration.ofDays(3))));
     ahead.note(Step.LOST, "m2");
     m1.node("recover").ends(4, "clock", "--id " + ahead.id());
     m2.fireweed("node guard").ends(4);
@@ -101,7 +101,7 @@ public class PlansIT extends Scenarios {
     site.awaitStaleBackup();
     m2.node("recover").says(Code.OLD_CLUSTER_MAY_BE_RUNNING).says("an answer from").abandon();
     String id = site.plan().id();
-    Instant ahead = Instant.now().plus(Duration.ofDays(3));
+    Instant ahead = site.now().plus(Duration.ofDays(3));
     assertThatThrownBy(() -> draft(ahead))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining(id);

@@ -9,7 +9,6 @@ import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
 import io.fireweed.recovery.plan.Plan;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -84,6 +83,6 @@ class MixedReleasesIT extends Scenarios {
 
   private void requireFinished(String id) throws IOException {
     assertThat(site.plans().all()).map(Plan::id).containsExactly(id);
-    assertThat(site.plan().state(Instant.now())).isEqualTo(Plan.State.FINISHED);
+    assertThat(site.plan().state(site.now())).isEqualTo(Plan.State.FINISHED);
   }
 }

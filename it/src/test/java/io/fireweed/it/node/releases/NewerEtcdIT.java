@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -134,7 +133,7 @@ class NewerEtcdIT {
     site.begin();
     site.all().forEach(site::backup);
 
-    try (RunningAgent agent = new RunningAgent(m1.configure(), Map.of())) {
+    try (RunningAgent agent = m1.agent()) {
       agent.await(RunningAgent.stored(site.write("ticked")));
       m1.fireweed("save " + site.repository).ends(0);
       for (String command : List.of("status", "doctor")) {

@@ -88,7 +88,7 @@ class AcceptIT extends SuccessorScenarios {
     m1.lockAndUnlock(20);
     m1.put("paid");
     site.all().forEach(site::backup);
-    Instant then = Instant.now();
+    Instant then = site.now();
     restoreByEtcd(file, token, site.all());
     agents.forEach(agent -> agent.awaitLog(Code.CLUSTER_CONTRADICTS_BACKUPS.tag()));
 
@@ -193,7 +193,7 @@ class AcceptIT extends SuccessorScenarios {
     encrypt();
     m1.start();
     long first = site.write("base");
-    agents.add(new RunningAgent(m1.configure(), Map.of()));
+    agents.add(m1.agent());
     agents.getFirst().awaitWatching(first);
     site.backup();
     agents.getFirst().await(RunningAgent.stored(site.write("ticked")));

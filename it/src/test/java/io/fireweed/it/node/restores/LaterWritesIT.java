@@ -194,7 +194,7 @@ class LaterWritesIT extends Scenarios {
   void aStandbyThatIsFurtherIsTold() throws IOException {
     begin();
     m2.settings = "capture: off\ndrill: off\nstandby: {dir: standby}";
-    try (RunningAgent spare = new RunningAgent(m2.configure(), Map.of())) {
+    try (RunningAgent spare = m2.agent()) {
       spare.await(coverage -> coverage.standby().isPresent());
       long paid = site.write("paid");
       site.backup();
@@ -219,7 +219,7 @@ class LaterWritesIT extends Scenarios {
     long paid = site.write("paid");
     site.backup();
     m1.settings = "capture: off\ndrill: off\nstandby: {dir: standby}";
-    try (RunningAgent spare = new RunningAgent(m1.configure(), Map.of())) {
+    try (RunningAgent spare = m1.agent()) {
       spare.await(coverage -> coverage.standby().filter(at -> at.revision() == paid).isPresent());
       m1.node("wait").ends(0);
     }
@@ -287,7 +287,7 @@ class LaterWritesIT extends Scenarios {
     site.settings = "drill: off";
     beginWithTwo();
     List<Path> stores = List.of(site.store(), site.folder.resolve("far"));
-    try (LoggedProcess agent = RunningAgent.process(m1.configure(), Map.of())) {
+    try (LoggedProcess agent = m1.agentProcess()) {
       agent.await(
           Site.PATIENCE,
           "watches",
@@ -332,13 +332,13 @@ class LaterWritesIT extends Scenarios {
   @Test
   void theOtherRepositoryIsReadHoweverThisIsSpelledAndForATimeAfterItsEnd() throws IOException {
     beginWithTwo();
-    Instant before = Instant.now();
+    Instant before = site.now();
     site.backup();
     Site.run("cp", "-aT", site.store(), site.folder.resolve("copy"));
     site.write("paid");
     site.backup();
     m1.wipe();
-    Instant after = Instant.now();
+    Instant after = site.now();
     restore(m2, "@" + after + " --plan").ends(0);
     rollBack();
 
@@ -352,11 +352,11 @@ class LaterWritesIT extends Scenarios {
   void aTimeBeforeARestoreFromTheOtherRepositoryLacksNothing() throws IOException {
     beginWithTwo();
     m1.wipe();
-    Instant after = Instant.now();
+    Instant after = site.now();
     restore(m2, "@latest --second-repository").ends(0);
 
     restore(m2, "@" + after + " --plan").ends(0);
-    restore(m2, "@" + Instant.now() + " --plan").ends(3, "was restored from the other");
+    restore(m2, "@" + site.now() + " --plan").ends(3, "was restored from the other");
   }
 
   @Test

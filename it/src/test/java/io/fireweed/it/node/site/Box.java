@@ -6,6 +6,7 @@ import io.fireweed.api.rpc.AuthUserDeleteRequest;
 import io.fireweed.api.rpc.CompactionRequest;
 import io.fireweed.api.rpc.MemberRemoveRequest;
 import io.fireweed.api.rpc.ResponseHeader;
+import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.cli.fireweed.Fireweed;
 import io.fireweed.client.CallWords;
@@ -15,12 +16,14 @@ import io.fireweed.client.RangeQuery;
 import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.LoggedProcess;
 import io.fireweed.fixtures.OwnJvm;
 import io.fireweed.fixtures.PrintedHint;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.format.disk.LocalDisk;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.it.backup.RunningAgent;
 import io.fireweed.it.cluster.Kind;
 import io.fireweed.it.durability.LoopDisk;
 import io.fireweed.it.failure.Host;
@@ -37,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.junit.jupiter.api.Assumptions;
 
@@ -46,6 +50,7 @@ public final class Box {
   public static final String SNAPSHOT_WORDS = "applying snapshot";
 
   private static final long DISK_BYTES = 1L << 30;
+  private static final String SHORT_ELECTIONS = "--heartbeat-interval 50 --election-timeout 500";
   private static final Duration CALL_LIMIT = Duration.ofSeconds(3);
 
   public final String name;
@@ -85,6 +90,7 @@ public final class Box {
   private final Site site;
   private final Optional<Host> host;
   private final List<LoopDisk> disks = new ArrayList<>();
+  private final List<Call> calls = new CopyOnWriteArrayList<>();
 
   public Box(Site site, String name, Path home) throws IOException {
     this.site = site;
@@ -137,10 +143,12 @@ public final class Box {
         "start",
         """
         cd '%s'; exec 9>running; flock -n 9 || exit 0
+        # Many members share the processors: none is to spin for work, or to collect garbage early.
+        export GOMAXPROCS=1 GOGC=400
         %s %s '%s' --name %s --data-dir '%s' %s --pre-vote --logger zap \\
           --listen-client-urls %s --advertise-client-urls %<s \\
           --listen-peer-urls %s --initial-advertise-peer-urls %s \\
-          --initial-cluster %s %s >>etcd.log 2>&1 &
+          --initial-cluster %s %s %s >>etcd.log 2>&1 &
         echo $! >pid
         """
             .formatted(
@@ -155,6 +163,7 @@ public final class Box {
                 site.url(peerListen.orElse(peerUrl)),
                 site.url(peerUrl),
                 site.initialCluster(this),
+                site.form == Site.Form.LOOPBACK ? SHORT_ELECTIONS : "",
                 site.etcdFlags));
     file(
         "stop",
@@ -227,7 +236,31 @@ public final class Box {
 
   /// Begins `fireweed` inside this process.
   public Call fireweed(String words) {
-    return site.call(name + ": " + words, Call.inside(configured(words), environment()));
+    if (words.startsWith("restore ")) {
+      site.clock.catchUp();
+    }
+    return call(words, Call.inside(configured(words), environment(), site.clock));
+  }
+
+  private Call call(String words, Call.Work work) {
+    Call call = site.callOnOwnClock(name + ": " + words, work);
+    calls.add(call);
+    return call;
+  }
+
+  boolean ran(Call call) {
+    return calls.contains(call);
+  }
+
+  /// Starts its agent inside this process.
+  public RunningAgent agent() throws IOException {
+    return new RunningAgent(configure(), Map.of(), site.clock);
+  }
+
+  /// Starts `fireweed run` as a process.
+  public LoggedProcess agentProcess() {
+    site.clock.returnToRealTime();
+    return RunningAgent.process(configure(), Map.of());
   }
 
   /// Begins the first command with those words that a call has printed, as it was printed.
@@ -242,11 +275,12 @@ public final class Box {
             .filter(one -> one.words().containsAll(List.of(words.split(" "))))
             .findFirst()
             .orElseThrow(() -> new AssertionError("no hint with " + words + " from " + call));
-    return site.call(
-        name + ": " + hint.text(),
+    return call(
+        hint.text(),
         Call.inside(
             hint.words().stream().map(word -> typed.getOrDefault(word, word)).toList(),
-            environment()));
+            environment(),
+            site.clock));
   }
 
   /// Begins `fireweed` with a clock that is off, as by `-3h`.
@@ -265,6 +299,7 @@ public final class Box {
   }
 
   public Call process(List<String> before, String words) {
+    site.clock.returnToRealTime();
     List<String> command = new ArrayList<>();
     host.ifPresent(one -> command.addAll(List.of(one.enter().split(" "))));
     command.addAll(before);
@@ -279,7 +314,7 @@ public final class Box {
             OwnJvm.classPath(),
             Fireweed.class.getName()));
     command.addAll(configured(words));
-    return site.call(name + ": " + words, Call.process(command, environment()));
+    return call(words, Call.process(command, environment()));
   }
 
   private List<String> configured(String words) {
@@ -291,6 +326,7 @@ public final class Box {
   }
 
   public void start() {
+    site.clock.catchUp();
     Site.run("sh", configure().resolveSibling("start"));
   }
 
@@ -387,6 +423,7 @@ public final class Box {
   public void put(String... keys) {
     for (String key : keys) {
       ask(client -> client.put(Bytes.ofUtf8(key), Bytes.ofUtf8("v")));
+      site.finalKeys.notePut(key, "v");
     }
   }
 
@@ -444,6 +481,7 @@ public final class Box {
       put("lock");
       ask(client -> client.delete(Bytes.ofUtf8("lock")));
     }
+    site.finalKeys.forgetPuts("lock"::equals);
   }
 
   /// Starts its member as a cluster of one.
@@ -468,14 +506,29 @@ public final class Box {
   }
 
   public Map<String, String> keys() {
-    return ask(
-        client -> {
-          Map<String, String> keys = new TreeMap<>();
-          client.read(
-              RangeQuery.everything(),
-              row -> keys.put(row.getKey().toStringUtf8(), row.getValue().toStringUtf8()));
-          return keys;
-        });
+    return ask(Box::readKeys);
+  }
+
+  /// {@return its keys, unless its member is silent, a learner, or without a leader}
+  Optional<Map<String, String>> findKeys() {
+    return ask(client -> votesUnderALeader() ? Optional.of(readKeys(client)) : Optional.empty());
+  }
+
+  private boolean votesUnderALeader() {
+    try {
+      StatusResponse status = askOnce(client -> client.status(endpoint()));
+      return status.getLeader() != 0 && !status.getIsLearner();
+    } catch (Fault | IOException silent) {
+      return false;
+    }
+  }
+
+  private static Map<String, String> readKeys(EtcdClient client) {
+    Map<String, String> keys = new TreeMap<>();
+    client.read(
+        RangeQuery.everything(),
+        row -> keys.put(row.getKey().toStringUtf8(), row.getValue().toStringUtf8()));
+    return keys;
   }
 
   public void close() throws IOException {

@@ -13,6 +13,7 @@ import io.fireweed.it.hint.TriedHints;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -46,9 +47,15 @@ public final class Call {
   }
 
   public static Work inside(List<String> words, Map<String, String> environment) {
+    return inside(words, environment, InstantSource.system());
+  }
+
+  static Work inside(List<String> words, Map<String, String> environment, InstantSource clock) {
     return out ->
         new CommandLine(
-                Fireweed.program(), Dialect.FIREWEED, new Terminal(out, out, false, environment))
+                Fireweed.program(),
+                Dialect.FIREWEED,
+                new Terminal(out, out, false, environment).withClock(clock))
             .run(words.toArray(String[]::new));
   }
 

@@ -16,22 +16,37 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Gives each test three machines on which nothing runs yet.
+/// Gives each test three machines on which nothing runs yet. If its last command has ended with
+/// exit code 0, the cluster must then have the [FinalKeys].
+@ExtendWith(Scenarios.KeysAtTheEnd.class)
 public abstract class Scenarios {
   public Site site;
   public Box m1;
   public Box m2;
   public Box m3;
 
+  /// Runs before any `@AfterEach` stops an agent or a member.
+  static final class KeysAtTheEnd implements AfterTestExecutionCallback {
+    @Override
+    public void afterTestExecution(ExtensionContext context) {
+      if (context.getExecutionException().isEmpty()) {
+        ((Scenarios) context.getRequiredTestInstance()).site.requireKeysAfterSuccess();
+      }
+    }
+  }
+
   @BeforeEach
-  public void onLoopback(@TempDir Path folder) throws IOException {
+  public void prepare(@TempDir Path folder) throws IOException {
     on(
         new Site(
             folder,
             Kind.valueOf(System.getProperty("node.members", "GO_3_4")),
-            Site.Form.LOOPBACK));
+            Site.Form.valueOf(System.getProperty("node.form", "LOOPBACK"))));
   }
 
   public void on(Site chosen) throws IOException {
@@ -43,6 +58,7 @@ public abstract class Scenarios {
 
   /// Goes on with new machines.
   public void anew() throws IOException {
+    site.requireKeysAfterSuccess();
     site.close();
     new LocalDisk().deleteTree(site.folder);
     on(new Site(site.folder, site.kind, site.form));

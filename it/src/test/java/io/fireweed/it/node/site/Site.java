@@ -27,12 +27,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -53,6 +55,8 @@ public final class Site {
   public final Kind kind;
   public final Form form;
   public final Map<String, String> acknowledged = new ConcurrentSkipListMap<>();
+  public final SiteClock clock = new SiteClock();
+
   /// How many machines found a cluster together.
   public int size = 3;
 
@@ -63,6 +67,8 @@ public final class Site {
   public String etcdFlags = "";
   public String clusterSettings = "";
   public String settings = "";
+
+  final FinalKeys finalKeys = new FinalKeys();
 
   private final List<Box> boxes = new CopyOnWriteArrayList<>();
   private final List<Call> calls = new CopyOnWriteArrayList<>();
@@ -78,6 +84,9 @@ public final class Site {
     this.kind = kind;
     this.form = form;
     this.repository = "file:" + store();
+    if (form == Form.MACHINES) {
+      clock.returnToRealTime();
+    }
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
@@ -93,6 +102,11 @@ public final class Site {
     return ProgramRun.of(Stream.of(words).map(String::valueOf).toList(), Map.of(), PATIENCE)
         .requireSuccess()
         .out();
+  }
+
+  /// {@return the time as this site's commands see it}
+  public Instant now() {
+    return clock.instant();
   }
 
   public Path store() {
@@ -142,7 +156,13 @@ public final class Site {
         .collect(Collectors.joining(","));
   }
 
+  /// Begins work that has this machine's clock, such as a process.
   public Call call(String name, Call.Work work) {
+    clock.returnToRealTime();
+    return callOnOwnClock(name, work);
+  }
+
+  Call callOnOwnClock(String name, Call.Work work) {
     Call call = new Call(name, this::lastWords, work);
     calls.add(call);
     return call;
@@ -192,6 +212,7 @@ public final class Site {
               return client.delete(Bytes.ofUtf8("deleted"));
             });
     acknowledged.putAll(Map.of(word, word, "last", word));
+    finalKeys.noteWrite(word);
     List<ResponseHeader> headers = members.stream().map(Box::header).toList();
     if (old.getClusterId() == 0 || old.getClusterId() == headers.getLast().getClusterId()) {
       old = headers.getLast();
@@ -208,6 +229,34 @@ public final class Site {
   public void forgetAllBut(Map<String, String> keys) {
     acknowledged.clear();
     acknowledged.putAll(keys);
+    finalKeys.forgetPuts(_ -> true);
+  }
+
+  /// The cluster at the end of the scenario must lack the keys that match this pattern, because
+  /// they were written to a cluster that was given up, or after the point that was restored.
+  public void expectLost(String pattern) {
+    finalKeys.expectLost(Pattern.compile(pattern).asMatchPredicate());
+  }
+
+  /// If the last command has ended with exit code 0, checks the keys of the member on its machine,
+  /// or else of the first member that serves.
+  void requireKeysAfterSuccess() {
+    if (calls.isEmpty() || !calls.getLast().hasEnded() || calls.getLast().exitCode() != 0) {
+      return;
+    }
+    for (Box box :
+        running().stream()
+            .sorted(Comparator.comparing(one -> !one.ran(calls.getLast())))
+            .toList()) {
+      Optional<Map<String, String>> found = box.findKeys();
+      if (found.isPresent()) {
+        finalKeys.require(
+            found.get(),
+            acknowledged,
+            () -> "the keys of " + box.name + " at the end" + lastWords());
+        return;
+      }
+    }
   }
 
   public void lose(Box... lost) {
@@ -247,23 +296,13 @@ public final class Site {
     throw new AssertionError("no leader took the put" + lastWords());
   }
 
-  /// Waits until the last read of a backup no longer counts as a quorum.
+  /// Lets time pass until the last read of a backup no longer counts as a quorum.
   public void awaitStaleBackup() throws IOException {
     for (Folder saved : catalog().folders()) {
       saved
           .head()
-          .ifPresent(
-              head ->
-                  Eventually.within(
-                      PATIENCE,
-                      head::toString,
-                      () ->
-                          Instant.now()
-                              .isAfter(
-                                  head.reached()
-                                      .plus(head.run())
-                                      .plus(head.every().multipliedBy(2))
-                                      .plusSeconds(2))));
+          .map(head -> head.reached().plus(head.run()).plus(head.every().multipliedBy(2)))
+          .ifPresent(missed -> clock.pass(missed.plusSeconds(2)));
     }
   }
 

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -51,7 +50,7 @@ public abstract class SuccessorScenarios extends Scenarios {
     long revision = site.write("base");
     for (Box box : site.all()) {
       box.settings = "drill: off";
-      agents.add(new RunningAgent(box.configure(), Map.of()));
+      agents.add(box.agent());
       agents.getLast().awaitWatching(revision);
     }
     site.write("segment");
@@ -67,6 +66,7 @@ public abstract class SuccessorScenarios extends Scenarios {
 
   public void restoreDirectoriesByEtcd(Path snapshot, String token, List<Box> boxes) {
     boxes.forEach(Box::wipe);
+    site.clock.catchUp();
     for (Box box : boxes) {
       box.kind
           .programs()

@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -269,7 +268,7 @@ class LeftoversIT extends Scenarios {
     long paid = site.write("paid");
     site.backup();
     m1.settings = "capture: off\ndrill: off\nstandby: {dir: standby}";
-    try (RunningAgent spare = new RunningAgent(m1.configure(), Map.of())) {
+    try (RunningAgent spare = m1.agent()) {
       spare.await(coverage -> coverage.standby().filter(at -> at.revision() == paid).isPresent());
     }
     m1.wipe();
