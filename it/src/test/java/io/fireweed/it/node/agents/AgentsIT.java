@@ -135,6 +135,7 @@ class AgentsIT extends Scenarios {
     m1.wipe();
     stopAgents();
     Site.run("mv", restored.resolve("m1"), m1.data);
+    site.expectLost("paid");
     m1.start();
     m1.header();
 
@@ -155,6 +156,7 @@ class AgentsIT extends Scenarios {
       Files.move(site.store().resolve(folder.path() + tick), late.resolve(tick.text()));
     }
     site.onEach(site.all(), "recover", 0);
+    site.expectLost("ticked");
     site.backup(m2);
 
     Site.run("cp", "-r", late + "/.", site.store().resolve(folder.path()));
@@ -339,6 +341,7 @@ class AgentsIT extends Scenarios {
   void aClusterThatWasRestoredWithoutASpoolIsNotJoinedInSilence() throws IOException {
     spoolWhileAway(m2);
     restore(site.repository, List.of(m1));
+    site.expectLost("spooled");
 
     String join = "join --peer-urls " + m2.peerUrl;
     m2.node(join).ends(4, "this machine has saved revision", "spool");
@@ -391,6 +394,7 @@ class AgentsIT extends Scenarios {
   void aSpoolIsNotForgottenAfterAPlanAndARestore() throws IOException {
     spoolWhileAway(m3);
     site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);
+    site.expectLost("spooled");
     site.backup(m1);
     site.lose(m1, m2);
     restore(site.repository, List.of(m1));
@@ -538,6 +542,7 @@ class AgentsIT extends Scenarios {
   void theSpoolOfAnEarlierAddressRevivesNoHistory() throws IOException {
     spoolWhileAway(m2);
     restore(site.repository, List.of(m1));
+    site.expectLost("spooled");
     site.backup(m1);
     site.repository = "file:" + site.folder.resolve("disk");
     m2.listed = Optional.of(List.of(m1));
@@ -652,6 +657,7 @@ class AgentsIT extends Scenarios {
     assertThat(told).contains(Code.BACKUPS_MAY_BE_OF_CLONE.tag(), "--at rev:" + revision);
     m1.fireweed("recover cancel").ends(0);
     m1.fireweed("recover --at rev:" + revision).ends(0);
+    site.expectLost("ticked");
     site.onEach(site.all(), "recover", 0);
     assertThat(m1.keys()).containsKey("base").doesNotContainKey("ticked");
   }
@@ -841,6 +847,7 @@ class AgentsIT extends Scenarios {
   void aSpoolThatHasMissedOnePlanIsToldInTheNext() throws IOException {
     spoolWhileAway(m3);
     site.onEach(List.of(m1, m2), "recover --lost m3 --without m3", 0);
+    site.expectLost("spooled");
     site.backup(m1);
     List.of(m1, m2).forEach(Box::kill);
     m1.fireweed("recover --members " + site.initialCluster(m1)).ends(0);
@@ -854,6 +861,7 @@ class AgentsIT extends Scenarios {
   void aSpoolThatARestoreHasMissedIsToldInTheNextPlan() throws IOException {
     spoolWhileAway(m3);
     restore(site.repository, site.all());
+    site.expectLost("spooled");
     site.backup(m1);
     site.all().forEach(Box::kill);
 

@@ -89,6 +89,7 @@ class BumpedDisksIT extends Scenarios {
   void aStaleDiskDoesNotWinOverARestoredCluster() throws IOException {
     putAndStop("undone");
     site.acknowledged.remove("undone");
+    site.expectLost("undone");
     List<Box> restored = List.of(m1, m2);
     restored.forEach(box -> bump(box, BILLION));
     restored.forEach(Box::start);

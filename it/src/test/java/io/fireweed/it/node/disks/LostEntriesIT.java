@@ -212,6 +212,7 @@ class LostEntriesIT extends Scenarios {
     m1.node("recover").ends(4, Code.DATA_DIR_OF_OTHER_CLUSTER, "clone");
 
     m1.node("recover --directory ignore").ends(0);
+    site.expectLost("staging|more");
     site.finish(others, 0);
     site.requireRecovered();
   }
@@ -270,6 +271,7 @@ class LostEntriesIT extends Scenarios {
     m1.fireweed("backup").ends(3, Code.CLUSTER_SPLIT);
 
     m1.follow(saved, "node join").ends(0);
+    site.expectLost("paid");
     m1.fireweed("backup").ends(0);
     m2.fireweed("points --max-age 1h").ends(0);
     m2.node("wait --all").ends(0);

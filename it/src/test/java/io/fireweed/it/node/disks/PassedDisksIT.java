@@ -90,6 +90,7 @@ class PassedDisksIT extends Scenarios {
     beginAlone();
     Path copy = copy();
     m1.fireweed("recover --at rev:5").ends(0);
+    site.expectLost("segment");
     recoverAlone().ends(0);
     site.backup();
     m1.putBack(copy);
@@ -112,6 +113,7 @@ class PassedDisksIT extends Scenarios {
     site.lose(m1, m2, m3);
     site.awaitStaleBackup();
     site.recover();
+    site.expectLost("paid");
     site.backup();
     return disk;
   }

@@ -21,10 +21,12 @@ class StaleDisksIT extends Scenarios {
     site.write("paid");
     site.backup();
     m1.putBack(old);
+    site.expectLost("paid");
     m1.start();
     // No key that is left has a version that would prove the difference.
     m1.lockAndUnlock(4);
     m1.put("last", "last");
+    site.acknowledged.put("last", "v");
     m1.compact();
     m1.kill();
     site.awaitStaleBackup();
@@ -45,6 +47,7 @@ class StaleDisksIT extends Scenarios {
     m3.node("join").ends(4, "came too late", "--directory ignore");
 
     m3.node("join --directory ignore").ends(0);
+    site.expectLost("paid");
   }
 
   @Test

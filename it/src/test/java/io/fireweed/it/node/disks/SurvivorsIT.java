@@ -181,7 +181,7 @@ public class SurvivorsIT extends Scenarios {
     site.begin();
     m1.put("brief");
     site.backup();
-    m1.etcdctl("del brief").requireSuccess();
+    m1.delete("brief");
     site.write("later");
     m1.compact();
     m1.kill();

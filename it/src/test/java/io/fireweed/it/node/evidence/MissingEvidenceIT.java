@@ -116,6 +116,7 @@ class MissingEvidenceIT extends Scenarios {
     site.awaitStaleBackup();
     String restore = "restore @latest --members m2=" + m2.peerUrl + " --output-dir " + m2.home;
     m1.fireweed("recover --at rev:5").ends(0);
+    site.expectLost("segment");
     assertThat(m1.node("recover").ends(0).text()).doesNotContain("went back");
 
     m2.fireweed(restore + "/first").ends(3, "went back to revision 5");

@@ -362,6 +362,7 @@ class OtherWritesIT extends Scenarios {
     List<Call> calls = new ArrayList<>(List.of(m1.node("recover"), m2.node("recover")));
     m3.node("recover").ends(4, "--directory ignore");
     calls.add(m3.node("recover --directory ignore"));
+    site.expectLost("paid|too");
     site.finish(calls, 0);
   }
 
@@ -442,6 +443,7 @@ class OtherWritesIT extends Scenarios {
     site.awaitStaleBackup();
     m1.node("recover").ends(4, "goes back to revision 5", "--plan " + site.plan().id());
     m1.node("recover --plan " + site.plan().id()).ends(0, "leaves all later writes behind");
+    site.expectLost("segment");
   }
 
   @ParameterizedTest

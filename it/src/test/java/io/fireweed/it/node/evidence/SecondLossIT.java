@@ -83,5 +83,6 @@ class SecondLossIT extends Scenarios {
 
     m1.node("recover").ends(4, "dated by a clock that is ahead");
     m1.node("recover --plan " + site.plan().id()).ends(0);
+    site.expectLost("segment");
   }
 }

@@ -69,6 +69,7 @@ class TwoRepositoriesIT extends Scenarios {
         .ends(3, "the other repository has revisions up to 13");
     m1.fireweed("recover").ends(0, Code.NEWER_WRITES_ELSEWHERE, "warning", "up to 13");
     m1.node("recover").ends(3, "the other repository has revisions up to 13");
+    site.expectLost("paid");
     m1.node("wait --all").ends(0, "left out of this cluster", "revisions up to 13");
   }
 
@@ -87,6 +88,7 @@ class TwoRepositoriesIT extends Scenarios {
     assertThat(m1.fireweed("points --max-age 1h " + far).ends(3).text()).contains(lost);
     m1.fireweed("ls " + far + "@latest").ends(3, "may be the wrong cluster");
     m1.fireweed("expire --history " + lost + " --confirm").ends(0);
+    site.expectLost("base|segment");
     m1.fireweed("backup").ends(0);
     m1.fireweed("ls " + far + "@latest").ends(0);
   }

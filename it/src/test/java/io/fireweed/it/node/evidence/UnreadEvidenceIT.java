@@ -56,6 +56,7 @@ class UnreadEvidenceIT extends Scenarios {
     site.awaitStaleBackup();
     if (how.equals("at")) {
       m1.fireweed("recover --at rev:5").ends(0);
+      site.expectLost("segment");
     } else if (how.equals("moved")) {
       Site.run("mv", m1.data, m1.data + ".lost");
     }
@@ -75,6 +76,7 @@ class UnreadEvidenceIT extends Scenarios {
     site.all().forEach(Box::kill);
     site.awaitStaleBackup();
     m2.fireweed("recover --at rev:5").ends(0);
+    site.expectLost("segment");
     Call third = m3.node("recover --without m1");
 
     m2.node("recover --without m1 --timeout 20s")
@@ -92,6 +94,7 @@ class UnreadEvidenceIT extends Scenarios {
     m2.listed = m2.founding;
     m2.start();
     m2.put("event");
+    site.expectLost("event");
     site.backup(m2);
     List.of(m1, m2).forEach(Box::wipe);
     Site.run("rm", "-r", m1.settings().workDir().orElseThrow());
@@ -118,6 +121,7 @@ class UnreadEvidenceIT extends Scenarios {
 
     Call refused = m1.node("start").ends(4, "prod was backed up at cluster.endpoints");
     m1.follow(refused, "node start --accept-other-history").ends(0);
+    site.expectLost("base|segment");
     m1.node("wait --timeout 1s").ends(6, "prod was backed up");
     site.backup();
     m1.node("wait").ends(0);
@@ -189,6 +193,7 @@ class UnreadEvidenceIT extends Scenarios {
     }
     String folder = refused.text().replaceFirst("(?s).*move the folder (\\S+) out of.*", "$1");
     Files.move(site.store().resolve(folder), site.folder.resolve("backups-of-the-clone"));
+    site.expectLost("staging");
     site.recover();
     site.requireRecovered();
   }

@@ -106,6 +106,7 @@ class MuteMembersIT extends Scenarios {
       start.ends(4, site.url(m1.peerUrl), "fireweed node recover");
     } else {
       start.ends(0, "warning", site.url(m1.peerUrl), "may have later writes");
+      site.expectLost("paid");
     }
   }
 
@@ -173,6 +174,7 @@ class MuteMembersIT extends Scenarios {
     m1.kill();
     site.awaitStaleBackup();
     site.onEach(List.of(m2, m3), "recover --lost m1 --without m1", 0);
+    site.expectLost("newer");
     restart(m1);
 
     m2.node("wait --all").ends(0, "an old member still answers at " + m1.peerUrl);

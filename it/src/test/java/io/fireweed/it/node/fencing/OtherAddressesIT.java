@@ -43,6 +43,7 @@ class OtherAddressesIT extends Scenarios {
     m3.header();
 
     requireAlarmUntilStopped(m3, m2, m2.peerUrl);
+    site.expectLost("paid");
   }
 
   private static void requireAlarmUntilStopped(Box restored, Box other, String words) {
@@ -66,6 +67,7 @@ class OtherAddressesIT extends Scenarios {
       beginAlone();
     } else {
       loseAllButTheFirst();
+      site.expectLost("newer");
     }
     restoreStopped("@latest", m2);
     m2.start();
@@ -82,6 +84,7 @@ class OtherAddressesIT extends Scenarios {
     m2.fireweed("recover --lost m1 --without m1 --members m2=" + m2.peerUrl).ends(0);
     m2.node("recover").ends(0);
     restoreStopped("@rev:5", m1);
+    site.expectLost("segment");
 
     m1.node("start").ends(4, m2.peerUrl, "add --accept-other-history");
     m1.node("start --accept-other-history").ends(0);
@@ -125,6 +128,7 @@ class OtherAddressesIT extends Scenarios {
     List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
 
     calls.getFirst().ends(3, m1.data + ".m3", "fireweed salvage");
+    site.expectLost("paid");
   }
 
   private void move(boolean updatesPeerUrl) {

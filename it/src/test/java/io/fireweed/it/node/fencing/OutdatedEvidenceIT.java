@@ -104,6 +104,7 @@ public class OutdatedEvidenceIT extends Scenarios {
   @Test
   void directoriesOfAnEarlierRestoreAreNotTheNewestPoint() throws IOException {
     startAnEarlierRestore();
+    site.expectLost("newer");
     m1.node("wait --all --timeout 1s").ends(6, "it was restored from revision 9", "gone on to 13");
     m1.fireweed("backup").ends(3, "the old one went on after that restore");
     m1.fireweed("backup").ends(0);

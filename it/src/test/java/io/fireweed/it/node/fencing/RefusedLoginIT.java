@@ -82,6 +82,7 @@ class RefusedLoginIT extends Scenarios {
     m1.fireweed("ls @latest").ends(3);
 
     List.of(m2, m3).forEach(Box::kill);
+    site.expectLost("paid");
     m1.fireweed("backup").ends(0);
     m1.node("wait").ends(0);
   }
@@ -206,6 +207,7 @@ class RefusedLoginIT extends Scenarios {
     m2.node("start --timeout 5s").ends(4, "TLS", m1.endpoint().toString());
     m3.node("join --timeout 1s").ends(6, "warning", "cluster.tls");
     site.onEach(List.of(m2, m3), "start --accept-other-history", 0);
+    site.expectLost("paid");
     m2.node("wait").ends(0, "warning", "cluster.tls");
   }
 

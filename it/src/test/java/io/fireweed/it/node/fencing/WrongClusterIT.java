@@ -255,6 +255,7 @@ public class WrongClusterIT extends Scenarios {
     m1.node(join).ends(4, "reads differently", "--directory ignore");
     assertThat(m1.kept()).isEmpty();
     m1.node(join + " --directory ignore").ends(0);
+    site.expectLost("newer");
   }
 
   @Test
@@ -436,6 +437,7 @@ public class WrongClusterIT extends Scenarios {
       box.node("wait --all --timeout 2s").ends(6, Code.TWO_CLUSTERS, m3.clientUrl);
     }
     m3.kill();
+    site.expectLost("apart");
     m1.node("wait --all").ends(0);
   }
 
@@ -450,6 +452,7 @@ public class WrongClusterIT extends Scenarios {
     m1.force();
     m1.node("wait --all --timeout 2s").ends(6, "as after --force-new-cluster", m2.clientUrl);
     m2.kill();
+    site.expectLost("paid");
     m1.node("wait --all").ends(0);
   }
 
@@ -510,6 +513,7 @@ public class WrongClusterIT extends Scenarios {
       Call late = m3.node("recover");
       site.onEach(List.of(m1, m2), "recover", 0);
       late.ends(3, "was restored from revision");
+      site.expectLost("paid");
     }
   }
 }

@@ -427,6 +427,12 @@ public final class Box {
     }
   }
 
+  /// Deletes a key of [#put].
+  public void delete(String key) {
+    ask(client -> client.delete(Bytes.ofUtf8(key)));
+    site.finalKeys.forgetPuts(key::equals);
+  }
+
   /// Runs the `etcdctl` of its release.
   public ProgramRun etcdctl(String words) {
     return kind.programs().etcdctl(List.of((words + " --endpoints " + clientUrl).split(" ")));
@@ -479,9 +485,8 @@ public final class Box {
   public void lockAndUnlock(int count) {
     for (int i = 0; i < count; i++) {
       put("lock");
-      ask(client -> client.delete(Bytes.ofUtf8("lock")));
+      delete("lock");
     }
-    site.finalKeys.forgetPuts("lock"::equals);
   }
 
   /// Starts its member as a cluster of one.
