@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
-import io.fireweed.format.wire.Bytes;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
@@ -86,6 +85,7 @@ class CompactedAwayIT extends Scenarios {
     List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
 
     calls.getFirst().ends(3, "missing", "fireweed salvage");
+    site.expectLost("paid-.*");
     calls.forEach(Call::exitCode);
   }
 
@@ -121,6 +121,7 @@ class CompactedAwayIT extends Scenarios {
     m3.compact();
 
     m2.fireweed("backup").ends(0, "4 of the keys that were saved last are gone");
+    site.expectLost("paid-.*");
   }
 
   @ParameterizedTest
@@ -132,7 +133,7 @@ class CompactedAwayIT extends Scenarios {
     m3.header();
     m3.kill();
     if (isSaved) {
-      m1.ask(client -> client.delete(Bytes.ofUtf8("job")));
+      m1.delete("job");
       site.backup();
     }
     m1.put("job");
@@ -151,7 +152,7 @@ class CompactedAwayIT extends Scenarios {
     m1.noteCommitted();
     m3.header();
     m3.kill();
-    Stream.of("job", "base").forEach(key -> m1.ask(client -> client.delete(Bytes.ofUtf8(key))));
+    Stream.of("job", "base").forEach(m1::delete);
     passAndCompact(m1, Load.HEARTBEAT);
     m1.noteCommitted();
 

@@ -304,6 +304,7 @@ class FormerClustersIT extends Scenarios {
     String hint = m1.fireweed(at).ends(4, "--at rev:9 --history").text().strip();
 
     m1.fireweed("recover " + hint.substring(hint.lastIndexOf("--at rev:9"))).ends(0);
+    site.expectLost("other-.*");
     m1.kill();
     m1.node("recover").ends(0);
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
@@ -322,6 +323,7 @@ class FormerClustersIT extends Scenarios {
 
     m1.node("recover").ends(4, "given up with plan", "--directory ignore");
     m1.node("recover --directory ignore").ends(0);
+    site.expectLost("given up");
     assertThat(m1.keys()).isEqualTo(site.acknowledged);
   }
 
@@ -416,6 +418,7 @@ class FormerClustersIT extends Scenarios {
     site.begin();
     m1.kill();
     m1.fireweed("recover --at rev:5").ends(0);
+    site.expectLost("segment");
     m1.node("recover").ends(0);
 
     m1.fireweed("points --max-age 1h").ends(3, "went back to revision 5");
@@ -441,6 +444,7 @@ class FormerClustersIT extends Scenarios {
 
     assertThat(m1.findPid()).isEmpty();
     m1.node("start --accept-other-history").ends(0);
+    site.expectLost("paid");
   }
 
   /// The guard would have kept the old members down.

@@ -27,6 +27,7 @@ class ReplacedClusterIT extends Scenarios {
     m1.kill();
     site.awaitStaleBackup();
     m1.fireweed("recover --at rev:5").ends(0);
+    site.expectLost("segment");
     m2.fireweed("ls @latest").ends(0);
     m1.node("recover").ends(0);
 
@@ -121,6 +122,7 @@ class ReplacedClusterIT extends Scenarios {
     m1.kill();
     site.awaitStaleBackup();
     m1.fireweed("recover --at rev:5").ends(0);
+    site.expectLost("segment");
     m1.node("recover").ends(0);
     Site.run("sh", "-c", "for f in " + site.store() + "/plans/*-open.txt; do echo x >$f; done");
 
@@ -141,6 +143,7 @@ class ReplacedClusterIT extends Scenarios {
     site.all().forEach(Box::kill);
     site.awaitStaleBackup();
     m1.fireweed("recover --at rev:" + wanted + " --without m3 --lost m3").ends(0);
+    site.expectLost("undone");
     site.onEach(List.of(m1, m2), "recover", 0);
   }
 

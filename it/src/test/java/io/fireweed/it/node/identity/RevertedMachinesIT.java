@@ -80,6 +80,7 @@ class RevertedMachinesIT extends Scenarios {
   private Folder tickAndDie() throws IOException {
     Call agent = m1.process(List.of(), "run").says("watching");
     m1.put("base");
+    site.acknowledged.put("base", "v");
     long last = m1.header().getRevision();
     Eventually.within(Site.PATIENCE, agent::toString, () -> furthest().lastRevision() == last);
     agent.abandon();

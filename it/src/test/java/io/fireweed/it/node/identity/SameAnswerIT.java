@@ -108,6 +108,7 @@ class SameAnswerIT extends Scenarios {
     assertThat(m1.findPid()).isEmpty();
     Site.requireNoWrites(m2);
     m1.follow(refused, "start --accept-other-history").ends(0);
+    site.expectLost("base|segment");
   }
 
   @ParameterizedTest
@@ -131,6 +132,7 @@ class SameAnswerIT extends Scenarios {
     m2.node("wait --timeout 1s").ends(6, "m1 had removed");
 
     m1.node("join --directory ignore").ends(0);
+    site.expectLost("forced");
     m2.node("wait --all").ends(0);
     site.all().forEach(site::backup);
     site.requireOneCluster(site.all());
@@ -190,6 +192,7 @@ class SameAnswerIT extends Scenarios {
     m2.node("start").ends(4, "data.left");
 
     m2.node("join --directory ignore").ends(0);
+    site.expectLost("missed");
     String member = Long.toHexString(m2.header().getMemberId());
     assertThat(Site.run("sh", "-c", "cat " + m2.home.resolve("work/node-*.joined")))
         .isEqualTo(member);
@@ -252,6 +255,7 @@ class SameAnswerIT extends Scenarios {
     m1.node("wait --timeout 1s").ends(6, m2.clientUrl, "has no quorum, and has writes");
 
     m2.kill();
+    site.expectLost("missed-.*");
     m1.fireweed("backup").ends(0);
     m1.node("wait").ends(0);
   }
@@ -380,6 +384,7 @@ class SameAnswerIT extends Scenarios {
     Site.run("rm", "-r", m1.settings().workDir().orElseThrow());
     m1.node("wait").ends(0);
     m1.putBack(image);
+    site.expectLost("paid");
 
     m1.node("start").ends(4, "go on as renamed", "was stopped again");
     m1.start();

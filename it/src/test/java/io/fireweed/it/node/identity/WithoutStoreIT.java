@@ -79,6 +79,7 @@ class WithoutStoreIT extends Scenarios {
 
     m1.wipe();
     m1.fireweed("init").ends(0);
+    site.expectLost("base|segment|first");
     m1.node("start").ends(0);
   }
 }

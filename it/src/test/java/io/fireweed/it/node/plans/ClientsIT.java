@@ -115,6 +115,7 @@ class ClientsIT extends Scenarios {
     calls.forEach(call -> call.says("also runs at"));
     assertThat(diary()).containsOnly("stop");
     m3.kill();
+    site.expectLost("apart");
     site.finish(calls, 0);
     assertThat(diary()).endsWith("start", "start");
   }

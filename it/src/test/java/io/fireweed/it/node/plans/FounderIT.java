@@ -193,6 +193,7 @@ public class FounderIT extends Scenarios {
     joining.ends(4, Code.FORCED_MEMBER, "m1 is the only voter");
     m1.node("restore").ends(4, Code.FORCED_MEMBER, "m1 is the only voter");
     m3.node("join --accept-other-history").ends(0);
+    site.expectLost("of-two");
   }
 
   @Test

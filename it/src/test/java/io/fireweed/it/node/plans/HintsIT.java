@@ -125,6 +125,7 @@ class HintsIT extends Scenarios {
         m1.put("given-up");
         site.backup();
         m1.putBack(old);
+        site.expectLost("given-up");
         yield m1.node("start").ends(4);
       }
     };
@@ -173,6 +174,7 @@ class HintsIT extends Scenarios {
     site.awaitStaleBackup();
     m2.fireweed("recover --lost m1 --members m2=%s,m3=%s".formatted(m2.peerUrl, m3.peerUrl))
         .ends(0);
+    site.expectLost("newer");
 
     assertThat(site.onEach(List.of(m2, m3), "recover", 0)).contains("[m1] were not read");
     m2.node("wait --all").ends(0, "an old member still answers at " + m1.clientUrl);

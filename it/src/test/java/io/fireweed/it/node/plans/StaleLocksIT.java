@@ -46,10 +46,6 @@ class StaleLocksIT extends Scenarios {
     m1.etcdctl("put %s %s --lease %s".formatted(key, value, lease)).requireSuccess();
   }
 
-  private void delete(String key) {
-    m1.etcdctl("del " + key).requireSuccess();
-  }
-
   /// The last write before the pin is a lock that moves. {@return the revision of the pin}
   private long pinAndPassLocksOn() {
     site.begin();
@@ -64,8 +60,8 @@ class StaleLocksIT extends Scenarios {
 
     String second = grant();
     List.of("/leader", "/registry/masterleases/10.0.0.1").forEach(key -> put(key, second));
-    List.of("/released", "/app/events/a/b", "/taken-again", "/plain").forEach(this::delete);
-    List.of("/registry/events/shop/started", "/tenant/events/shop/started").forEach(this::delete);
+    List.of("/released", "/app/events/a/b", "/taken-again", "/plain").forEach(m1::delete);
+    List.of("/registry/events/shop/started", "/tenant/events/shop/started").forEach(m1::delete);
     List.of("/held", "/taken-again").forEach(key -> put(key, first));
     site.write("undone");
     site.backup();
@@ -173,13 +169,14 @@ class StaleLocksIT extends Scenarios {
     pinAndPassLocksOn();
     m1.fireweed("recover --at pin:good" + FLAG).ends(0);
     put("/held", grant());
-    delete("/taken-again");
+    m1.delete("/taken-again");
     site.backup();
     m1.kill();
 
     Call call = m1.node("recover").ends(0, WARNING, "1 key ", "/held");
 
     assertThat(call.text()).doesNotContain("/taken-again", "/leader");
+    expectPinWithoutStaleLocks();
   }
 
   @Test

@@ -90,6 +90,7 @@ class AcceptIT extends SuccessorScenarios {
     site.all().forEach(site::backup);
     Instant then = site.now();
     restoreByEtcd(file, token, site.all());
+    site.expectLost("paid");
     agents.forEach(agent -> agent.awaitLog(Code.CLUSTER_CONTRADICTS_BACKUPS.tag()));
 
     site.all().forEach(box -> box.fireweed("backup").ends(3));
@@ -243,6 +244,7 @@ class AcceptIT extends SuccessorScenarios {
     m1.fireweed("ls @latest").ends(4);
     m2.kill();
     m1.fireweed("accept --confirm").ends(0);
+    site.expectLost("other");
     requireQuiet();
   }
 
@@ -276,6 +278,7 @@ class AcceptIT extends SuccessorScenarios {
     m1.header();
 
     m1.fireweed("accept --confirm").ends(0, "rehearsed");
+    site.expectLost("rehearsed");
 
     requireQuiet();
     m1.fireweed("doctor").ends(0);
@@ -300,6 +303,7 @@ class AcceptIT extends SuccessorScenarios {
     m2.header();
 
     m2.fireweed("accept --confirm").ends(0, "paid", "users or roles differ");
+    site.expectLost("paid");
 
     m2.fireweed("points --max-age 1h").ends(0);
     m2.node("wait --all").ends(0);

@@ -77,6 +77,7 @@ class ExtractedClusterIT extends SuccessorScenarios {
       site.backup();
 
       restoreByEtcd(extract(place + "@rev:" + good, good + ".db"), FIRST_TOKEN, site.all());
+      site.expectLost("mistake");
 
       requireQuiet();
     }

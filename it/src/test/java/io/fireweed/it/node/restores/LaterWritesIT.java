@@ -241,6 +241,7 @@ class LaterWritesIT extends Scenarios {
     m1.kill();
     restorePoint(
         m1.home.resolve("standby/prod/db") + " --skip-hash-check --bump 1000000000", List.of(m1));
+    site.expectLost("other|more");
     m1.node("wait --accept-other-history").ends(0);
     assertThat(m1.keys().keySet()).anyMatch(key -> key.contains("paid"));
   }
@@ -253,6 +254,7 @@ class LaterWritesIT extends Scenarios {
 
     m1.node("start").ends(4, "standby");
     Site.run("rm", "-r", m1.home.resolve("standby/prod"));
+    site.expectLost("paid");
     m1.node("start").ends(0);
   }
 

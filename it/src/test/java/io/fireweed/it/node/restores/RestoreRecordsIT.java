@@ -132,6 +132,7 @@ class RestoreRecordsIT extends Scenarios {
     Path copy = copyOfProduction();
     payWithout("repo");
     goOnFrom(copy);
+    site.expectLost("paid");
     m1.fireweed("backup").ends(3);
     Site.run("rm", "-r", site.folder.resolve("far"), m1.home.resolve("work"));
     Files.createFile(site.folder.resolve("far"));
@@ -158,6 +159,7 @@ class RestoreRecordsIT extends Scenarios {
     goOnFrom(copy);
     m1.kill();
     restorePoint("@latest --history " + good, List.of(m1));
+    site.expectLost("wrong-.*");
     m1.header();
 
     m1.fireweed("backup").ends(hasIt ? 0 : 3);
@@ -219,6 +221,7 @@ class RestoreRecordsIT extends Scenarios {
     m1.kill();
     m2.header();
     m1.listed = Optional.of(List.of(m2));
+    site.expectLost("paid");
     site.backup(m1);
 
     m1.fireweed("ls @latest").ends(0, "segment");
@@ -401,6 +404,7 @@ class RestoreRecordsIT extends Scenarios {
     m1.put("new");
 
     m1.follow(m1.follow(m1.fireweed("backup").ends(3), "accept").ends(0), "--confirm").ends(0);
+    site.expectLost("base|segment");
 
     site.backup();
     m1.fireweed("points --max-age 1h").ends(0);

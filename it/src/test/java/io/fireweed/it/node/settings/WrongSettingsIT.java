@@ -364,6 +364,7 @@ public class WrongSettingsIT extends Scenarios {
     site.begin();
     m1.wipe();
     Site.run("rm", "-r", m1.home.resolve("work"));
+    site.expectLost("base|segment");
     m1.id = own;
     m1.otherRepository = Optional.empty();
     m1.start();

@@ -427,9 +427,10 @@ public final class Box {
     }
   }
 
-  /// Deletes a key of [#put].
+  /// The cluster at the end must lack that key, unless it is written again.
   public void delete(String key) {
     ask(client -> client.delete(Bytes.ofUtf8(key)));
+    site.acknowledged.remove(key);
     site.finalKeys.forgetPuts(key::equals);
   }
 

@@ -49,6 +49,7 @@ class LeftoversIT extends Scenarios {
     join(m2).ends(4, aside.toString(), "reads differently");
     Site.run("touch", "-d", "8 days ago", aside.resolve("member/snap/db"));
     join(m2).ends(0);
+    site.expectLost("paid");
   }
 
   @Test
@@ -110,6 +111,7 @@ class LeftoversIT extends Scenarios {
     m1.force();
     moveAside(m2, "data.left");
     m1.put("last");
+    site.acknowledged.put("last", "v");
     m1.fireweed("backup").exitCode();
     m1.compact();
     join(m2).ends(0);
@@ -210,6 +212,7 @@ class LeftoversIT extends Scenarios {
     m1.node("restore --lost m2,m3").ends(0);
     m3.node("join").ends(4, "writes of its own", "--directory ignore");
     m3.node("join --directory ignore").ends(0);
+    site.expectLost("paid");
   }
 
   @Test
@@ -389,6 +392,7 @@ class LeftoversIT extends Scenarios {
             "restore @rev:5 --format 3.4 --members %s --output-dir %s"
                 .formatted(site.initialCluster(m1), out))
         .ends(0);
+    site.expectLost("segment");
     for (Box box : List.of(m1, m2)) {
       box.putBack(out.resolve(box.name));
       box.start();

@@ -74,6 +74,9 @@ class MovedAsideIT extends Scenarios {
     m1.addUser("alice");
     site.backup();
     moveAsideFor(m1, source.equals("copy") ? copyOf(m1) : restored(source));
+    if (source.equals("@rev:5")) {
+      site.expectLost("segment");
+    }
 
     m1.node("start").ends(0);
     m1.put("later");
@@ -138,6 +141,7 @@ class MovedAsideIT extends Scenarios {
     site.all().forEach(Box::kill);
     Path old = m1.image("old");
     restorePoint("@rev:5 --token etcd-cluster", site.all());
+    site.expectLost("segment");
     m1.header();
     m1.kill();
     Site.run("mv", old, m1.data + ".bak");
@@ -192,6 +196,7 @@ class MovedAsideIT extends Scenarios {
 
     assertThat(m1.findPid()).isEmpty();
     m1.node("restore --directory use").ends(0);
+    site.expectLost("paid");
   }
 
   @Test

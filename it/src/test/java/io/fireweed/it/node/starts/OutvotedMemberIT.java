@@ -43,6 +43,8 @@ class OutvotedMemberIT extends Scenarios {
     List<Call> calls = site.all().stream().map(box -> box.node("recover")).toList();
 
     assertThat(calls.stream().map(Call::exitCode)).contains(3).isSubsetOf(0, 3);
+    // Elections decide which side has the better log. The other side must report its loss.
+    site.expectLost(calls.getFirst().exitCode() == 3 ? "lost-.*" : "other-.*");
     m1.node("wait --all").ends(0, "left out of this cluster", "other writes");
   }
 

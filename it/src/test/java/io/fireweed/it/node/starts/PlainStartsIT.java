@@ -435,6 +435,7 @@ class PlainStartsIT extends Scenarios {
     Files.move(m1.data, m1.data.resolveSibling("data.left"));
     m1.node("join --directory ignore --peer-urls " + m1.peerUrl).ends(0);
     m3.node("join --directory ignore --peer-urls " + m3.peerUrl).ends(0);
+    site.expectLost("given up");
 
     m1.node("stop").ends(0);
     m2.header();
@@ -486,6 +487,7 @@ class PlainStartsIT extends Scenarios {
 
     assertThat(m1.findPid()).isEmpty();
     m1.node("start --accept-other-history").ends(0);
+    site.expectLost("paid");
   }
 
   @Test
@@ -552,6 +554,7 @@ class PlainStartsIT extends Scenarios {
 
     assertThat(m1.findPid()).isEmpty();
     m1.follow(refused, "node start --accept-other-history").ends(0);
+    site.expectLost("paid");
   }
 
   @Test
