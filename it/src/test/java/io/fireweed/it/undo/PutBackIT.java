@@ -149,6 +149,31 @@ class PutBackIT {
     }
   }
 
+  @Test
+  @Slow
+  void aReversalNeedsForceOnlyForAKeyThatSomebodyElseHasTaken() {
+    try (RealEtcd etcd = start("m");
+        Desk desk = new Desk(folder, etcd)) {
+      List.of(0xaL, 0xbL).forEach(id -> desk.client().grantLease(id, Duration.ofHours(1)));
+      hold(desk, "lock", "old", 0xa);
+      String words = desk.save() + " --key lock --overwrite --confirm";
+      desk.put("lock", "plain");
+
+      for (String more : List.of("", " --overwrite")) {
+        String out = desk.putBack(words).requireSuccess().out();
+        desk.follow(out.replace(" --confirm", " --confirm" + more), UNDO).requireSuccess();
+        assertThat(desk.values()).containsEntry("lock", "plain");
+        assertThat(desk.rows().get("lock").getLease()).isZero();
+      }
+
+      String out = desk.putBack(words).requireSuccess().out();
+      hold(desk, "lock", "taken", 0xb);
+      assertThat(desk.follow(out.replace(" --confirm", " --confirm --overwrite"), UNDO).err())
+          .contains("[put-back-would-harm]");
+      assertThat(desk.values()).containsEntry("lock", "taken");
+    }
+  }
+
   private static void hold(Desk desk, String key, String value, long lease) {
     desk.client().put(Bytes.ofUtf8(key), Bytes.ofUtf8(value), lease);
   }

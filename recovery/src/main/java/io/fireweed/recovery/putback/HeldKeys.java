@@ -14,11 +14,20 @@ final class HeldKeys {
 
   /// {@return whether carrying out a wish takes its key from a lease}
   static boolean isTaken(Wish wish, KeyValue now) {
-    // A reversal may remove what the put-back itself has created.
-    return now.lease() != 0
-        && wish.target()
-            .map(target -> target.lease() != now.lease())
-            .orElse(!(wish.condition() instanceof Wish.Condition.Written));
+    long wanted = wish.target().map(Wish.Content::lease).orElse(0L);
+    // A reversal may take away a lease that the put-back gave to a key which had none.
+    boolean isReversal = isReversed(wish.condition(), now);
+    return now.lease() != 0 && now.lease() != wanted && !(isReversal && wanted == 0);
+  }
+
+  /// {@return whether the key still has what the reversed put-back has written}
+  private static boolean isReversed(Wish.Condition condition, KeyValue now) {
+    return switch (condition) {
+      case Wish.Condition.Written written -> written.is(now.value());
+      case Wish.Condition.Any(Optional<Wish.Condition.Written> written) ->
+          written.filter(own -> own.is(now.value())).isPresent();
+      case Wish.Condition.Seen _, Wish.Condition.Missing _ -> false;
+    };
   }
 
   /// {@return the reason that the preview shows beside the key}

@@ -132,11 +132,11 @@ public final class PutBack {
           head.landmarks().map(Landmarks::prefix).stream().toList(),
           (sink, _) -> {
             for (Wish wish : plan.wishes(head.order())) {
-              boolean isFree =
-                  liberties.contains(Liberty.OVERWRITE)
-                      && wish.target().isPresent()
-                      && wish.condition() instanceof Wish.Condition.Written;
-              sink.accept(isFree ? wish.replacing(Wish.Condition.ANY) : wish);
+              boolean isFree = liberties.contains(Liberty.OVERWRITE) && wish.target().isPresent();
+              sink.accept(
+                  isFree && wish.condition() instanceof Wish.Condition.Written written
+                      ? wish.replacing(new Wish.Condition.Any(Optional.of(written)))
+                      : wish);
             }
             return List.of();
           });

@@ -30,11 +30,12 @@ record Wish(
   /// Which living state may be replaced.
   sealed interface Condition {
     Condition MISSING = new Missing();
-    Condition ANY = new Any();
+    Condition ANY = new Any(Optional.empty());
 
     record Missing() implements Condition {}
 
-    record Any() implements Condition {}
+    /// @param written what the reversed call has written, if this is a reversal with `--overwrite`
+    record Any(Optional<Written> written) implements Condition {}
 
     /// @param modRevision 0 for a key that was absent
     record Seen(long modRevision) implements Condition {}
