@@ -17,6 +17,8 @@ import java.util.Optional;
 /// @param sawAccounts what stood for its users and roles in the heads then; empty if not told
 /// @param last the restored revision, by which the cluster is known again; it has no link
 /// @param peerUrls the first of each new member; empty if not told
+/// @param droppedLocks a bit for each key with a lease, set if the key was left out; empty without
+///     `--drop-stale-locks`
 public record RestoreRecord(
     String history,
     long revision,
@@ -29,7 +31,8 @@ public record RestoreRecord(
     long reachedAuth,
     List<String> sawAccounts,
     Position last,
-    List<String> peerUrls) {
+    List<String> peerUrls,
+    Bytes droppedLocks) {
   public RestoreRecord {
     peerUrls = List.copyOf(peerUrls);
     saw = List.copyOf(saw);
@@ -54,7 +57,8 @@ public record RestoreRecord(
             Bytes.EMPTY,
             findBytes(label, "tip"),
             findBytes(label, "tip-puts")),
-        label.all("peer-url"));
+        label.all("peer-url"),
+        findBytes(label, "dropped-locks"));
   }
 
   /// @param serial how many restores were recorded before
@@ -69,7 +73,9 @@ public record RestoreRecord(
         .withAll("saw-accounts", sawAccounts)
         .with("tip", last.tip())
         .with("tip-puts", last.tipPuts())
-        .withAll("peer-url", peerUrls);
+        .withAll("peer-url", peerUrls)
+        .withAll(
+            "dropped-locks", droppedLocks.isEmpty() ? List.of() : List.of(droppedLocks.toHex()));
   }
 
   /// {@return whether it records a snapshot file, whose cluster was not known yet}
@@ -91,7 +97,8 @@ public record RestoreRecord(
         reachedAuth,
         sawAccounts,
         last,
-        peerUrls);
+        peerUrls,
+        droppedLocks);
   }
 
   /// {@return whether both tell of the same call of `restore` or `extract`}

@@ -40,6 +40,16 @@ class RestoreRecordGoldenTest {
   }
 
   @Test
+  void theLocksThatWereLeftOutAreReadAndKept() {
+    assertThat(RestoreRecord.of(OLDEST).label(0).find("dropped-locks")).isEmpty();
+    RestoreRecord record = RestoreRecord.of(OLDEST.with("dropped-locks", "0502"));
+    assertThat(record.droppedLocks().toArray()).containsExactly(5, 2);
+    Label copy = record.withClusterId(8).label(0);
+    assertThat(copy.text("dropped-locks")).isEqualTo("0502");
+    assertThat(copy.format()).isEqualTo(1);
+  }
+
+  @Test
   void theAddressesOfTheNewMembersAreRead() {
     assertThat(RestoreRecord.of(OLDEST).peerUrls()).isEmpty();
     assertThat(RestoreRecord.of(OLDEST.with("peer-url", "http://h4:2380")).peerUrls())

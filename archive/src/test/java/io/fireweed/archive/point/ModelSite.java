@@ -303,7 +303,8 @@ final class ModelSite implements AutoCloseable {
                     Long.MAX_VALUE,
                     List.of(),
                     made.tip(writing.keys(), revision),
-                    List.of())
+                    List.of(),
+                    Bytes.EMPTY)
                 .label(fresh()));
     return made;
   }

@@ -37,7 +37,6 @@ import io.fireweed.kubernetes.kubeadm.KubeadmFolder;
 import io.fireweed.recovery.context.ClientNotes;
 import io.fireweed.recovery.context.DbOperations;
 import io.fireweed.recovery.context.Node;
-import io.fireweed.recovery.locks.LockPolicy;
 import io.fireweed.recovery.locks.StaleLocks;
 import io.fireweed.recovery.machine.DiskDirectories;
 import io.fireweed.recovery.machine.Machine;
@@ -92,13 +91,10 @@ public record LocalDbOperations(Node node, Backups backups, Disk disk, DiskDirec
 
   @Override
   public void warnOfStaleLocks(Plan plan) throws IOException {
-    StaleLocks stale = backups.staleLocks(plan.opening(), LockPolicy.KEEP);
-    // Leases expire while the operator keeps clients out, so only a new holder is news then.
+    StaleLocks stale = backups.recentStaleLocks(plan.opening());
     plan.opening()
         .findDroppedLocks()
-        .map(
-            dropped ->
-                stale.only(lock -> lock.fate() == StaleLocks.Fate.MOVED && !dropped.has(lock)))
+        .map(stale::beyond)
         .orElse(stale)
         .findWarning(
             "keep the former holders stopped until those leases have expired; to leave such keys out, a plan needs --drop-stale-locks")
@@ -415,7 +411,12 @@ public record LocalDbOperations(Node node, Backups backups, Disk disk, DiskDirec
     // The point is built from its own objects alone, and does not know what comes after them.
     long undoneUpTo = plan.opening().at().isEmpty() ? 0 : node.lineOf(plan).lastRevision();
     restoreOf(backups.build(plan, verdict.offer()))
-        .recordOnce(made, verdict.startRevision(), undoneUpTo, plan.opening().time());
+        .recordOnce(
+            made,
+            verdict.startRevision(),
+            undoneUpTo,
+            plan.opening().findDroppedLocks(),
+            plan.opening().time());
   }
 
   @Override

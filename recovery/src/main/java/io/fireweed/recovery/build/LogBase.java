@@ -18,6 +18,7 @@ import io.fireweed.recovery.extract.Cut;
 import io.fireweed.recovery.extract.KeySelection;
 import io.fireweed.recovery.extract.SnapshotWriter;
 import io.fireweed.recovery.extract.WrittenSnapshot;
+import io.fireweed.recovery.locks.DroppedLocks;
 import io.fireweed.recovery.plan.Plan;
 import io.fireweed.recovery.plan.Verdict;
 import io.fireweed.recovery.salvage.BaseCandidate;
@@ -137,8 +138,12 @@ record LogBase(Node node, Backups backups) {
                   backups.catalog(),
                   new Moment.AtRevision(restore.get().revision()),
                   Optional.of(restore.get().history()));
+      // A record that release 0.2.0 has copied from the other repository lacks the field.
+      Optional<DroppedLocks> dropped =
+          plan.flatMap(maker -> maker.opening().findDroppedLocks())
+              .or(() -> DroppedLocks.find(restore.get()));
       Set<Revision> leftOut =
-          plan.isPresent() ? earlier.droppedRows(plan.get().opening(), point) : Set.of();
+          dropped.isPresent() ? dropped.get().rowsIn(aside.disk(), point) : Set.of();
       Path file = backups.scratch().fresh("start.db");
       WrittenSnapshot _ =
           SnapshotWriter.write(

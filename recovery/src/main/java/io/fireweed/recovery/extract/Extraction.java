@@ -11,6 +11,7 @@ import io.fireweed.recovery.history.Moment;
 import io.fireweed.recovery.locks.LockPolicy;
 import io.fireweed.recovery.locks.LockSearch;
 import io.fireweed.recovery.point.LaterWrites;
+import io.fireweed.recovery.point.LeftOut;
 import io.fireweed.recovery.point.PointFile;
 import io.fireweed.recovery.point.PointName;
 import io.fireweed.recovery.point.PointOpener;
@@ -53,12 +54,9 @@ public record Extraction(
                 isAsItWas ? PointRequest.Shape.AS_IT_WAS : PointRequest.Shape.COMPACTED,
                 search)) {
       KeySelection selected = inOneTenant(disk, source);
-      Cut cut =
-          cut(
-              selected,
-              source.revision(),
-              bump.isPresent() ? bump.get() : source.autoBump(),
-              source.checkLocks(new LockSearch(locks, selected::matches)));
+      Bump chosen = bump.isPresent() ? bump.get() : source.autoBump();
+      LeftOut leftOut = source.checkLocks(new LockSearch(locks, selected::matches));
+      Cut cut = cut(selected, source.revision(), chosen, leftOut.rows());
       Path file = beside.fresh("snapshot");
       WrittenSnapshot snapshot;
       try {
@@ -70,7 +68,7 @@ public record Extraction(
       AtomicFile.publish(disk, file, output);
       // A cluster with some of the keys does not go on from the one that was saved.
       boolean isRecorded =
-          cut.isBumped() && keys.isAll() && source.recordSnapshot(cut.startRevision());
+          cut.isBumped() && keys.isAll() && source.recordSnapshot(cut.startRevision(), leftOut);
       return new ExtractReport(
           output,
           cut,

@@ -4,15 +4,23 @@ import io.fireweed.archive.catalog.Catalog;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Line;
 import io.fireweed.archive.catalog.Lines;
+import io.fireweed.archive.catalog.Moment.AtRevision;
 import io.fireweed.archive.catalog.Moment.Latest;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointBuilder;
 import io.fireweed.archive.point.PointRequest;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.timeline.Period;
+import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.ConflictException;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.NotFoundException;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.fault.UnsupportedException;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
@@ -25,6 +33,7 @@ import io.fireweed.storage.mvcc.KeyRange;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +41,8 @@ import java.util.function.Predicate;
 
 /// Finds the [StaleLocks] of a point.
 ///
-/// It compares two states, and does not read the changes between them, which may have expired. So a
-/// key that is back on its old lease is not stale. The events and master leases of Kubernetes are
+/// The full search compares two states, because the changes between them may have expired. A key
+/// that is back on its old lease is not stale. The events and master leases of Kubernetes are
 /// ignored: they expire all the time, and grant nothing.
 ///
 /// @param selection the keys that are restored
@@ -42,7 +51,12 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
     return new LockSearch(policy, _ -> true);
   }
 
-  private record Leased(Bytes key, long lease, int position, Revision row) {}
+  /// A key of the point that has a lease.
+  record Leased(Bytes key, long lease, int position, Revision row) {
+    StaleLocks.Lock stale(StaleLocks.Fate fate) {
+      return new StaleLocks.Lock(key, position, row, fate);
+    }
+  }
 
   /// Compares an earlier revision of a db with its newest.
   public StaleLocks inFile(History db, long revision) {
@@ -55,6 +69,68 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
   /// @throws Fault if the backup cannot be built, and the policy is to leave the keys out
   public StaleLocks inBackups(Catalog catalog, BuiltPoint point, Scratch scratch, Progress progress)
       throws IOException {
+    return search(
+        catalog,
+        point,
+        scratch,
+        (leased, history, isHeir) -> {
+          PointRequest request =
+              new PointRequest(
+                  new Latest(),
+                  Optional.of(history),
+                  PointRequest.Shape.COMPACTED,
+                  PointRequest.Dissent.REFUSED);
+          try (Scratch aside = new Scratch(Files.createDirectory(scratch.fresh("newest")))) {
+            BuiltPoint newest =
+                new PointBuilder(catalog, request, aside, progress).build(List.of());
+            if (!isHeir && newest.revision() <= point.revision()) {
+              throw new CorruptException(
+                  "no backup after revision %d can be read".formatted(point.revision()));
+            }
+            try (History db =
+                History.open(aside.disk(), newest.examination(), History.Trust.PROVEN)) {
+              return compare(leased, db);
+            }
+          }
+        });
+  }
+
+  /// Searches again after [#inBackups], and builds no db, because clients are waiting by now. It
+  /// may miss keys that the first search has found.
+  ///
+  /// @param searched when the first search ran
+  public static StaleLocks inRecentChanges(
+      Catalog catalog, BuiltPoint point, Instant searched, Scratch scratch, Progress progress)
+      throws IOException {
+    return ofAllKeys(LockPolicy.KEEP)
+        .search(
+            catalog,
+            point,
+            scratch,
+            (leased, history, _) -> {
+              long last =
+                  new Lines(catalog).choose(new Latest(), Optional.of(history)).lastRevision();
+              long after = RecentChanges.start(catalog.folders(), point.revision(), last, searched);
+              Period period =
+                  new Period(
+                      new Period.Start.After(new AtRevision(after)),
+                      new Latest(),
+                      Optional.of(history));
+              try (Timeline timeline = Timeline.open(catalog, period, scratch, progress)) {
+                return RecentChanges.compare(leased, timeline);
+              }
+            });
+  }
+
+  private interface Comparison {
+    /// @param history that has the newest backup
+    /// @param isHeir whether that history has replaced the point's
+    StaleLocks of(List<Leased> leased, String history, boolean isHeir) throws IOException;
+  }
+
+  private StaleLocks search(
+      Catalog catalog, BuiltPoint point, Scratch scratch, Comparison comparison)
+      throws IOException {
     try {
       Lines lines = new Lines(catalog);
       Line own = lines.choose(new Latest(), Optional.of(point.route().folder().id()));
@@ -66,36 +142,39 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
       try (History db = History.open(scratch.disk(), point.examination(), History.Trust.NONE)) {
         leased = leased(db, db.revision());
       }
-      if (leased.isEmpty()) {
-        return StaleLocks.NONE;
-      }
-      PointRequest request =
-          new PointRequest(
-              new Latest(),
-              Optional.of(heir.orElse(own.id())),
-              PointRequest.Shape.COMPACTED,
-              PointRequest.Dissent.REFUSED);
-      try (Scratch aside = new Scratch(Files.createDirectory(scratch.fresh("newest")))) {
-        BuiltPoint newest = new PointBuilder(catalog, request, aside, progress).build(List.of());
-        if (heir.isEmpty() && newest.revision() <= point.revision()) {
-          throw new CorruptException(
-              Code.BACKUP_DAMAGED,
-              "stale locks cannot be found, because no backup after revision %d can be read"
-                  .formatted(point.revision()),
-              "run the command again without --drop-stale-locks, and keep clients out until the restored leases have expired");
-        }
-        try (History db = History.open(aside.disk(), newest.examination(), History.Trust.PROVEN)) {
-          return compare(leased, db);
-        }
-      }
+      return leased.isEmpty()
+          ? StaleLocks.NONE
+          : comparison.of(leased, heir.orElse(own.id()), heir.isPresent());
     } catch (Fault | IOException failure) {
-      if (policy == LockPolicy.DROP
-          || failure instanceof InterruptedIOException
-          || Thread.currentThread().isInterrupted()) {
+      if (failure instanceof InterruptedIOException || Thread.currentThread().isInterrupted()) {
         throw failure;
       }
-      return new StaleLocks(List.of(), Optional.of(FailureText.of(failure)));
+      if (policy == LockPolicy.KEEP) {
+        return new StaleLocks(List.of(), Optional.of(FailureText.of(failure)));
+      }
+      if (failure instanceof Fault fault) {
+        throw withWayOn(fault);
+      }
+      throw failure;
     }
+  }
+
+  /// The point itself is sound, so the operator can still restore it with its locks.
+  private static Fault withWayOn(Fault cause) {
+    String message =
+        "cannot leave out stale locks, because the newest backup cannot be built for comparison: "
+            + FailureText.of(cause);
+    String hint =
+        "run the command again without --drop-stale-locks, and keep clients out until the restored leases have expired"
+            + cause.hint().map(own -> ". Or: " + own).orElse("");
+    return switch (cause) {
+      case CorruptException _, NotFoundException _ ->
+          new CorruptException(cause.code().orElse(Code.BACKUP_DAMAGED), message, hint);
+      case UnavailableException _ ->
+          new UnavailableException(cause.code().orElse(Code.STORAGE_UNREACHABLE), message, hint);
+      case RefusedException _, ConflictException _, UnsupportedException _ ->
+          new RefusedException(cause.code().orElse(Code.STALE_LOCKS), message, hint);
+    };
   }
 
   private List<Leased> leased(History db, long revision) {
@@ -128,7 +207,7 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
         boolean exists = found.next() && found.key().equals(old.key());
         if (!exists || found.lease() != old.lease()) {
           StaleLocks.Fate fate = exists ? StaleLocks.Fate.MOVED : StaleLocks.Fate.DELETED;
-          stale.add(new StaleLocks.Lock(old.key(), old.position(), old.row(), fate));
+          stale.add(old.stale(fate));
         }
       }
     }

@@ -9,12 +9,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// The keys that had a lease at a point, and have since been deleted or moved to another lease.
 ///
-/// @param failure why the point could not be compared; there are no locks then
+/// @param failure why the point could not be compared in full
 public record StaleLocks(List<Lock> locks, Optional<String> failure) {
   public static final StaleLocks NONE = new StaleLocks(List.of(), Optional.empty());
   private static final int MAX_NAMED_KEYS = 5;
@@ -34,8 +33,12 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
     locks = List.copyOf(locks);
   }
 
-  public StaleLocks only(Predicate<Lock> test) {
-    return new StaleLocks(locks.stream().filter(test).toList(), failure);
+  /// {@return those that still deserve a warning, once the keys to leave out are fixed} Leases
+  /// expire while the operator keeps clients out, so only a new holder counts.
+  public StaleLocks beyond(DroppedLocks dropped) {
+    return new StaleLocks(
+        locks.stream().filter(lock -> lock.fate() == Fate.MOVED && !dropped.has(lock)).toList(),
+        failure);
   }
 
   /// {@return the rows of the bucket `key` that a restore leaves out under a policy}
@@ -50,7 +53,7 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
   ///
   /// @param remedy how to leave them out
   public Optional<Finding> findWarning(String remedy) {
-    if (failure.isPresent()) {
+    if (locks.isEmpty() && failure.isPresent()) {
       return Optional.of(
           new Finding(
               Code.CHECK_SKIPPED,

@@ -2,31 +2,55 @@ package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.format.schema.Revision;
+import io.fireweed.recovery.locks.DroppedLocks;
+import io.fireweed.recovery.locks.LockPolicy;
 import io.fireweed.recovery.locks.LockSearch;
 import io.fireweed.recovery.locks.StaleLocks;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 
 /// Searches a point that is to be restored for stale locks, and tells the listener the result.
 record LockCheck(LockSearch search, PointListener listener) {
-  /// {@return the rows to leave out}
-  Set<Revision> of(OpenPoint point) {
-    return tell(search.inFile(point.history(), point.revision()));
+  LeftOut of(OpenPoint point) {
+    return new LeftOut(tell(search.inFile(point.history(), point.revision())), Optional.empty());
   }
 
-  /// {@return the rows to leave out}
-  Set<Revision> of(RepositoryPoint point, Moment asked) throws IOException {
-    if (asked instanceof Moment.Latest) {
-      return tell(StaleLocks.NONE);
+  LeftOut of(RepositoryPoint point, Moment asked) throws IOException {
+    StaleLocks stale = StaleLocks.NONE;
+    if (!(asked instanceof Moment.Latest)) {
+      try {
+        stale =
+            search.inBackups(point.catalog(), point.built(), point.scratch(), listener.progress());
+      } finally {
+        listener.stepsEnded();
+      }
     }
+    Optional<DroppedLocks> locks =
+        search.policy() == LockPolicy.DROP ? Optional.of(DroppedLocks.of(stale)) : Optional.empty();
+    return new LeftOut(tell(stale), locks);
+  }
+
+  /// Leaves out what an earlier restore has left out, and warns of locks that have moved since.
+  LeftOut repeat(RepositoryPoint point, EarlierRestore earlier) throws IOException {
     StaleLocks stale;
     try {
       stale =
-          search.inBackups(point.catalog(), point.built(), point.scratch(), listener.progress());
+          LockSearch.inRecentChanges(
+              point.catalog(),
+              point.built(),
+              earlier.record().time(),
+              point.scratch(),
+              listener.progress());
     } finally {
       listener.stepsEnded();
     }
-    return tell(stale);
+    listener.hear(new PointRemark.Repeated(earlier.toldAsRepeated()));
+    stale
+        .beyond(earlier.leftOut().locks().orElseThrow())
+        .findWarning("to leave those keys out too, restore every member with another --token")
+        .ifPresent(warning -> listener.hear(new PointRemark.LocksKept(warning)));
+    return earlier.leftOut();
   }
 
   private Set<Revision> tell(StaleLocks stale) {

@@ -7,7 +7,6 @@ import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.schema.ClusterId;
-import io.fireweed.format.schema.Revision;
 import io.fireweed.host.verify.Examination;
 import io.fireweed.recovery.directory.RevisionCeiling;
 import io.fireweed.recovery.history.History;
@@ -17,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// A point as a sound file that stays in its place until this is closed, to be copied from.
 public final class PointFile implements AutoCloseable {
@@ -122,8 +120,8 @@ public final class PointFile implements AutoCloseable {
         : Optional.empty();
   }
 
-  /// Tells the listener of the point's stale locks. {@return the rows to leave out}
-  public Set<Revision> checkLocks(LockSearch search) throws IOException {
+  /// Tells the listener of the point's stale locks.
+  public LeftOut checkLocks(LockSearch search) throws IOException {
     LockCheck check = new LockCheck(search, opener.listener());
     return switch (source) {
       case Source.Given(_, OpenPoint point) -> check.of(point);
@@ -165,14 +163,20 @@ public final class PointFile implements AutoCloseable {
   /// store that can only be read fails nothing.
   ///
   /// @return whether it is written down
-  public boolean recordSnapshot(long startRevision) {
+  public boolean recordSnapshot(long startRevision, LeftOut leftOut) {
     if (!(source instanceof Source.Saved(_, RepositoryPoint point))) {
       return false;
     }
     try {
       RepositoryRestore restore = new RepositoryRestore(point.catalog(), point.built());
       restore.record(
-          restore.describe(UNKNOWN_CLUSTER, List.of(), startRevision, 0, opener.clock().instant()));
+          restore.describe(
+              UNKNOWN_CLUSTER,
+              List.of(),
+              startRevision,
+              0,
+              leftOut.locks(),
+              opener.clock().instant()));
       return true;
     } catch (Fault | IOException failure) {
       opener.listener().hear(new PointRemark.NotRecorded(failure));

@@ -45,6 +45,9 @@ public sealed interface PointRemark {
   /// The point would give locks back to their former holders, or could not be checked for that.
   record LocksKept(Finding warning) implements PointRemark {}
 
+  /// How this restore relates to an earlier one of the same point and members.
+  record Repeated(String text) implements PointRemark {}
+
   /// The stale locks of the point are left out, as the operator has asked.
   record LocksDropped(StaleLocks locks) implements PointRemark {}
 

@@ -29,6 +29,7 @@ import io.fireweed.recovery.restore.RestoreReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,11 +41,14 @@ public final class PointRestore implements AutoCloseable {
   private final PointOpener opener;
   private final RestorePlan plan;
   private final Optional<RepositoryPoint> saved;
+  private final LeftOut leftOut;
 
-  private PointRestore(PointOpener opener, RestorePlan plan, Optional<RepositoryPoint> saved) {
+  private PointRestore(
+      PointOpener opener, RestorePlan plan, Optional<RepositoryPoint> saved, LeftOut leftOut) {
     this.opener = opener;
     this.plan = plan;
     this.saved = saved;
+    this.leftOut = leftOut;
   }
 
   /// {@return the restore of a file or a data directory}
@@ -55,7 +59,10 @@ public final class PointRestore implements AutoCloseable {
       throws IOException {
     Bump bump = given.isPresent() ? given.get() : beyondEvidence(source, opener.listener());
     return new PointRestore(
-        opener, members.withSource(source.file()).withBump(bump), Optional.empty());
+        opener,
+        members.withSource(source.file()).withBump(bump),
+        Optional.empty(),
+        LeftOut.NOTHING);
   }
 
   /// {@return the restore of a moment of a repository, which is built by then}
@@ -64,7 +71,8 @@ public final class PointRestore implements AutoCloseable {
   /// @param search for later writes; what it finds, or the evidence has beyond the point, is then
   ///     among its losses
   /// @param locks [LockPolicy#DROP] needs a bump
-  /// @throws RefusedException if a place is taken, or the members do not fit on their disks
+  /// @throws RefusedException if a place is taken, if the members do not fit on their disks, or if
+  ///     an earlier restore has given other keys the same cluster id
   public static PointRestore of(
       PointOpener opener,
       PointName.InRepository name,
@@ -95,24 +103,42 @@ public final class PointRestore implements AutoCloseable {
       QuotaCheck.of(point.catalog())
           .findWarning(point.built())
           .ifPresent(full -> opener.listener().hear(new PointRemark.NearQuota(full)));
-      RestorePlan members =
-          wanted.leavingOut(
-              new LockCheck(LockSearch.ofAllKeys(locks), opener.listener())
-                  .of(point, name.moment()));
       RepositoryRestore restore = restoreOf(point);
-      Bump bump = given.isPresent() ? given.get() : beyondBackups(restore, source, members, opener);
+      long surviving = given.isEmpty() && source.hasEvidence() ? source.ceiling().proven() : 0;
+      Instant now = opener.clock().instant();
+      Optional<EarlierRestore> earlier =
+          EarlierRestore.find(
+              point,
+              wanted,
+              locks,
+              same ->
+                  given.isPresent()
+                      ? given.get()
+                      : new Bump.To(restore.bump(same, surviving, now).revision()));
+      LockCheck check = new LockCheck(LockSearch.ofAllKeys(locks), opener.listener());
+      LeftOut leftOut =
+          locks == LockPolicy.DROP && earlier.flatMap(one -> one.leftOut().locks()).isPresent()
+              ? check.repeat(point, earlier.orElseThrow())
+              : check.of(point, name.moment());
+      RestorePlan members = wanted.leavingOut(leftOut.rows());
+      Bump bump =
+          given.isPresent()
+              ? given.get()
+              : beyondBackups(restore.bump(members, surviving, now), members, opener.listener());
       List<String> later =
           search.filter(one -> one.concerns(point.built().line())).isPresent()
               ? source.beyond(point, opener.listener())
               : List.of();
       later.forEach(text -> opener.listener().hear(new PointRemark.Missing(text)));
       RestorePlan plan = restore.plan(members, bump);
+      earlier
+          .flatMap(one -> one.compareWith(plan))
+          .ifPresent(text -> opener.listener().hear(new PointRemark.Repeated(text)));
       List<String> twin =
-          search.isPresent()
-              ? restore.findTwin(plan, opener.clock().instant()).stream().toList()
-              : List.of();
+          search.isPresent() ? restore.findTwin(plan, now).stream().toList() : List.of();
       twin.forEach(text -> opener.listener().hear(new PointRemark.BackupInDoubt(text)));
-      return new PointRestore(opener, plan, Optional.of(point.lacking(later).lacking(twin)));
+      return new PointRestore(
+          opener, plan, Optional.of(point.lacking(later).lacking(twin)), leftOut);
     } catch (IOException | RuntimeException failure) {
       point.close();
       throw failure;
@@ -224,7 +250,13 @@ public final class PointRestore implements AutoCloseable {
       NewCluster made = report.plan().cluster();
       RestoreRecord record =
           restoreOf(point)
-              .describe(made.id(), made.members(), report.revision(), 0, opener.clock().instant());
+              .describe(
+                  made.id(),
+                  made.members(),
+                  report.revision(),
+                  0,
+                  leftOut.locks(),
+                  opener.clock().instant());
       try {
         restoreOf(point).record(record);
       } finally {
@@ -256,15 +288,7 @@ public final class PointRestore implements AutoCloseable {
     return new Bump.To(ceiling.target());
   }
 
-  private static Bump beyondBackups(
-      RepositoryRestore restore, RestoreSource source, RestorePlan members, PointOpener opener)
-      throws IOException {
-    PointListener listener = opener.listener();
-    AutoBump bump =
-        restore.bump(
-            members,
-            source.hasEvidence() ? source.ceiling().proven() : 0,
-            opener.clock().instant());
+  private static Bump beyondBackups(AutoBump bump, RestorePlan members, PointListener listener) {
     listener.hear(new PointRemark.BumpBeyondBackups(bump));
     if (members.naming() == RestorePlan.Naming.GIVEN && members.placements().size() > 1) {
       listener.hear(new PointRemark.TokenIgnoresBump());

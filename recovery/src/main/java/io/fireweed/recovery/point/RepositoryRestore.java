@@ -23,6 +23,7 @@ import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.recovery.directory.RevisionCeiling;
+import io.fireweed.recovery.locks.DroppedLocks;
 import io.fireweed.recovery.restore.Bump;
 import io.fireweed.recovery.restore.Restore;
 import io.fireweed.recovery.restore.RestoreOutcome;
@@ -139,11 +140,16 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
   /// Records a cluster that several machines build, unless one of them has.
   ///
   /// @param undoneUpTo how far the backups go, if the point is an earlier one on purpose; else 0
-  public void recordOnce(ClusterId cluster, long startRevision, long undoneUpTo, Instant now)
+  public void recordOnce(
+      ClusterId cluster,
+      long startRevision,
+      long undoneUpTo,
+      Optional<DroppedLocks> dropped,
+      Instant now)
       throws IOException {
     if (catalog.restores().values().stream()
         .noneMatch(record -> record.clusterId() == cluster.value())) {
-      record(describe(cluster, List.of(), startRevision, undoneUpTo, now));
+      record(describe(cluster, List.of(), startRevision, undoneUpTo, dropped, now));
     }
   }
 
@@ -156,7 +162,12 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
   }
 
   RestoreRecord describe(
-      ClusterId cluster, List<NewMember> members, long startRevision, long undoneUpTo, Instant now)
+      ClusterId cluster,
+      List<NewMember> members,
+      long startRevision,
+      long undoneUpTo,
+      Optional<DroppedLocks> dropped,
+      Instant now)
       throws IOException {
     Folder folder = point.route().folder();
     return new RestoreRecord(
@@ -176,7 +187,8 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
             .distinct()
             .toList(),
         last(),
-        members.stream().map(member -> member.peerUrls().getFirst().text()).toList());
+        members.stream().map(member -> member.peerUrls().getFirst().text()).toList(),
+        dropped.map(DroppedLocks::bits).orElse(Bytes.EMPTY));
   }
 
   /// A disk may have given the point more changes of users than the backups know of.

@@ -224,6 +224,15 @@ public final class Backups implements BackupView {
     return LockSearch.ofAllKeys(policy).inBackups(catalog, point, scratch, progress);
   }
 
+  /// {@return the stale locks that recent changes show in the point of a plan}
+  public StaleLocks recentStaleLocks(Opening opening) throws IOException {
+    if (opening.at().isEmpty()) {
+      return StaleLocks.NONE;
+    }
+    BuiltPoint point = build(opening);
+    return LockSearch.inRecentChanges(catalog, point, opening.time(), scratch, progress);
+  }
+
   /// {@return the rows that a plan leaves out of its point}
   public Set<Revision> droppedRows(Opening opening, BuiltPoint point) throws IOException {
     Optional<DroppedLocks> locks = opening.findDroppedLocks();

@@ -36,7 +36,8 @@ class RestoreGraphTest {
         1,
         List.of(),
         new Position(revision, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY),
-        List.of());
+        List.of(),
+        Bytes.EMPTY);
   }
 
   private RestoreGraph graphOf(RestoreRecord... restores) throws IOException {

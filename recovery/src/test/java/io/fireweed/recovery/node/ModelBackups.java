@@ -172,7 +172,8 @@ final class ModelBackups implements BackupView {
                     Long.MAX_VALUE,
                     List.of(),
                     new Position(revision, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY),
-                    List.of())
+                    List.of(),
+                    Bytes.EMPTY)
                 .label(catalog.nextRestoreSerial()));
     catalog = Catalog.read(world.repository, "");
   }

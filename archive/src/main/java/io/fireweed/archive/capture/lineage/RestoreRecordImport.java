@@ -90,7 +90,8 @@ public final class RestoreRecordImport {
             restore.revision() < restore.reached() ? Long.MAX_VALUE : restore.reachedAuth(),
             restore.sawAccounts(),
             restore.last(),
-            restore.peerUrls());
+            restore.peerUrls(),
+            restore.droppedLocks());
     ObjectName _ = own.repository().put(origin.get().path(), copy.label(own.nextRestoreSerial()));
     run.note("the restore that made this cluster is known from the other repository");
     return run.readCatalog();

@@ -77,6 +77,7 @@ public final class RemarkPrinter implements PointListener {
       case PointRemark.BackupInDoubt(String text) -> "warning: " + text;
       case PointRemark.Missing(String text) -> "missing: " + text;
       case PointRemark.LocksKept(Finding warning) -> "warning: " + warning.printed();
+      case PointRemark.Repeated(String text) -> "note: " + text;
       case PointRemark.LocksDropped(StaleLocks locks) -> "note: " + locks.toldAsDropped();
       case PointRemark.OneOfSeveral(Path directory) ->
           "warning: "

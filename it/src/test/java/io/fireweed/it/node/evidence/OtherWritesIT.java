@@ -191,7 +191,12 @@ class OtherWritesIT extends Scenarios {
                   Progress.NONE)
               .build();
       new RepositoryRestore(catalog, point)
-          .recordOnce(new ClusterId(7), 1_000_000_000, 0, site.now().minus(Duration.ofHours(1)));
+          .recordOnce(
+              new ClusterId(7),
+              1_000_000_000,
+              0,
+              Optional.empty(),
+              site.now().minus(Duration.ofHours(1)));
     }
     m1.node("recover").ends(4, "may run elsewhere");
   }

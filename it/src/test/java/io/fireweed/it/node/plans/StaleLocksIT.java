@@ -2,6 +2,9 @@ package io.fireweed.it.node.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.archive.object.ObjectName;
+import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.fixtures.EarlierRelease;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
@@ -179,6 +182,61 @@ class StaleLocksIT extends Scenarios {
     expectPinWithoutStaleLocks();
   }
 
+  /// The lost segment leaves no way to build a later db, so the warning shows that none is needed.
+  @Test
+  void theMachineReadsOnlyTheLaterChanges() throws IOException {
+    site.size = 1;
+    long revision = pinAndPassLocksOn();
+    m1.fireweed("recover --at pin:good" + FLAG).ends(0);
+    List<Path> lost = objects(ObjectKind.SEGMENT, revision);
+    put("/held", grant());
+    site.backup();
+    m1.kill();
+    for (Path segment : lost) {
+      Files.delete(segment);
+    }
+
+    m1.node("recover").ends(0, WARNING, "1 key ", "/held");
+
+    expectPinWithoutStaleLocks();
+  }
+
+  /// {@return the stored objects of a kind that end after a revision}
+  private List<Path> objects(ObjectKind kind, long after) throws IOException {
+    try (Stream<Path> files = Files.walk(site.store())) {
+      List<Path> found =
+          files
+              .filter(
+                  file ->
+                      ObjectName.parse(file.getFileName().toString())
+                          .filter(name -> name.kind() == kind && name.to() > after)
+                          .isPresent())
+              .toList();
+      assertThat(found).isNotEmpty();
+      return found;
+    }
+  }
+
+  @Test
+  void aNewestBackupThatCannotBeBuiltLeavesAWayOn() throws IOException {
+    site.size = 1;
+    pinAndPassLocksOn();
+    m1.kill();
+    site.recover();
+    site.backup();
+    for (Path base : objects(ObjectKind.BASE, 1_000_000)) {
+      byte[] bytes = Files.readAllBytes(base);
+      bytes[bytes.length - 20] ^= 1;
+      Files.delete(base);
+      Files.write(base, bytes);
+    }
+    String words = extract(site.repository + "@pin:good", "a.db") + " --bump auto";
+
+    m1.fireweed(words + FLAG).ends(3, "cannot leave out stale locks", "without" + FLAG);
+
+    m1.fireweed(words).ends(0, "[check-skipped]");
+  }
+
   @Test
   void locksThatMovedAfterAnEarlierRecoveryCount() {
     site.size = 1;
@@ -208,6 +266,74 @@ class StaleLocksIT extends Scenarios {
     site.recover();
 
     site.requireRecovered();
+  }
+
+  @Test
+  void soIsTheLogOfAClusterThatWasRestoredByHand() throws IOException {
+    site.size = 1;
+    pinAndPassLocksOn();
+    m1.kill();
+    m1.fireweed(restore("pin:good", "a") + FLAG).ends(0);
+    m1.putBack(site.folder.resolve("a/m1"));
+    m1.start();
+    site.backup();
+    m1.put("/unsaved");
+    Map<String, String> keys = m1.keys();
+    m1.noteCommitted();
+    m1.kill();
+    site.awaitStaleBackup();
+    Files.delete(m1.db());
+
+    m1.node("recover --directory use").ends(3, "may not be the state");
+
+    assertThat(m1.keys()).doesNotContainKey("/leader").isEqualTo(keys);
+  }
+
+  /// Restores two members, as each of their machines would.
+  private Call restoreTwo(String directory, String flags) {
+    return m1.fireweed(
+        "restore %s@pin:good --members a=http://127.0.0.1:1,b=http://127.0.0.1:2 --bump 1000 --output-dir %s%s"
+            .formatted(site.repository, site.folder.resolve(directory), flags));
+  }
+
+  private String keysIn(String member) {
+    return m1.fireweed("ls " + site.folder.resolve(member + "/member/snap/db")).ends(0).text();
+  }
+
+  @Test
+  void aRepeatedRestoreLeavesOutTheSameKeys() throws IOException {
+    site.size = 1;
+    pinAndPassLocksOn();
+    String token = " --token same";
+    restoreTwo("first", FLAG + token).ends(0);
+    restoreTwo("first-unnamed", FLAG).ends(0);
+    m1.delete("/taken-again");
+    put("/held", grant());
+    site.backup();
+
+    restoreTwo("second", FLAG + token).ends(0, "the same 3 keys", WARNING, "/held");
+    restoreTwo("second-unnamed", FLAG).ends(0, "the same 3 keys");
+
+    assertThat(keysIn("second/b")).contains(HARMLESS).doesNotContain(STALE);
+    assertThat(site.catalog().restores().values().stream().map(RestoreRecord::clusterId).distinct())
+        .hasSize(2);
+    restoreTwo("other", FLAG + " --token other").ends(0, "5 keys");
+  }
+
+  @Test
+  void aRestoreThatForgetsTheFlagNeverJoinsTheOthers() {
+    site.size = 1;
+    pinAndPassLocksOn();
+    restoreTwo("a", FLAG + " --token dropped").ends(0);
+    restoreTwo("b", " --token kept").ends(0);
+    restoreTwo("c", FLAG).ends(0);
+
+    restoreTwo("d", " --token dropped").ends(4, "[stale-locks]", "with" + FLAG, "--token");
+    restoreTwo("d", FLAG + " --token kept").ends(4, "[stale-locks]", "without" + FLAG);
+
+    assertThat(site.folder.resolve("d")).doesNotExist();
+    restoreTwo("d", " --token kept").ends(0);
+    restoreTwo("e", "").ends(0, "will not form a cluster");
   }
 
   @Test
