@@ -349,7 +349,7 @@ public final class QuorumLossWait {
         Code.OLD_CLUSTER_MAY_BE_RUNNING,
         hasShownLife
             ? "for other machines to report that the quorum, which a backup has just seen, is gone"
-            : "up to %d s to see whether the quorum, which a backup has just seen, is gone; other machines can report that sooner"
+            : "for up to %d s, to see whether the quorum, which a backup has just seen, is gone; other machines can report that sooner"
                 .formatted(announced.orElseThrow().toSeconds() + 1));
   }
 
