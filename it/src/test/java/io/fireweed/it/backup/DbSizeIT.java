@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,6 +81,25 @@ class DbSizeIT {
             judge(extract);
           }
         });
+  }
+
+  @Test
+  void bumpBehindALargeValueLeavesNoSecondCopyOfIt() throws IOException {
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      write(site, "key/", _ -> 1900);
+      site.client().put("large", "v".repeat(1_200_000));
+      saver.backup();
+
+      saver
+          .read(
+              "restore",
+              "@latest",
+              "--members=m=http://127.0.0.1:1",
+              "--output-dir=" + folder.resolve("out"))
+          .requireSuccess();
+      judge(folder.resolve("out/m/member/snap/db"));
+    }
   }
 
   @ParameterizedTest

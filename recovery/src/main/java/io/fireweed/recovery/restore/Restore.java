@@ -178,8 +178,12 @@ public final class Restore {
       MemberLog.write(disk, builds.get(i), plan, plan.placements().get(i).member());
     }
     copies.finish(draft);
+    long sizeBytes = 0;
+    for (MemberDir build : builds) {
+      sizeBytes = GrownDb.shrink(disk, build.db(), image.db().image().byteSize(), draft.size());
+    }
     return new RestoreReport(
-        plan, last, revision, draft.size(), judged.remarks(), judged.contents().keyspace());
+        plan, last, revision, sizeBytes, judged.remarks(), judged.contents().keyspace());
   }
 
   /// What was decided when the snapshot had been read.
