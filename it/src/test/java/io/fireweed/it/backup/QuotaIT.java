@@ -2,12 +2,20 @@ package io.fireweed.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.api.rpc.AlarmRequest;
+import io.fireweed.api.rpc.AlarmType;
+import io.fireweed.api.rpc.MaintenanceGrpc;
 import io.fireweed.archive.object.DbUsage;
 import io.fireweed.fixtures.Slow;
+import io.fireweed.format.bbolt.DbFile;
+import io.fireweed.format.bbolt.ReadTx;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.it.cluster.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,6 +57,39 @@ class QuotaIT {
       }
       assertThat(saver.read("status", "").requireSuccess().out())
           .contains("covered", "warning   the db of member", "defrag --cluster");
+    }
+  }
+
+  @Test
+  void restoreOfAPointDropsItsNoSpaceAlarm() throws IOException {
+    Path members = folder.resolve("members");
+    try (Site site = new Site(folder, Kind.GO_3_4, 1)) {
+      Saver saver = new Saver(folder, site.urls());
+      site.client().put("key", "value");
+      site.client()
+          .call(
+              MaintenanceGrpc.getAlarmMethod(),
+              AlarmRequest.newBuilder()
+                  .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                  .setMemberID(site.id(0))
+                  .setAlarm(AlarmType.NOSPACE)
+                  .build());
+      saver.backup();
+
+      assertThat(
+              saver
+                  .read(
+                      "restore",
+                      "@latest",
+                      "--members=m=http://127.0.0.1:1",
+                      "--output-dir=" + members)
+                  .requireSuccess()
+                  .out())
+          .containsPattern("alarm NOSPACE of member \\w+ removed");
+    }
+    try (DbFile db = DbFile.open(new LocalDisk(), members.resolve("m/member/snap/db"));
+        ReadTx tx = db.read()) {
+      assertThat(tx.requireBucket(EtcdBucket.ALARM.bytes()).cursor().next()).isFalse();
     }
   }
 

@@ -112,7 +112,7 @@ public record RepositoryRestore(Catalog catalog, BuiltPoint point) {
   /// {@return the plan that restores the point with a bump} A token that was not given is one that
   /// no other bump has, and no restore that leaves out other keys.
   RestorePlan plan(RestorePlan members, Bump bump) {
-    RestorePlan plan = members.withSource(point.file()).withBump(bump);
+    RestorePlan plan = members.withSource(point.file()).withBump(bump).withoutNoSpaceAlarms();
     long by = bump.above(point.revision());
     if (by == 0 || plan.naming() == RestorePlan.Naming.GIVEN) {
       return plan;

@@ -2,21 +2,26 @@ package io.fireweed.recovery.restore;
 
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.bbolt.WriteTx;
+import io.fireweed.format.schema.AlarmRow;
+import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.EtcdRelease;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.check.SchemaFit;
 import io.fireweed.format.schema.check.SchemaFit.Edit;
 import io.fireweed.format.schema.check.SchemaFit.Misfit;
+import io.fireweed.format.wire.Bytes;
+import io.fireweed.format.wire.Origin;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Rows that a snapshot carries over and the new cluster may stumble over: reported, and changed
-/// when the plan names the release to fit. [SchemaFit] knows them.
-///
-/// @param kind what becomes of them
-record Fitting(List<Misfit> misfits, Remark.Kind kind) {
+/// where the plan asks for it. [SchemaFit] knows them.
+record Fitting(List<Misfit> changed, List<Misfit> left) {
   Fitting {
-    misfits = List.copyOf(misfits);
+    changed = List.copyOf(changed);
+    left = List.copyOf(left);
   }
 
   /// {@return what in the db does not fit the release and the members of the plan}
@@ -24,9 +29,24 @@ record Fitting(List<Misfit> misfits, Remark.Kind kind) {
     // Unless a release is named, the db of a newer etcd is meant for that etcd.
     EtcdRelease target =
         plan.fit().or(() -> MetaRows.findNewerRelease(snapshot)).orElse(plan.release());
-    return new Fitting(
-        SchemaFit.find(snapshot, target, List.of()),
-        plan.fit().isPresent() ? Remark.Kind.CHANGED : Remark.Kind.LEFT);
+    List<Misfit> changed = new ArrayList<>();
+    List<Misfit> left = new ArrayList<>();
+    for (Misfit misfit : SchemaFit.find(snapshot, target, List.of())) {
+      boolean isChanged =
+          plan.fit().isPresent()
+              || (plan.noSpaceAlarms() == RestorePlan.NoSpaceAlarms.DROPPED
+                  && isNoSpaceAlarm(misfit.edit(), snapshot));
+      (isChanged ? changed : left).add(misfit);
+    }
+    return new Fitting(changed, left);
+  }
+
+  private static boolean isNoSpaceAlarm(Edit row, ReadTx snapshot) {
+    Origin where = new Origin(snapshot.file() + ": bucket alarm", 0);
+    return row.bucket() == EtcdBucket.ALARM
+        && AlarmRow.decode(row.key().segment(), Bytes.EMPTY.segment(), where)
+            .type()
+            .equals(Optional.of(AlarmRow.Type.NOSPACE));
   }
 
   /// {@return whether a restore for `fit` writes `meta/term`, which 3.4 does not know}
@@ -35,27 +55,18 @@ record Fitting(List<Misfit> misfits, Remark.Kind kind) {
   }
 
   void apply(WriteTx tx) {
-    switch (kind) {
-      case LEFT, DAMAGED, NEWER_RELEASE -> {}
-      case CHANGED -> {
-        for (Misfit misfit : misfits) {
-          switch (misfit.edit()) {
-            case Edit.Put put -> tx.requireBucket(put.bucket().bytes()).put(put.key(), put.value());
-            case Edit.Delete row -> tx.requireBucket(row.bucket().bytes()).delete(row.key());
-          }
-        }
+    for (Misfit misfit : changed) {
+      switch (misfit.edit()) {
+        case Edit.Put put -> tx.requireBucket(put.bucket().bytes()).put(put.key(), put.value());
+        case Edit.Delete row -> tx.requireBucket(row.bucket().bytes()).delete(row.key());
       }
     }
   }
 
   List<Remark> remarks() {
-    return misfits.stream()
-        .map(
-            misfit ->
-                switch (kind) {
-                  case LEFT, DAMAGED, NEWER_RELEASE -> new Remark(kind, misfit.message());
-                  case CHANGED -> new Remark(kind, misfit.edited());
-                })
+    return Stream.concat(
+            left.stream().map(misfit -> new Remark(Remark.Kind.LEFT, misfit.message())),
+            changed.stream().map(misfit -> new Remark(Remark.Kind.CHANGED, misfit.edited())))
         .toList();
   }
 }

@@ -34,7 +34,16 @@ public record RestorePlan(
     Bump bump,
     EtcdRelease release,
     Optional<EtcdRelease> fit,
-    Set<Revision> leftOut) {
+    Set<Revision> leftOut,
+    NoSpaceAlarms noSpaceAlarms) {
+  /// What becomes of the old members' NOSPACE alarms, if the db is not made to fit a release.
+  public enum NoSpaceAlarms {
+    /// They stay and stop all writes, as with etcd's tools.
+    KEPT,
+    /// They go. etcd raises a new one if the restored db is too large as well.
+    DROPPED
+  }
+
   /// Where the token comes from, and with it the ids of cluster and members.
   public enum Naming {
     /// Somebody gave it.
@@ -61,7 +70,7 @@ public record RestorePlan(
       Bump bump,
       EtcdRelease release,
       Optional<EtcdRelease> fit) {
-    this(source, cluster, Naming.GIVEN, placements, proof, bump, release, fit, Set.of());
+    this(source, cluster, Naming.GIVEN, placements, proof, bump, release, fit, Set.of(), NoSpaceAlarms.KEPT);
   }
 
   /// {@return a plan for one member, as `snapshot restore` is asked for it}
@@ -108,7 +117,8 @@ public record RestorePlan(
         new Bump.None(),
         EtcdRelease.V3_7,
         Optional.empty(),
-        Set.of());
+        Set.of(),
+        NoSpaceAlarms.KEPT);
   }
 
   /// The texts that say who a single member is.
@@ -116,27 +126,32 @@ public record RestorePlan(
       String name, String initialCluster, String token, String advertisePeerUrls) {}
 
   public RestorePlan withSource(Path other) {
-    return new RestorePlan(other, cluster, naming, placements, proof, bump, release, fit, leftOut);
+    return new RestorePlan(other, cluster, naming, placements, proof, bump, release, fit, leftOut, noSpaceAlarms);
   }
 
   public RestorePlan withBump(Bump other) {
     return new RestorePlan(
-        source, cluster, naming, placements, proof, other, release, fit, leftOut);
+        source, cluster, naming, placements, proof, other, release, fit, leftOut, noSpaceAlarms);
   }
 
   public RestorePlan leavingOut(Set<Revision> rows) {
-    return new RestorePlan(source, cluster, naming, placements, proof, bump, release, fit, rows);
+    return new RestorePlan(source, cluster, naming, placements, proof, bump, release, fit, rows, noSpaceAlarms);
+  }
+
+  public RestorePlan withoutNoSpaceAlarms() {
+    return new RestorePlan(
+        source, cluster, naming, placements, proof, bump, release, fit, leftOut, NoSpaceAlarms.DROPPED);
   }
 
   /// {@return this plan, with the log written as the tool of `other` does}
   public RestorePlan withRelease(EtcdRelease other) {
-    return new RestorePlan(source, cluster, naming, placements, proof, bump, other, fit, leftOut);
+    return new RestorePlan(source, cluster, naming, placements, proof, bump, other, fit, leftOut, noSpaceAlarms);
   }
 
   /// {@return this plan, with log and db made for `target`}
   public RestorePlan fitting(EtcdRelease target) {
     return new RestorePlan(
-        source, cluster, naming, placements, proof, bump, target, Optional.of(target), leftOut);
+        source, cluster, naming, placements, proof, bump, target, Optional.of(target), leftOut, noSpaceAlarms);
   }
 
   /// {@return this plan, with a token that is made from the content if none was given}
@@ -159,7 +174,7 @@ public record RestorePlan(
                     new Placement(
                         named.requireMember(placement.member().name()), placement.places()))
             .toList();
-    return new RestorePlan(source, named, how, moved, proof, bump, release, fit, leftOut);
+    return new RestorePlan(source, named, how, moved, proof, bump, release, fit, leftOut, noSpaceAlarms);
   }
 
   private static void requireDistinctDirectories(List<Placement> placements) {
