@@ -54,7 +54,11 @@ public record QuotaCheck(Optional<Long> quotaBytes) {
 
   /// {@return the same for a point} Where the quota is unknown, a NOSPACE alarm is the only sign.
   public Optional<Finding> findWarning(BuiltPoint point) {
-    long dbBytes = point.contents().status().sizeBytes();
+    return findWarning(point, point.contents().status().sizeBytes());
+  }
+
+  /// {@return the same for a db of this size that was made from a point}
+  public Optional<Finding> findWarning(BuiltPoint point, long dbBytes) {
     if (quotaBytes.isEmpty() && wasFull(point)) {
       return Optional.of(
           warning(

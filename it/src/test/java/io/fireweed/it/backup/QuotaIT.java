@@ -122,6 +122,9 @@ class QuotaIT {
               .requireSuccess()
               .err();
       assertThat(said.contains("[db-near-quota]")).as(said).isEqualTo(areCurrent);
+      // Without a bump, an export keeps the old revisions.
+      assertThat(extract(saver, "none")).contains("[db-near-quota]");
+      assertThat(extract(saver, "auto").contains("[db-near-quota]")).isEqualTo(areCurrent);
 
       saver.settings = "capture: off\ndrill: {every: 20s}";
       try (RunningAgent agent = saver.agent()) {
@@ -135,5 +138,12 @@ class QuotaIT {
         }
       }
     }
+  }
+
+  private String extract(Saver saver, String bump) throws IOException {
+    return saver
+        .read("extract", "@latest", "--bump=" + bump, "--output=" + folder.resolve(bump + ".db"))
+        .requireSuccess()
+        .err();
   }
 }

@@ -66,6 +66,7 @@ public record Extraction(
         opener.listener().stepsEnded();
       }
       AtomicFile.publish(disk, file, output);
+      source.checkQuota(snapshot.contents().status().sizeBytes());
       // A cluster with some of the keys does not go on from the one that was saved.
       boolean isRecorded =
           cut.isBumped() && keys.isAll() && source.recordSnapshot(cut.startRevision(), leftOut);

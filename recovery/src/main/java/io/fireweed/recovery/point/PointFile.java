@@ -3,6 +3,7 @@ package io.fireweed.recovery.point;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
 import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.QuotaCheck;
 import io.fireweed.format.datadir.MemberDir;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
@@ -128,6 +129,16 @@ public final class PointFile implements AutoCloseable {
       case Source.Saved(PointName.InRepository name, RepositoryPoint point) ->
           check.of(point, name.moment());
     };
+  }
+
+  /// Tells the listener if a db that was made from the point is near the quota, which only a
+  /// repository knows.
+  public void checkQuota(long dbBytes) {
+    if (source instanceof Source.Saved(_, RepositoryPoint point)) {
+      QuotaCheck.of(point.catalog())
+          .findWarning(point.built(), dbBytes)
+          .ifPresent(full -> opener.listener().hear(new PointRemark.NearQuota(full)));
+    }
   }
 
   /// {@return the bump that a restore of this point would compute}
