@@ -19,7 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Stops and starts this machine's member, by the commands of the configuration.
 final class ShellProcess implements MemberProcess {
@@ -35,8 +37,10 @@ final class ShellProcess implements MemberProcess {
   private final Directories directories;
   private final Waiter waiter;
   private Optional<Process> starting = Optional.empty();
-  private long lookedNanos = System.nanoTime();
+  private Set<Long> earlierPids = Set.of();
+  private Duration looked;
   private int missCount;
+  private int elsewhereCount;
 
   ShellProcess(Machine machine, Disk disk, Directories directories, Waiter waiter) {
     this.start = new ShellCommand(machine, disk, ".start.log");
@@ -44,6 +48,7 @@ final class ShellProcess implements MemberProcess {
     this.machine = machine;
     this.directories = directories;
     this.waiter = waiter;
+    this.looked = waiter.elapsed();
   }
 
   /// The command may fail merely because the member is down. That is only a warning.
@@ -133,8 +138,9 @@ final class ShellProcess implements MemberProcess {
   public void start() throws IOException {
     if (!directories.isInUse()) {
       waiter.say("starting " + machine.name());
+      earlierPids = running().stream().map(RunningMember::pid).collect(Collectors.toSet());
       starting = Optional.of(start.launch(machine.member().start().orElseThrow()));
-      lookedNanos = System.nanoTime();
+      looked = waiter.elapsed();
     }
   }
 
@@ -184,15 +190,18 @@ final class ShellProcess implements MemberProcess {
 
   @Override
   public Optional<Finding> findOtherDirectory() throws IOException {
-    // Of several commands, an earlier one may change the unit's settings.
-    boolean isPlain = machine.member().start().orElse("").strip().matches("[^;&|\\n]*");
-    List<StartedUnit> units = isPlain ? units() : List.of();
-    return units.size() == 1
-        ? units
-            .getFirst()
-            .findOtherPlace(machine.place())
-            .map(other -> onOtherDirectory(units.getFirst() + " runs", other))
-        : Optional.empty();
+    if (!startsOneUnit()) {
+      return Optional.empty();
+    }
+    StartedUnit unit = units().getFirst();
+    return unit.findOtherPlace(machine.place())
+        .map(other -> onOtherDirectory(unit + " runs", other));
+  }
+
+  /// Of several commands, an earlier one may change the unit's settings, or start another etcd.
+  private boolean startsOneUnit() {
+    String command = machine.member().start().orElse("");
+    return command.strip().matches("[^;&|\\n]*") && UnitSettings.startedBy(command).size() == 1;
   }
 
   private Finding onOtherDirectory(String starter, MemberDir other) {
@@ -216,12 +225,18 @@ final class ShellProcess implements MemberProcess {
   public void requireAlive() throws IOException {
     boolean hasFailed =
         starting.filter(command -> !command.isAlive() && command.exitValue() != 0).isPresent();
-    if (hasFailed || System.nanoTime() - lookedNanos > LOOK_INTERVAL.toNanos()) {
-      lookedNanos = System.nanoTime();
+    if (hasFailed || waiter.elapsed().minus(looked).compareTo(LOOK_INTERVAL) > 0) {
+      looked = waiter.elapsed();
       starting = starting.filter(Process::isAlive);
-      requireNotElsewhere();
-      missCount = directories.isInUse() || starting.isPresent() ? 0 : missCount + 1;
-      if (missCount >= (hasFailed ? 1 : 2)) {
+      int lookLimit = hasFailed ? 1 : 2;
+      boolean isInUse = directories.isInUse();
+      Optional<RunningMember> elsewhere = isInUse ? Optional.empty() : findStartedElsewhere();
+      elsewhereCount = elsewhere.isPresent() ? elsewhereCount + 1 : 0;
+      if (elsewhereCount >= lookLimit) {
+        stopOrWarn(elsewhere.orElseThrow());
+      }
+      missCount = isInUse || starting.isPresent() ? 0 : missCount + 1;
+      if (missCount >= lookLimit) {
         throw new UnavailableException(
             Code.COMMAND_FAILED,
             "member.start has run, but no member is running on "
@@ -232,11 +247,12 @@ final class ShellProcess implements MemberProcess {
     }
   }
 
-  /// Such an etcd has begun empty, so it is stopped before more clients write to it.
-  private void requireNotElsewhere() throws IOException {
+  /// {@return an etcd that the start has brought up, if none of those runs on the member's place}
+  private Optional<RunningMember> findStartedElsewhere() {
     List<String> units = UnitSettings.startedBy(machine.member().start().orElse(""));
     List<RunningMember> started =
         running().stream()
+            .filter(one -> !earlierPids.contains(one.pid()))
             .filter(
                 one ->
                     start.hasLaunched(one)
@@ -247,12 +263,24 @@ final class ShellProcess implements MemberProcess {
                                         || units.contains(unit.replaceFirst("\\.service$", "")))
                             .isPresent())
             .toList();
-    if (!started.isEmpty()
-        && started.stream().noneMatch(one -> one.runsOn(machine.place()))
-        && !directories.isInUse()) {
-      Finding flaw = onOtherDirectory("member.start has started", started.getFirst().place());
-      stop();
-      throw new RefusedException(flaw.withMessage(flaw.message() + "; it was stopped again"));
+    return started.stream().anyMatch(one -> one.runsOn(machine.place()))
+        ? Optional.empty()
+        : started.stream().findFirst();
+  }
+
+  /// Such an etcd has begun empty, so it is stopped before more clients write to it. But a command
+  /// that is still at work may start several, such as one for events first, and then the member.
+  private void stopOrWarn(RunningMember other) throws IOException {
+    Finding flaw = onOtherDirectory("member.start has started", other.place());
+    if (starting.filter(command -> command.pid() != other.pid()).isPresent() && !startsOneUnit()) {
+      waiter.warn(
+          flaw.withMessage(
+              flaw.message() + "; waiting, since member.start still runs and may start another"));
+      return;
     }
+    String output = start.output();
+    stop();
+    throw new RefusedException(
+        flaw.withMessage(flaw.message() + "; it was stopped again" + output));
   }
 }
