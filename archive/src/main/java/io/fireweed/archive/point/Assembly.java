@@ -58,11 +58,13 @@ record Assembly(
       Strides.Stride stride =
           new Strides(ledger).read(catalog.repository(), way, from.end(), from.base(), scratch);
       SmallBuckets small;
+      long freeBytes;
       try (MovingDb db = new MovingDb(scratch.disk(), moved, ledger, from.end())) {
         small = db.move(stride);
+        freeBytes = db.freeBytes();
       }
       Path file = fileOf(way);
-      MovedDb.finish(scratch, moved, file);
+      MovedDb.finish(scratch, moved, freeBytes, file);
       Examination written = PointDb.seal(scratch.disk(), file);
       Examination.Contents _ = written.requireSound();
       long routed = way.route().revision();

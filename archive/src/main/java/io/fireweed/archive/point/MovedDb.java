@@ -22,9 +22,10 @@ final class MovedDb {
   private MovedDb() {}
 
   /// @param moved is used up
+  /// @param freeBytes of its free pages
   /// @param target becomes a db without a digest
-  static void finish(Scratch scratch, Path moved, Path target) throws IOException {
-    if (defragment(scratch, moved, target)) {
+  static void finish(Scratch scratch, Path moved, long freeBytes, Path target) throws IOException {
+    if (defragment(scratch, moved, freeBytes, target)) {
       scratch.disk().delete(moved);
     } else {
       SnapshotSeal.trim(scratch.disk(), moved);
@@ -33,19 +34,26 @@ final class MovedDb {
   }
 
   /// {@return whether the target was written}
-  private static boolean defragment(Scratch scratch, Path moved, Path target) throws IOException {
+  private static boolean defragment(Scratch scratch, Path moved, long freeBytes, Path target) throws IOException {
     try (DbFile db = DbFile.open(scratch.disk(), moved);
         ReadTx tx = db.read()) {
-      long leastBytes = Compaction.sizeBytes(tx, BulkOptions.ETCD);
-      long spareBytes =
-          leastBytes * SPARE_PERCENT / 100 + (long) SPARE_PAGES * BulkOptions.ETCD.pageSize();
-      if (tx.sizeBytes() <= leastBytes + spareBytes || !scratch.hasRoom(leastBytes)) {
+      // Only half-empty pages need a walk to be found, and the cluster is down meanwhile.
+      long usedBytes = tx.sizeBytes() - freeBytes;
+      if (!scratch.hasRoom(usedBytes)
+          || (isCloseTo(tx, usedBytes)
+              && isCloseTo(tx, Compaction.sizeBytes(tx, BulkOptions.ETCD)))) {
         return false;
       }
       try (DiskFile file = scratch.disk().create(target)) {
-        Meta _ = Compaction.copy(tx, file, BulkOptions.ETCD);
+        Meta _ = Compaction.copySound(tx, file, BulkOptions.ETCD);
       }
       return true;
     }
+  }
+
+  private static boolean isCloseTo(ReadTx db, long leastBytes) {
+    long spareBytes =
+        leastBytes * SPARE_PERCENT / 100 + (long) SPARE_PAGES * BulkOptions.ETCD.pageSize();
+    return db.sizeBytes() <= leastBytes + spareBytes;
   }
 }

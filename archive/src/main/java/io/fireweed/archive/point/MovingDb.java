@@ -60,6 +60,10 @@ final class MovingDb implements AutoCloseable {
     return db.meta().sizeBytes();
   }
 
+  long freeBytes() {
+    return db.freeBytes();
+  }
+
   /// {@return the buckets that it has at the end of a stride}
   SmallBuckets move(Strides.Stride stride) throws IOException {
     long from = end.revision();

@@ -23,19 +23,23 @@ public final class Compaction {
   /// @throws CorruptException if the source is damaged; `target` is then
   ///     no db
   public static Meta copy(ReadTx source, DiskFile target, BulkOptions options) throws IOException {
-    return copy(source, new BulkWriter(target, options));
-  }
-
-  /// {@return the bytes that a copy would have} This reads all of `source`, and writes nothing.
-  ///
-  /// @throws CorruptException if the source is damaged
-  public static long sizeBytes(ReadTx source, BulkOptions options) throws IOException {
-    return copy(source, new BulkWriter((_, _) -> {}, options)).sizeBytes();
-  }
-
-  private static Meta copy(ReadTx source, BulkWriter writer) throws IOException {
     // A damaged tree may lead in circles, or to one page by more ways than can be walked.
     source.visit(DbVisitor.NONE);
+    return copySound(source, target, options);
+  }
+
+  /// As [#copy], without the walk that checks the trees. [Db#open] has made that walk.
+  public static Meta copySound(ReadTx sound, DiskFile target, BulkOptions options)
+      throws IOException {
+    return write(sound, new BulkWriter(target, options));
+  }
+
+  /// {@return the bytes that [#copySound] would write} This reads the whole db.
+  public static long sizeBytes(ReadTx sound, BulkOptions options) throws IOException {
+    return write(sound, new BulkWriter((_, _) -> {}, options)).sizeBytes();
+  }
+
+  private static Meta write(ReadTx source, BulkWriter writer) throws IOException {
     try {
       new Compaction(writer).copyRoot(source);
     } catch (UncheckedIOException failure) {
