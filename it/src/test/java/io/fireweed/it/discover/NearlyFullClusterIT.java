@@ -14,10 +14,11 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three members at 90 % of their quota, which run as the user `etcd`, lose their disks.
+/// Three members that run as the user `etcd` lose one disk, or at 90 % of their quota all disks.
 @Slow
 class NearlyFullClusterIT {
   private static final long QUOTA_BYTES = 16 << 20;
@@ -43,26 +44,48 @@ class NearlyFullClusterIT {
   @TempDir Path folder;
   @AutoClose private IsolatedMachine machine;
 
-  @Test
-  void itTakesWritesAgainAfterOneCommandOnEachMachine() throws IOException {
+  @BeforeEach
+  void start() throws IOException {
     machine = new IsolatedMachine(folder, EtcdPrograms.assume("3.4"));
     for (int n : MEMBERS) {
       machine.write("/etc/systemd/system/m" + n + ".service", UNIT.formatted(n, QUOTA_BYTES));
       machine.run("install -d -m 700 -o etcd /var/lib/m%d; systemctl start m%<d".formatted(n));
     }
     MEMBERS.forEach(n -> machine.awaitServing("m" + n));
+  }
+
+  @Test
+  void itTakesWritesAgainAfterOneCommandOnEachMachine() {
     SeededRandom.check(1, this::fillLoseAndRecover);
+  }
+
+  @Test
+  void aMemberThatJoinsOnANewDiskRunsAsItsUser() {
+    machine.run("etcdctl put greeting hello");
+    setUpBackups(List.of(3));
+    machine.run("systemctl stop m3; mount -t tmpfs -o mode=700 none /var/lib/m3");
+
+    machine.run(fireweed(3, "node join --timeout 5m" + KIT));
+
+    assertThat(machine.run("etcdctl --endpoints 127.0.0.3:2379 get greeting").out())
+        .contains("hello");
+    assertThat(machine.run("find /var/lib/m3/default/member -printf '%u\\n' | sort -u").out())
+        .isEqualTo("etcd\n");
+  }
+
+  private void setUpBackups(List<Integer> members) {
+    for (int n : members) {
+      machine.run(
+          fireweed(n, "init /mnt/backup/etcd --discover")
+              + " --machine-id m%d --data-dir /var/lib/m%<d/default".formatted(n)
+              + (n == members.getFirst() ? " --output recovery-kit.txt" : KIT));
+    }
   }
 
   private void fillLoseAndRecover(Random random) throws IOException {
     fill(random);
     String before = digestOfData();
-    for (int n : MEMBERS) {
-      machine.run(
-          fireweed(n, "init /mnt/backup/etcd --discover")
-              + " --machine-id m%d --data-dir /var/lib/m%<d/default".formatted(n)
-              + (n == 1 ? " --output recovery-kit.txt" : KIT));
-    }
+    setUpBackups(MEMBERS);
     // One directory is gone, and two are newly mounted disks.
     machine.run(
         """

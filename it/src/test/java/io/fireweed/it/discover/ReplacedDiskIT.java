@@ -66,7 +66,8 @@ class ReplacedDiskIT {
 
   @Test
   void theUserOfAScriptIsKnownFromTheBackups() throws IOException {
-    machine.write("/run/etcd.sh", asEtcd("/var/lib/etcd/default"));
+    // A hardened unit has a mount namespace too, and is no container.
+    machine.write("/run/etcd.sh", inMountNamespace("true", "etcd", "etcd"));
     startAndBackUp();
     loseMachine();
 
@@ -74,6 +75,19 @@ class ReplacedDiskIT {
 
     requireRecovered();
     assertThat(owners("/var/lib/etcd/default/member")).isEqualTo("etcd:etcd\n");
+  }
+
+  @Test
+  void theUserOfAContainerKeepsItsNumber() throws IOException {
+    machine.write(
+        "/run/etcd.sh", inMountNamespace("mount --bind /dev/null /etc/passwd", "61001", "61002"));
+    startAndBackUp();
+    loseMachine();
+
+    machine.run(RECOVER);
+
+    requireRecovered();
+    assertThat(owners("/var/lib/etcd/default/member")).isEqualTo("61001:61002\n");
   }
 
   @Test
@@ -119,8 +133,9 @@ class ReplacedDiskIT {
     requireRecovered();
   }
 
-  private static String asEtcd(String dataDir) {
-    return "cd /; exec setpriv --reuid etcd --regid etcd --init-groups etcd --data-dir " + dataDir;
+  private static String inMountNamespace(String preparation, String user, String group) {
+    return "cd /; exec unshare --mount sh -ec '%s; exec setpriv --reuid %s --regid %s --clear-groups etcd --data-dir /var/lib/etcd/default'"
+        .formatted(preparation, user, group);
   }
 
   private void startAndBackUp() {

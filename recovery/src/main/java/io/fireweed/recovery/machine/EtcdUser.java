@@ -24,17 +24,37 @@ import java.util.Optional;
 public record EtcdUser(List<String> users, List<String> groups) {
   private static final String USER = "user";
   private static final String GROUP = "group";
+  private static final Path ACCOUNTS = Path.of("/etc/passwd");
 
   public EtcdUser {
     users = List.copyOf(users);
     groups = List.copyOf(groups);
   }
 
-  /// {@return the head with the owner of a running member's db}
-  public static Head recordIn(Head head, MemberDir place) {
+  /// {@return the owner of a running member's db} A container has accounts of its own, and keeps
+  /// their numbers on a new machine. What this machine calls those numbers is then left out.
+  public static Optional<EtcdUser> findRunning(MemberDir place, List<RunningMember> running) {
+    boolean hasOwnAccounts =
+        running.stream().anyMatch(process -> process.runsOn(place) && !hasOurAccounts(process));
     return findOwner(place.db())
-        .map(owner -> head.withNotes(USER, owner.users).withNotes(GROUP, owner.groups))
-        .orElse(head);
+        .map(
+            owner ->
+                hasOwnAccounts
+                    ? new EtcdUser(List.of(owner.users.getLast()), List.of(owner.groups.getLast()))
+                    : owner);
+  }
+
+  /// The mount namespace would not tell, because systemd gives one to a unit with `PrivateTmp=`.
+  private static boolean hasOurAccounts(RunningMember process) {
+    try {
+      return Files.isSameFile(process.reach(ACCOUNTS), ACCOUNTS);
+    } catch (IOException absent) {
+      return false;
+    }
+  }
+
+  public Head recordIn(Head head) {
+    return head.withNotes(USER, users).withNotes(GROUP, groups);
   }
 
   static Optional<EtcdUser> findOwner(Path file) {
@@ -101,7 +121,7 @@ public record EtcdUser(List<String> users, List<String> groups) {
 
   /// A user from a directory service keeps root's group, which is enough for the owner of a file.
   private static String primaryGroup(String user) {
-    return EtcdFlags.text(Path.of("/etc/passwd"))
+    return EtcdFlags.text(ACCOUNTS)
         .lines()
         .map(line -> List.of(line.split(":", -1)))
         .filter(fields -> fields.size() > 3)

@@ -10,6 +10,7 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.machine.CommandCheck;
 import io.fireweed.recovery.machine.Directories;
 import io.fireweed.recovery.machine.DiskDirectories;
+import io.fireweed.recovery.machine.EtcdUser;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.machine.RunningMember;
@@ -35,11 +36,13 @@ public final class MemberCheck {
   private final List<Finding> flaws = new ArrayList<>();
 
   /// @param lastSeen of the member that runs here, if one was found
+  /// @param user as whom that member runs
   /// @param isLeftBehind whether its directory has no member of that cluster
   /// @param unverified this machine's member, if this user may not read its directory
   public record Result(
       List<Finding> flaws,
       Optional<LastSeenMember> lastSeen,
+      Optional<EtcdUser> user,
       Optional<Peer> unverified,
       boolean isLeftBehind,
       Optional<Finding> unchecked) {}
@@ -106,6 +109,7 @@ public final class MemberCheck {
                         ? LastSeenMember.Reach.DIRECT
                         : LastSeenMember.Reach.TRANSLATED,
                     found)),
+        place.flatMap(found -> EtcdUser.findRunning(found, running)),
         Optional.empty(),
         held.isEmpty(),
         Optional.empty());
@@ -146,6 +150,7 @@ public final class MemberCheck {
     checkEndpoints(seen, endpoints);
     return new Result(
         List.copyOf(flaws),
+        Optional.empty(),
         Optional.empty(),
         here,
         false,

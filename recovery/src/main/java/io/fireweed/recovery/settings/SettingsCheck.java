@@ -22,7 +22,6 @@ import io.fireweed.format.wal.WalMetadata;
 import io.fireweed.recovery.guard.Guard;
 import io.fireweed.recovery.machine.Directories;
 import io.fireweed.recovery.machine.DiskDirectories;
-import io.fireweed.recovery.machine.EtcdUser;
 import io.fireweed.recovery.machine.LastSeenMember;
 import io.fireweed.recovery.machine.LinkTargets;
 import io.fireweed.recovery.machine.Machine;
@@ -113,7 +112,9 @@ public final class SettingsCheck implements MachineCheck {
         LastSeenMember found = result.lastSeen().get();
         head =
             LinkTargets.recordIn(Mounts.into(found.recordIn(head), found.place()), found.place());
-        head = EtcdUser.recordIn(head, found.place());
+        if (result.user().isPresent()) {
+          head = result.user().get().recordIn(head);
+        }
       } else if (result.unverified().isPresent()) {
         head = LastSeenMember.noteMember(head, result.unverified().get());
       }
