@@ -9,6 +9,7 @@ import io.fireweed.archive.object.ObjectName;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.fixtures.FaultyProxy;
 import io.fireweed.fixtures.LoggedProcess;
+import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.StoreServer;
 import io.fireweed.it.cluster.Kind;
@@ -16,6 +17,7 @@ import io.fireweed.it.cluster.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -101,6 +103,25 @@ class HangingStoreIT {
       Eventually.within(Member.PATIENCE, agent::log, () -> spooledRevision() == 0);
       saver.command().requireSuccess();
       assertThat(agent.log()).doesNotContain("spool", "fail");
+    }
+  }
+
+  @Test
+  void theAgentsStatusDoesNotWaitForThePlans() throws IOException {
+    try (RunningAgent agent = saver.agent().awaitWatching(1)) {
+      saver.command().requireSuccess();
+      agent.await(RunningAgent.raising());
+      proxy.treat(
+          request ->
+              request.target().contains("plans")
+                  ? new FaultyProxy.Delay(Duration.ofMinutes(3))
+                  : new FaultyProxy.Pass());
+
+      ProgramRun status = saver.fireweed("status", "-c", saver.configuration());
+      proxy.treat(_ -> new FaultyProxy.Pass());
+
+      assertThat(status.requireSuccess().out()).contains("covered");
+      assertThat(status.err()).contains("cannot look for an open recovery plan: no answer within");
     }
   }
 

@@ -20,11 +20,13 @@ import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.host.Errand;
 import io.fireweed.recovery.backup.MachineBackup;
 import io.fireweed.recovery.plan.PendingRewind;
 import io.fireweed.recovery.plan.Plans;
 import io.fireweed.recovery.repository.OpenRepository;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +43,7 @@ public final class StatusVerb {
 
       Exit codes: 0 no alarm; 3 an alarm; 5 no backups in REPO; 6 the store did not answer.
       """;
+  private static final Duration PLANS_LIMIT = Duration.ofSeconds(5);
 
   private StatusVerb() {}
 
@@ -115,15 +118,20 @@ public final class StatusVerb {
     return worst;
   }
 
-  /// The agent can answer without the store, so unreadable plans must not hide its answer. A store
-  /// that the agent cannot reach is not waited for.
+  /// The agent can answer without the store, so unreadable plans must not hide or hold up its
+  /// answer. A store that the agent cannot reach is not asked.
   private static List<PendingRewind> rewinds(
       Invocation call, OpenRepository access, Coverage coverage) {
     if (coverage.troubles().stream().anyMatch(one -> one.code() == Code.STORAGE_UNREACHABLE)) {
       return List.of();
     }
     try {
-      return PendingRewind.all(new Plans(access.repository(), coverage.cluster()), call.now());
+      return new Errand<>(
+              "plans-read",
+              PLANS_LIMIT,
+              () ->
+                  PendingRewind.all(new Plans(access.repository(), coverage.cluster()), call.now()))
+          .await();
     } catch (Fault | IOException unread) {
       call.terminal()
           .err()
