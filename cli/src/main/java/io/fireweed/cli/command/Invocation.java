@@ -84,7 +84,6 @@ public record Invocation(
         terminal);
   }
 
-  /// {@return the program this runs in}
   public InstantSource clock() {
     return terminal.clock();
   }
@@ -93,6 +92,7 @@ public record Invocation(
     return clock().instant();
   }
 
+  /// {@return the program this runs in}
   public Command program() {
     return path.getFirst();
   }
@@ -151,6 +151,11 @@ public record Invocation(
   /// {@return a flag's value as a path}
   public Path pathFlag(String flag) {
     return toPath(flags.value(flag));
+  }
+
+  /// {@return each value of a repeated flag as a path}
+  public List<Path> allPaths(String flag) {
+    return all(flag).stream().map(Invocation::toPath).toList();
   }
 
   private static Path toPath(String text) {

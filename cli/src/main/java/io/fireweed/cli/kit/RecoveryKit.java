@@ -69,8 +69,22 @@ public record RecoveryKit(
         .toList();
   }
 
-  /// {@return the keys for writing that the kit in a file holds}
-  public static WritingKeys keysIn(Path file) throws IOException {
+  /// {@return the keys for writing of the last kit among some files} Those of several kits are not
+  /// joined, because an earlier kit may name a key that was given up.
+  public static WritingKeys keysIn(List<Path> files) throws IOException {
+    for (Path file : files.reversed()) {
+      Optional<WritingKeys> keys = findKeysIn(file);
+      if (keys.isPresent()) {
+        return keys.get();
+      }
+    }
+    throw new RefusedException(
+        Code.KEYS_NEEDED,
+        files.getLast() + " lacks the recipients and the link key of a recovery kit",
+        "name the file that the first fireweed init wrote");
+  }
+
+  private static Optional<WritingKeys> findKeysIn(Path file) throws IOException {
     String text = textOf(file);
     List<String> recipients =
         Pattern.compile("(?i)\\bage1[a-z0-9]+")
@@ -84,13 +98,7 @@ public record RecoveryKit(
         .results()
         .filter(_ -> !recipients.isEmpty())
         .map(link -> new WritingKeys(recipients, link.group()))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    Code.KEYS_NEEDED,
-                    file + " lacks the recipients and the link key of a recovery kit",
-                    "name the file that the first fireweed init wrote"));
+        .findFirst();
   }
 
   /// {@return the secret keys that the kit in a file holds, one on each line}

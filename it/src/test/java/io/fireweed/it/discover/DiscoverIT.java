@@ -362,6 +362,23 @@ class DiscoverIT {
         .contains("encryption.recipients");
   }
 
+  @Test
+  void ofSeveralFilesTheLastKitGivesTheKeysAndAllGiveIdentities() throws IOException {
+    boot("3.4");
+    machine.startUnit("etcd", "exec etcd --data-dir /var/lib/etcd");
+    machine.run(INIT);
+    Keys.Pair next = Keys.newPair();
+    machine.write("next.key", next.identity());
+    String rotate = "sed -i 's/age1[a-z0-9]*/" + next.recipient() + "/' ";
+    machine.run("grep '^#>' recovery-kit.txt >keys; " + rotate + "keys " + CONFIGURATION);
+    machine.run("fireweed backup; rm " + CONFIGURATION);
+
+    assertThat(machine.run(DISCOVER + KIT + " -i keys -i next.key").err())
+        .doesNotContain("other recipients", "takes one value");
+
+    assertThat(machine.file(CONFIGURATION)).content().contains("[" + next.recipient() + "]");
+  }
+
   private static String at(String url) {
     return " --listen-client-urls " + url + " --advertise-client-urls " + url;
   }

@@ -85,10 +85,13 @@ record InitCheck(Invocation call, Settings settings, String cluster) {
             .allMatch(item -> item.code().equals(Optional.of(Code.REPOSITORY_NOT_SHARED)));
   }
 
-  /// The file of `--identity` may hold only the keys for writing, and a pipe has been read already.
+  /// A file of `--identity` may hold only the keys for writing.
   private Optional<String> findIdentityInKit() throws IOException {
-    Optional<Path> kit = findKit().filter(Files::isRegularFile);
-    return kit.isPresent() ? RecoveryKit.findIdentitiesIn(kit.get()) : Optional.empty();
+    List<String> identities = new ArrayList<>();
+    for (Path kit : kitFiles()) {
+      RecoveryKit.findIdentitiesIn(kit).ifPresent(identities::add);
+    }
+    return identities.stream().reduce((one, other) -> one + "\n" + other);
   }
 
   private List<Readiness.Item> examine(Optional<String> identity) throws IOException {
@@ -109,11 +112,10 @@ record InitCheck(Invocation call, Settings settings, String cluster) {
     }
   }
 
-  private Optional<Path> findKit() {
-    return Stream.of(RepositoryFlags.IDENTITY, InitVerb.OUTPUT)
-        .filter(call::isGiven)
-        .map(call::pathFlag)
-        .findFirst();
+  /// A pipe is left out, because it cannot be read again.
+  private List<Path> kitFiles() {
+    String flag = call.isGiven(RepositoryFlags.IDENTITY) ? RepositoryFlags.IDENTITY : InitVerb.OUTPUT;
+    return call.allPaths(flag).stream().filter(Files::isRegularFile).toList();
   }
 
   /// {@return whether a check can pass only when the other machines have been set up}
@@ -144,13 +146,8 @@ record InitCheck(Invocation call, Settings settings, String cluster) {
     Stream.concat(Stream.of(Configuration.FLAG), DiscoveryFlags.FOR_ALL_MACHINES.stream())
         .filter(call::isGiven)
         .forEach(flag -> words.add("--" + flag + " " + ShellWord.of(call.text(flag))));
-    words.add(
-        "--identity "
-            + findKit()
-                .filter(Files::isRegularFile)
-                .map(Path::getFileName)
-                .map(ShellWord::of)
-                .orElse(InitVerb.USUAL_KIT));
+    List<Path> kits = kitFiles().isEmpty() ? List.of(Path.of(InitVerb.USUAL_KIT)) : kitFiles();
+    kits.stream().map(Path::getFileName).forEach(kit -> words.add("--identity " + ShellWord.of(kit)));
     return String.join(" ", words);
   }
 }

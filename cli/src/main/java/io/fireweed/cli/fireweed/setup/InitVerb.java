@@ -101,10 +101,9 @@ public final class InitVerb {
             MachineInit.KUBEADM,
             "write the configuration for this machine of a kubeadm control plane"),
         Flag.onOff(MachineInit.GUARD, "for kubeadm: enable the guard before the kubelet"),
-        Flag.string(
+        Flag.repeated(
                 RepositoryFlags.IDENTITY,
-                "",
-                "with --discover or --kubeadm: take the keys for writing from this recovery kit `file`")
+                "with --discover or --kubeadm: take the keys for writing from this recovery kit `file`; if repeated, from the last kit, and check with all identities")
             .orShort("i"),
         Flag.string(
             RepositoryFlags.CLUSTER, "", "with --discover or --kubeadm: the `name` of the cluster"),

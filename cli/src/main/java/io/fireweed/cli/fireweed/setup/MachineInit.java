@@ -125,14 +125,14 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
   }
 
   private static void requireNamedKit(Invocation call) {
-    if (call.isGiven(RepositoryFlags.IDENTITY)
-        && Files.notExists(call.pathFlag(RepositoryFlags.IDENTITY))) {
-      throw new NotFoundException(
-          "the recovery kit "
-              + CallContext.tellable(call.text(RepositoryFlags.IDENTITY))
-                  .orElse("that --identity names")
-              + " is not on this machine; nothing was written",
-          "copy the file that init wrote on the first machine to this one, and run this again");
+    for (Path kit : call.allPaths(RepositoryFlags.IDENTITY)) {
+      if (Files.notExists(kit)) {
+        throw new NotFoundException(
+            "the recovery kit "
+                + CallContext.tellable(kit.toString()).orElse("that --identity names")
+                + " is not on this machine; nothing was written",
+            "copy the file that init wrote on the first machine to this one, and run this again");
+      }
     }
   }
 
@@ -241,7 +241,7 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
   /// {@return the keys of an earlier `init`, if its kit is named}
   Optional<WritingKeys> findGivenKeys() throws IOException {
     return call.isGiven(RepositoryFlags.IDENTITY)
-        ? Optional.of(RecoveryKit.keysIn(call.pathFlag(RepositoryFlags.IDENTITY)))
+        ? Optional.of(RecoveryKit.keysIn(call.allPaths(RepositoryFlags.IDENTITY)))
         : Optional.empty();
   }
 
