@@ -34,7 +34,8 @@ final class MovedDb {
   }
 
   /// {@return whether the target was written}
-  private static boolean defragment(Scratch scratch, Path moved, long freeBytes, Path target) throws IOException {
+  private static boolean defragment(Scratch scratch, Path moved, long freeBytes, Path target)
+      throws IOException {
     try (DbFile db = DbFile.open(scratch.disk(), moved);
         ReadTx tx = db.read()) {
       // Only half-empty pages need a walk to be found, and the cluster is down meanwhile.

@@ -70,7 +70,17 @@ public record RestorePlan(
       Bump bump,
       EtcdRelease release,
       Optional<EtcdRelease> fit) {
-    this(source, cluster, Naming.GIVEN, placements, proof, bump, release, fit, Set.of(), NoSpaceAlarms.KEPT);
+    this(
+        source,
+        cluster,
+        Naming.GIVEN,
+        placements,
+        proof,
+        bump,
+        release,
+        fit,
+        Set.of(),
+        NoSpaceAlarms.KEPT);
   }
 
   /// {@return a plan for one member, as `snapshot restore` is asked for it}
@@ -126,7 +136,8 @@ public record RestorePlan(
       String name, String initialCluster, String token, String advertisePeerUrls) {}
 
   public RestorePlan withSource(Path other) {
-    return new RestorePlan(other, cluster, naming, placements, proof, bump, release, fit, leftOut, noSpaceAlarms);
+    return new RestorePlan(
+        other, cluster, naming, placements, proof, bump, release, fit, leftOut, noSpaceAlarms);
   }
 
   public RestorePlan withBump(Bump other) {
@@ -135,23 +146,43 @@ public record RestorePlan(
   }
 
   public RestorePlan leavingOut(Set<Revision> rows) {
-    return new RestorePlan(source, cluster, naming, placements, proof, bump, release, fit, rows, noSpaceAlarms);
+    return new RestorePlan(
+        source, cluster, naming, placements, proof, bump, release, fit, rows, noSpaceAlarms);
   }
 
   public RestorePlan withoutNoSpaceAlarms() {
     return new RestorePlan(
-        source, cluster, naming, placements, proof, bump, release, fit, leftOut, NoSpaceAlarms.DROPPED);
+        source,
+        cluster,
+        naming,
+        placements,
+        proof,
+        bump,
+        release,
+        fit,
+        leftOut,
+        NoSpaceAlarms.DROPPED);
   }
 
   /// {@return this plan, with the log written as the tool of `other` does}
   public RestorePlan withRelease(EtcdRelease other) {
-    return new RestorePlan(source, cluster, naming, placements, proof, bump, other, fit, leftOut, noSpaceAlarms);
+    return new RestorePlan(
+        source, cluster, naming, placements, proof, bump, other, fit, leftOut, noSpaceAlarms);
   }
 
   /// {@return this plan, with log and db made for `target`}
   public RestorePlan fitting(EtcdRelease target) {
     return new RestorePlan(
-        source, cluster, naming, placements, proof, bump, target, Optional.of(target), leftOut, noSpaceAlarms);
+        source,
+        cluster,
+        naming,
+        placements,
+        proof,
+        bump,
+        target,
+        Optional.of(target),
+        leftOut,
+        noSpaceAlarms);
   }
 
   /// {@return this plan, with a token that is made from the content if none was given}
@@ -174,7 +205,8 @@ public record RestorePlan(
                     new Placement(
                         named.requireMember(placement.member().name()), placement.places()))
             .toList();
-    return new RestorePlan(source, named, how, moved, proof, bump, release, fit, leftOut, noSpaceAlarms);
+    return new RestorePlan(
+        source, named, how, moved, proof, bump, release, fit, leftOut, noSpaceAlarms);
   }
 
   private static void requireDistinctDirectories(List<Placement> placements) {

@@ -114,7 +114,8 @@ record InitCheck(Invocation call, Settings settings, String cluster) {
 
   /// A pipe is left out, because it cannot be read again.
   private List<Path> kitFiles() {
-    String flag = call.isGiven(RepositoryFlags.IDENTITY) ? RepositoryFlags.IDENTITY : InitVerb.OUTPUT;
+    String flag =
+        call.isGiven(RepositoryFlags.IDENTITY) ? RepositoryFlags.IDENTITY : InitVerb.OUTPUT;
     return call.allPaths(flag).stream().filter(Files::isRegularFile).toList();
   }
 
@@ -147,7 +148,9 @@ record InitCheck(Invocation call, Settings settings, String cluster) {
         .filter(call::isGiven)
         .forEach(flag -> words.add("--" + flag + " " + ShellWord.of(call.text(flag))));
     List<Path> kits = kitFiles().isEmpty() ? List.of(Path.of(InitVerb.USUAL_KIT)) : kitFiles();
-    kits.stream().map(Path::getFileName).forEach(kit -> words.add("--identity " + ShellWord.of(kit)));
+    kits.stream()
+        .map(Path::getFileName)
+        .forEach(kit -> words.add("--identity " + ShellWord.of(kit)));
     return String.join(" ", words);
   }
 }
