@@ -12,6 +12,7 @@ import io.fireweed.format.datadir.RecoveryMark;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
+import io.fireweed.format.disk.FileOwner;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.FailureText;
@@ -31,6 +32,7 @@ import io.fireweed.host.Room;
 import io.fireweed.recovery.plan.Peer;
 import io.fireweed.recovery.plan.Roster;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -405,10 +407,20 @@ public final class DiskDirectories implements Directories {
       if (entries.stream()
           .noneMatch(entry -> Files.exists(aside.resolve(String.valueOf(entry.getFileName()))))) {
         disk.createDirectories(aside);
+        copyAccess(directory, aside);
         move(entries, aside);
         disk.forceDirectory(directory);
         return Optional.of(aside);
       }
+    }
+  }
+
+  /// Lets etcd enter a kept directory that is moved back.
+  private static void copyAccess(Path directory, Path aside) throws IOException {
+    try {
+      FileOwner.copyWithMode(directory, aside);
+    } catch (FileSystemException forbidden) {
+      // Only root can give a directory away, and the new member does not depend on it.
     }
   }
 
