@@ -95,7 +95,12 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
   public Optional<Finding> findWarning(Optional<String> history, Instant now) throws IOException {
     Optional<Sign> sign = findSign(Optional.empty(), history, now);
     if (sign.isPresent()) {
-      return sign.map(one -> new Finding(Code.NEWER_WRITES_ELSEWHERE, one.message(), one.advice()));
+      return sign.map(
+          one ->
+              new Finding(
+                  Code.NEWER_WRITES_ELSEWHERE,
+                  one.message(),
+                  one.advice() + ". " + one.unless() + ", keep the plan as it is"));
     }
     return Policy.WRITE_PLAN
         .enforce(new RemoteBackups(backups, plans).checksBeforePlan())
@@ -243,7 +248,7 @@ public record SuccessorSearch(BackupView backups, Plans plans) {
                         .formatted(
                             new ClusterId(restore.clusterId()),
                             restore.time().truncatedTo(ChronoUnit.SECONDS)),
-                "if it runs, back it up and join it",
+                "if that cluster runs, back it up and join it",
                 "If it was a trial, or is gone"));
       }
     }

@@ -47,6 +47,7 @@ import io.fireweed.recovery.saved.Backups;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.recovery.saved.RecentHeads;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -324,16 +325,19 @@ public final class RecoverVerb {
       new SuccessorSearch(backups, plans)
           .findWarning(call.findText("history"), call.now())
           .ifPresent(
-              warning ->
-                  call.terminal()
-                      .err()
-                      .println(
-                          "warning: "
-                              + warning.code().tag(warning.message())
-                              + (DryRunFlag.isOn(call)
-                                  ? "\nhint: "
-                                  : "; this plan goes on all the same\nhint: if that is not meant, end it: fireweed recover cancel REPO; and ")
-                              + warning.hint()));
+              warning -> {
+                boolean isWritten = !DryRunFlag.isOn(call);
+                PrintStream err = call.terminal().err();
+                err.println(
+                    "warning: "
+                        + warning.code().tag(warning.message())
+                        + (isWritten ? "; this plan goes on all the same" : ""));
+                err.println("hint: " + warning.hint());
+                if (isWritten) {
+                  err.println(
+                      "hint: if the plan is not wanted, end it first: fireweed recover cancel REPO");
+                }
+              });
       if (DryRunFlag.isOn(call)) {
         RecentHeads.of(catalog, call.now())
             .wrongSettings()

@@ -166,7 +166,11 @@ class OtherWritesIT extends Scenarios {
                 + m2.home.resolve("out"))
         .ends(0);
     m1.node("recover").ends(4, "may run elsewhere");
-    m1.fireweed("recover").ends(0);
+    m1.fireweed("recover")
+        .ends(
+            0,
+            "\nhint: if that cluster runs, back it up and join it. If it was a trial, or is gone, keep the plan as it is\n",
+            "\nhint: if the plan is not wanted, end it first: fireweed recover cancel ");
     m1.node("recover").ends(0);
     site.requireRecovered();
   }
