@@ -57,17 +57,20 @@ public final class OpenObject extends InputStream {
   }
 
   private ReadableByteChannel decrypting(Keys keys) throws IOException {
-    String hint = "name the recovery kit, or the age identity of a recipient: --identity FILE";
     if (!keys.hasIdentity()) {
       throw new RefusedException(
-          Code.KEYS_NEEDED, where + " is encrypted, and " + keys.missingIdentity(), hint);
+          Code.KEYS_NEEDED,
+          where + " is encrypted, and " + keys.missingIdentity(),
+          "name the recovery kit, or the age identity of a recipient: --identity FILE");
     }
     try {
       return new StandardDecryptingChannelFactory().newDecryptingChannel(stored, keys.identities());
     } catch (GeneralSecurityException e) {
       name.requireDigest(stored.digestOfAll(), where);
       throw new RefusedException(
-          Code.KEYS_NEEDED, where + ": the given secret key cannot decrypt this file", hint);
+          Code.KEYS_NEEDED,
+          where + ": the given secret key cannot decrypt this file",
+          "the recipients may have changed, and a file needs the keys for which it was written. Add the recovery kit of that time, or its age identity; --identity can be repeated");
     }
   }
 

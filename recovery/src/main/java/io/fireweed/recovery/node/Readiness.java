@@ -230,7 +230,10 @@ public final class Readiness {
     try {
       work.run();
     } catch (Fault fault) {
-      items.add(new Item(part, State.FAILED, fault.code(), FailureText.of(fault), fault.hint()));
+      String message = FailureText.of(fault);
+      // The work may have listed the cause before it failed on it; the failure has the better hint.
+      items.removeIf(item -> item.part() == part && item.message().equals(message));
+      items.add(new Item(part, State.FAILED, fault.code(), message, fault.hint()));
     } catch (InterruptedIOException interrupted) {
       throw interrupted;
     } catch (IOException failure) {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /// @param namesByUrl by their entries in `cluster.endpoints`
 public record LeftOutMembers(SortedMap<String, String> namesByUrl) {
   public static final String HINT =
-      "when it is back, run on its machine: fireweed node join. If it is gone for good, remove it from cluster.endpoints";
+      "when it is back, run on its machine: fireweed node join. Use that machine's own configuration. If the machine is gone for good, remove it from cluster.endpoints";
 
   /// The note of a head with an endpoint and its member's name. It saves later runs from reading
   /// the plans, which may be out of reach.

@@ -125,6 +125,7 @@ class MemberChangesAreOrdinaryIT extends Scenarios {
     }
     Call status = m1.fireweed("status").ends(3, Code.MEMBER_LEFT_OUT, "m3 was left out");
     Call doctor = m1.fireweed("doctor").ends(0, Code.MEMBER_LEFT_OUT, "fireweed node join");
+    assertThat(status.text()).contains("Use that machine's own configuration");
     assertThat(status.text() + doctor.text()).doesNotContain(Code.WRONG_SETTING.tag());
 
     m2.listed = Optional.of(List.of(m1, m2, m3, site.add("stranger")));

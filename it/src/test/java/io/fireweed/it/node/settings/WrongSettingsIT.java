@@ -317,7 +317,9 @@ public class WrongSettingsIT extends Scenarios {
     Path other = Files.writeString(site.folder.resolve("other"), Keys.newPair().identity());
 
     m1.fireweed("doctor --identity " + kit).says("the identity opens the newest point");
-    m1.fireweed("doctor --identity " + other).ends(3, "FAILED   backups", "cannot decrypt");
+    assertThat(m1.fireweed("doctor --identity " + other).ends(3, "FAILED   backups").text())
+        .containsOnlyOnce("cannot decrypt")
+        .contains("the recipients may have changed", "kit of that time", "can be repeated");
     site.settings = "";
     Files.writeString(kit, pair.identity() + "\n" + link + "\n");
     m1.fireweed("doctor --identity " + kit).ends(3, "FAILED   keys");
