@@ -188,8 +188,44 @@ public final class Lines {
 
   /// {@return the furthest history of those that have taken a line's place, directly or not}
   public Optional<Folder> findHeir(Line line) {
+    return heirs(line).stream().findFirst();
+  }
+
+  /// {@return a line and those that have taken its place, if their last writes were left behind}
+  ///
+  /// The line of the furthest heir is not among them, nor is one that was restored in full.
+  public List<Line> deadEnds(Line line) throws IOException {
+    List<Folder> heirs = heirs(line);
+    if (heirs.isEmpty()) {
+      return List.of();
+    }
+    List<Line> all = new ArrayList<>(List.of(around(heirs.getFirst()), line));
+    for (Folder heir : heirs) {
+      if (all.stream().flatMap(one -> one.folders().stream()).noneMatch(heir::isSameAs)) {
+        all.add(around(heir));
+      }
+    }
+    return all.stream()
+        .skip(1)
+        .filter(one -> heirs.stream().noneMatch(heir -> continuesEnd(heir, one)))
+        .toList();
+  }
+
+  private static boolean continuesEnd(Folder heir, Line line) {
+    return heir.record()
+        .filter(
+            record ->
+                line.folders().stream()
+                    .anyMatch(old -> record.continues().equals(Optional.of(old.id()))))
+        .flatMap(HistoryRecord::restore)
+        .filter(restore -> restore.from() >= line.lastRevision())
+        .isPresent();
+  }
+
+  /// {@return the histories that have taken a line's place, the furthest first}
+  private List<Folder> heirs(Line line) {
     if (!line.folders().stream().allMatch(this::isReplaced)) {
-      return Optional.empty();
+      return List.of();
     }
     Set<Folder> heirs = new HashSet<>();
     List<Folder> next = line.folders();
@@ -203,7 +239,8 @@ public final class Lines {
               .toList();
     }
     return heirs.stream()
-        .max(Comparator.comparingLong(Folder::lastRevision).thenComparing(Folder::id));
+        .sorted(Comparator.comparingLong(Folder::lastRevision).thenComparing(Folder::id).reversed())
+        .toList();
   }
 
   /// {@return what a point of a line lacks whose cluster has gone on in that history}

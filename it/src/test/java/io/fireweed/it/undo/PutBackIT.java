@@ -132,7 +132,9 @@ class PutBackIT {
               point + " --key plain --overwrite")) {
         ProgramRun refused = desk.putBack(words + " --confirm");
         assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(4);
-        assertThat(refused.err()).contains("[put-back-would-harm]", "--force");
+        assertThat(refused.err())
+            .contains("[put-back-would-harm]", "--key or a narrower --prefix", "--force")
+            .doesNotContain("remove the cause");
       }
       assertThat(desk.putBack(overwrite + " --delete-newer").requireSuccess().out())
           .contains("grave: shop/leader and 1 more key are held");

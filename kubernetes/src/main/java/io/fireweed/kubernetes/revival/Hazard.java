@@ -1,9 +1,16 @@
 package io.fireweed.kubernetes.revival;
 
+import java.util.Optional;
+
 /// Something that will hurt.
 ///
 /// @param text with names as they are stored, so not yet fit for a terminal
-public record Hazard(Weight weight, String text) {
+/// @param remedy how to avoid it, if its cause is not something to remove
+public record Hazard(Weight weight, String text, Optional<String> remedy) {
+  public Hazard(Weight weight, String text) {
+    this(weight, text, Optional.empty());
+  }
+
   /// How much.
   public enum Weight {
     /// Only what comes back suffers.

@@ -55,7 +55,7 @@ public record Extraction(
                 search)) {
       KeySelection selected = inOneTenant(disk, source);
       Bump chosen = bump.isPresent() ? bump.get() : source.autoBump();
-      LeftOut leftOut = source.checkLocks(new LockSearch(locks, selected::matches));
+      LeftOut leftOut = source.checkLocks(new LockSearch(locks, selected::matches), chosen);
       Cut cut = cut(selected, source.revision(), chosen, leftOut.rows());
       Path file = beside.fresh("snapshot");
       WrittenSnapshot snapshot;

@@ -45,6 +45,9 @@ import java.util.function.Predicate;
 /// that is back on its old lease is not stale. The events and master leases of Kubernetes are
 /// ignored: they expire all the time, and grant nothing.
 ///
+/// A restore that goes back revives old locks, so the newest backup alone would hide them. The end
+/// of each history that such a restore has left behind is compared too.
+///
 /// @param selection the keys that are restored
 public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
   public static LockSearch ofAllKeys(LockPolicy policy) {
@@ -64,9 +67,10 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
   }
 
   /// Compares a point with the newest backup of its cluster, or of the cluster that has replaced
-  /// it. That backup is built only if the point has a key that could be stale.
+  /// it, and with the [Lines#deadEnds] between them. They are built only if the point has a key
+  /// that could be stale.
   ///
-  /// @throws Fault if the backup cannot be built, and the policy is to leave the keys out
+  /// @throws Fault if the newest backup cannot be built, and the policy is to leave the keys out
   public StaleLocks inBackups(Catalog catalog, BuiltPoint point, Scratch scratch, Progress progress)
       throws IOException {
     return search(
@@ -123,7 +127,7 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
   }
 
   private interface Comparison {
-    /// @param history that has the newest backup
+    /// @param history whose newest backup is compared
     /// @param isHeir whether that history has replaced the point's
     StaleLocks of(List<Leased> leased, String history, boolean isHeir) throws IOException;
   }
@@ -142,9 +146,16 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
       try (History db = History.open(scratch.disk(), point.examination(), History.Trust.NONE)) {
         leased = leased(db, db.revision());
       }
-      return leased.isEmpty()
-          ? StaleLocks.NONE
-          : comparison.of(leased, heir.orElse(own.id()), heir.isPresent());
+      if (leased.isEmpty()) {
+        return StaleLocks.NONE;
+      }
+      StaleLocks stale = comparison.of(leased, heir.orElse(own.id()), heir.isPresent());
+      for (Line left : lines.deadEnds(own)) {
+        if (left.lastRevision() > point.revision()) {
+          stale = stale.and(inDeadEnd(comparison, leased, left.id(), !left.equals(own)));
+        }
+      }
+      return stale;
     } catch (Fault | IOException failure) {
       if (failure instanceof InterruptedIOException || Thread.currentThread().isInterrupted()) {
         throw failure;
@@ -156,6 +167,21 @@ public record LockSearch(LockPolicy policy, Predicate<Bytes> selection) {
         throw withWayOn(fault);
       }
       throw failure;
+    }
+  }
+
+  /// A replaced history expires in the end, so its lack must not stop a restore.
+  private static StaleLocks inDeadEnd(
+      Comparison comparison, List<Leased> leased, String history, boolean isHeir)
+      throws IOException {
+    try {
+      return comparison.of(leased, history, isHeir);
+    } catch (CorruptException | NotFoundException | RefusedException unread) {
+      return new StaleLocks(
+          List.of(),
+          Optional.of(
+              "the end of history %s cannot be read: %s"
+                  .formatted(Bytes.ofUtf8(history), FailureText.of(unread))));
     }
   }
 

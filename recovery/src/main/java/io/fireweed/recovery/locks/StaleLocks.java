@@ -9,7 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The keys that had a lease at a point, and have since been deleted or moved to another lease.
 ///
@@ -31,6 +34,15 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
 
   public StaleLocks {
     locks = List.copyOf(locks);
+  }
+
+  /// {@return the keys that either comparison has found, each with its more dangerous fate}
+  StaleLocks and(StaleLocks other) {
+    SortedMap<Integer, Lock> byPosition = new TreeMap<>();
+    Stream.concat(locks.stream(), other.locks.stream())
+        .sorted(Comparator.comparing(Lock::fate))
+        .forEachOrdered(lock -> byPosition.putIfAbsent(lock.position(), lock));
+    return new StaleLocks(List.copyOf(byPosition.values()), failure.or(other::failure));
   }
 
   /// {@return those that still deserve a warning, once the keys to leave out are fixed} Leases
@@ -57,7 +69,7 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
       return Optional.of(
           new Finding(
               Code.CHECK_SKIPPED,
-              "old locks may come back, because the keys with a lease were not compared with the newest backup: "
+              "old locks may come back, because the keys with a lease were not compared with all later backups: "
                   + failure.get(),
               ""));
     }
@@ -74,9 +86,14 @@ public record StaleLocks(List<Lock> locks, Optional<String> failure) {
 
   /// {@return what to tell an operator whose restore leaves them out}
   public String toldAsDropped() {
-    return locks.isEmpty()
-        ? "the point has no stale locks, so no key is left out"
-        : "leaving out " + described();
+    if (locks.isEmpty()) {
+      return failure
+          .map(why -> "no key is left out, but old locks may come back, because " + why)
+          .orElse("the point has no stale locks, so no key is left out");
+    }
+    return "leaving out "
+        + described()
+        + failure.map(why -> "; other old locks may come back, because " + why).orElse("");
   }
 
   private String described() {

@@ -2,7 +2,7 @@
 ///
 /// | type | job |
 /// |---|---|
-/// | [LockSearch] | the way in: compares the leased keys of a point with the newest state |
+/// | [LockSearch] | the way in: compares the leased keys of a point with later states |
 /// | [RecentChanges] | a second, cheap search, which reads changes and builds no db |
 /// | [StaleLocks] | the keys that it has found, and the warning about them |
 /// | [LockPolicy] | whether the operator wants them kept or left out |

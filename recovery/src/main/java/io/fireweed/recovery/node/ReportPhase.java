@@ -359,8 +359,9 @@ final class ReportPhase {
     }
     node.waiter()
         .say(
-            "the backups reach revision "
-                + saved.revision()
+            (plan.opening().at().isPresent()
+                    ? "the plan goes back to revision " + saved.revision() + " of the backups"
+                    : "the backups reach revision " + saved.revision())
                 + "; "
                 + role.name()
                 + ": "

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Searches a point that is to be restored for stale locks, and tells the listener the result.
-record LockCheck(LockSearch search, PointListener listener) {
+///
+/// @param isBumped whether the restore has the bump that leaving keys out requires
+record LockCheck(LockSearch search, boolean isBumped, PointListener listener) {
   LeftOut of(OpenPoint point) {
     return new LeftOut(tell(search.inFile(point.history(), point.revision())), Optional.empty());
   }
@@ -58,7 +60,9 @@ record LockCheck(LockSearch search, PointListener listener) {
       case KEEP ->
           stale
               .findWarning(
-                  "to leave those keys out, restore or extract the point with a bump and --drop-stale-locks")
+                  "to leave those keys out, restore or extract the point with "
+                      + (isBumped ? "" : "a bump and ")
+                      + "--drop-stale-locks")
               .ifPresent(warning -> listener.hear(new PointRemark.LocksKept(warning)));
       case DROP -> listener.hear(new PointRemark.LocksDropped(stale));
     }

@@ -122,8 +122,8 @@ public final class PointFile implements AutoCloseable {
   }
 
   /// Tells the listener of the point's stale locks.
-  public LeftOut checkLocks(LockSearch search) throws IOException {
-    LockCheck check = new LockCheck(search, opener.listener());
+  public LeftOut checkLocks(LockSearch search, Bump bump) throws IOException {
+    LockCheck check = new LockCheck(search, !(bump instanceof Bump.None), opener.listener());
     return switch (source) {
       case Source.Given(_, OpenPoint point) -> check.of(point);
       case Source.Saved(PointName.InRepository name, RepositoryPoint point) ->

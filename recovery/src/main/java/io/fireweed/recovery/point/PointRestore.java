@@ -1,6 +1,8 @@
 package io.fireweed.recovery.point;
 
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.catalog.Lines;
 import io.fireweed.archive.object.RestoreRecord;
 import io.fireweed.archive.point.AutoBump;
 import io.fireweed.archive.point.BuiltPoint;
@@ -32,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The restore of a point, with its bump and token decided and no member written yet.
 ///
@@ -85,12 +88,11 @@ public final class PointRestore implements AutoCloseable {
       throws IOException {
     // Mistakes are told before gigabytes are fetched.
     new Restore(opener.disk(), Progress.NONE).requireFree(wanted);
+    boolean isBumped = !given.equals(Optional.of(new Bump.None()));
     RepositoryPoint point =
         opener.build(
             name,
-            given.equals(Optional.of(new Bump.None()))
-                ? PointRequest.Shape.AS_IT_WAS
-                : PointRequest.Shape.COMPACTED,
+            isBumped ? PointRequest.Shape.COMPACTED : PointRequest.Shape.AS_IT_WAS,
             wanted.proof() == Proof.PAGES
                 ? PointRequest.Dissent.ACCEPTED
                 : PointRequest.Dissent.REFUSED,
@@ -115,7 +117,7 @@ public final class PointRestore implements AutoCloseable {
                   given.isPresent()
                       ? given.get()
                       : new Bump.To(restore.bump(same, surviving, now).revision()));
-      LockCheck check = new LockCheck(LockSearch.ofAllKeys(locks), opener.listener());
+      LockCheck check = new LockCheck(LockSearch.ofAllKeys(locks), isBumped, opener.listener());
       LeftOut leftOut =
           locks == LockPolicy.DROP && earlier.flatMap(one -> one.leftOut().locks()).isPresent()
               ? check.repeat(point, earlier.orElseThrow())
@@ -199,6 +201,18 @@ public final class PointRestore implements AutoCloseable {
   /// {@return how far the point is proven and what it lacks, if it is of a repository}
   public Optional<BuiltPoint> built() {
     return saved.map(RepositoryPoint::built);
+  }
+
+  /// {@return whether the point was chosen over later backups of its cluster, or of an heir} One
+  /// with losses may have fallen short of them, because they are damaged.
+  public boolean passesOverBackups() throws IOException {
+    if (saved.isEmpty() || !saved.get().built().losses().isEmpty()) {
+      return false;
+    }
+    BuiltPoint point = saved.get().built();
+    Optional<Folder> heir = new Lines(saved.get().catalog()).findHeir(point.line());
+    return Stream.concat(point.line().folders().stream(), heir.stream())
+        .anyMatch(folder -> folder.lastRevision() > point.revision());
   }
 
   /// {@return what would be done} Nothing is written.

@@ -47,6 +47,8 @@ final class HeldKeys {
             Hazard.Weight.GRAVE,
             first.toUtf8()
                 + (count == 1 ? " is" : " and " + Humanize.count(count - 1, "more key") + " are")
-                + " held by another living lease than at that point; a client that loses such a key can lose its lock or its leadership"));
+                + " held by another living lease than at that point; a client that loses such a key can lose its lock or its leadership",
+            Optional.of(
+                "to leave such keys alone, select the other keys with --key or a narrower --prefix")));
   }
 }

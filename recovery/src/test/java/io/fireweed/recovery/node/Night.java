@@ -284,7 +284,8 @@ final class Night {
         limit,
         line -> {
           tell(machine + ": " + line);
-          if (line.startsWith("the backups reach revision")) {
+          if (line.startsWith("the backups reach revision")
+              || line.startsWith("the plan goes back to revision")) {
             reported.put(newest() + machine.host, held(machine));
           }
           if (line.startsWith("the old cluster cannot have a quorum")) {

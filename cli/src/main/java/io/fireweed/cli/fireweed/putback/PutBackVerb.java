@@ -269,25 +269,32 @@ public final class PutBackVerb implements Action {
   }
 
   private static void requireNoObstacle(Invocation call, List<Hazard> hazards) {
-    Optional<String> obstacle = findFirst(hazards, Hazard.Weight.OBSTACLE);
+    Optional<Hazard> obstacle = findFirst(hazards, Hazard.Weight.OBSTACLE);
     if (obstacle.isPresent()) {
       throw new RefusedException(
-          Code.CANNOT_PUT_BACK, "nothing was written, because " + obstacle.get(), "");
+          Code.CANNOT_PUT_BACK, "nothing was written, because " + told(obstacle.get()), "");
     }
-    Optional<String> harm = findFirst(hazards, Hazard.Weight.GRAVE);
+    Optional<Hazard> harm = findFirst(hazards, Hazard.Weight.GRAVE);
     if (harm.isPresent() && call.isOn(CONFIRM) && !call.isOn(FORCE)) {
       throw new RefusedException(
           Code.PUT_BACK_WOULD_HARM,
-          "nothing was written, because " + harm.get(),
-          "remove the cause of each risk that the preview marks as grave, or accept those risks with --force");
+          "nothing was written, because " + told(harm.get()),
+          harm.get()
+              .remedy()
+              .map(
+                  own ->
+                      own + "; or accept every risk that the preview marks as grave with --force")
+              .orElse(
+                  "remove the cause of that risk, or accept every risk that the preview marks as grave with --force"));
     }
   }
 
-  private static Optional<String> findFirst(List<Hazard> hazards, Hazard.Weight weight) {
-    return hazards.stream()
-        .filter(hazard -> hazard.weight() == weight)
-        .findFirst()
-        .map(hazard -> Printable.text(Bytes.ofUtf8(hazard.text())));
+  private static Optional<Hazard> findFirst(List<Hazard> hazards, Hazard.Weight weight) {
+    return hazards.stream().filter(hazard -> hazard.weight() == weight).findFirst();
+  }
+
+  private static String told(Hazard hazard) {
+    return Printable.text(Bytes.ofUtf8(hazard.text()));
   }
 
   /// In the working directory if that can be written to.

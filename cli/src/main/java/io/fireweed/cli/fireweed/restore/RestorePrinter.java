@@ -35,7 +35,8 @@ final class RestorePrinter {
     this.clock = clock;
   }
 
-  void print(RestorePreview preview) {
+  /// @param hasLaterBackups whether the repository has backups beyond the point
+  void print(RestorePreview preview, boolean hasLaterBackups) {
     switch (format) {
       case TABLE -> {
         table(preview.plan());
@@ -49,7 +50,9 @@ final class RestorePrinter {
         out.println(
             "lost      whatever was written after revision "
                 + preview.snapshotRevision()
-                + "; if data directories survive, fireweed salvage may have it");
+                + (hasLaterBackups
+                    ? "; the repository keeps the later backups, which fireweed points lists"
+                    : "; if data directories survive, fireweed salvage may have it"));
       }
       case JSON ->
           out.println(

@@ -125,7 +125,7 @@ public final class RestoreVerb implements Action {
           new RevisionWarning(restore.plan().bump(), RevisionWarning.Words.FIREWEED);
       if (DryRunFlag.isOn(call)) {
         RestorePreview preview = restore.preview();
-        printer.print(preview);
+        printer.print(preview, restore.passesOverBackups());
         warning.tell(preview.keyspace(), call.terminal().err());
         return PointQuality.exitCode(restore.built(), code(preview.remarks()));
       }

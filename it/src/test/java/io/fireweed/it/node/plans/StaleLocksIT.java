@@ -249,6 +249,75 @@ class StaleLocksIT extends Scenarios {
     m1.fireweed("recover --at pin:good --dry-run").ends(0, WARNING, "4 keys", "/held");
   }
 
+  /// The recovered cluster has the old locks again, so its backup shows nothing.
+  private String goBackWithTheLocks() {
+    m1.fireweed("recover --at pin:good").ends(0, WARNING);
+    m1.kill();
+    String said = m1.node("recover").ends(0).text();
+    site.forgetAllBut(pinned);
+    site.backup();
+    return said;
+  }
+
+  @Test
+  void aSecondTryWithTheFlagLeavesOutWhatTheFirstBroughtBack() {
+    site.size = 1;
+    long revision = pinAndPassLocksOn();
+    assertThat(goBackWithTheLocks())
+        .contains("the plan goes back to revision " + revision + " of the backups")
+        .doesNotContain("the backups reach");
+
+    String restore = restore("pin:good", "a") + " --dry-run";
+    requireNamed(m1.fireweed(restore + FLAG).ends(0, "leaving out").text());
+    assertThat(m1.fireweed(restore).ends(0, WARNING, "the point with" + FLAG).text())
+        .contains("the repository keeps the later backups")
+        .doesNotContain("salvage");
+    m1.fireweed(restore + " --bump none").ends(0, "with a bump and" + FLAG);
+    m1.fireweed(restore("latest", "a") + " --dry-run").ends(0, "salvage may have it");
+    requireNamed(m1.fireweed("recover --at pin:good" + FLAG).ends(0, "locks     3 keys").text());
+    m1.kill();
+    assertThat(site.recover()).doesNotContain(WARNING, "[check-skipped]");
+
+    expectPinWithoutStaleLocks();
+    site.requireRecovered();
+  }
+
+  @Test
+  void everyClusterSinceThePointCountsUnlessAnotherWentOnFromItsEnd() {
+    site.size = 1;
+    pinAndPassLocksOn();
+    String first = m1.etcdctl("get /held -w fields").requireSuccess().out();
+    long lease = Long.parseLong(first.replaceAll("(?s).*\"Lease\" : (\\d+).*", "$1"));
+    m1.kill();
+    site.recover();
+    put("/released", Long.toHexString(lease));
+    put("/held", grant());
+    site.backup();
+    goBackWithTheLocks();
+
+    Call call = m1.fireweed("recover --at pin:good --dry-run").ends(0, WARNING, "3 keys");
+
+    assertThat(call.text())
+        .contains("/held (moved)", "/leader (moved)")
+        .doesNotContain("/released");
+  }
+
+  @Test
+  void aReplacedHistoryThatIsGoneIsNamedAndStopsNothing() throws IOException {
+    site.size = 1;
+    long revision = pinAndPassLocksOn();
+    List<Path> lost = objects(ObjectKind.SEGMENT, revision);
+    goBackWithTheLocks();
+    put("/held", grant());
+    site.backup();
+    for (Path segment : lost) {
+      Files.delete(segment);
+    }
+
+    m1.fireweed(restore("pin:good", "a") + " --dry-run" + FLAG)
+        .ends(0, "leaving out 1 key", "/held", "other old locks may come back", "of history");
+  }
+
   /// A transaction in the log would take the other branch on a point that has the lock.
   @Test
   void aLogWithoutItsDbIsReplayedOnThePointWithoutThem() throws IOException {
