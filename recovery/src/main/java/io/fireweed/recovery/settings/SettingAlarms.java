@@ -37,7 +37,7 @@ public final class SettingAlarms {
     List<String> wrong = flaws.stream().map(Finding::message).toList();
     Set<Long> before = SettingsCheck.checkedMembers(head);
     Set<Long> ids = seen.members().stream().map(Member::getID).collect(Collectors.toSet());
-    List<String> urls = urls(seen);
+    List<String> urls = seen.urls();
     boolean hasChanged =
         (!before.isEmpty() && !before.equals(ids))
             || (!head.notes(CHECKED_URL).isEmpty() && !head.notes(CHECKED_URL).equals(urls));
@@ -62,17 +62,6 @@ public final class SettingAlarms {
         .withNotes(Alarm.LEFT_OUT, messages(flaws, Code.MEMBER_LEFT_OUT))
         .withAlarms(
             Alarm.Kind.SETTING, wrong.stream().filter(text -> !pending.contains(text)).toList());
-  }
-
-  private static List<String> urls(MemberListing seen) {
-    return seen.members().stream()
-        .flatMap(
-            member ->
-                Stream.concat(
-                        member.getPeerURLsList().stream(), member.getClientURLsList().stream())
-                    .map(url -> Long.toHexString(member.getID()) + " " + url))
-        .sorted()
-        .toList();
   }
 
   private static List<String> messages(List<Finding> flaws, Code code) {

@@ -3,6 +3,7 @@ package io.fireweed.archive.capture.member;
 import io.fireweed.api.rpc.Member;
 import io.fireweed.client.Endpoint;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The members of a running cluster and the addresses that answered, at one moment.
 ///
@@ -11,6 +12,18 @@ public record MemberListing(long clusterId, List<Member> members, List<Answer> a
   public MemberListing {
     members = List.copyOf(members);
     answers = List.copyOf(answers);
+  }
+
+  /// {@return each peer and client URL after the hexadecimal id of its member, sorted}
+  public List<String> urls() {
+    return members.stream()
+        .flatMap(
+            member ->
+                Stream.concat(
+                        member.getPeerURLsList().stream(), member.getClientURLsList().stream())
+                    .map(url -> Long.toHexString(member.getID()) + " " + url))
+        .sorted()
+        .toList();
   }
 
   /// Who answered at an address.
