@@ -76,7 +76,7 @@ class RepositoryModelPropertyTest {
 
   @Test
   void noPointIsOfAnotherLineAndMonitoringKnowsIt() {
-    SeededRandom.check(TestTier.rounds(30, 2_000), random -> play(random, folder));
+    SeededRandom.check(TestTier.rounds(10, 2_000), random -> play(random, folder));
   }
 
   @Test

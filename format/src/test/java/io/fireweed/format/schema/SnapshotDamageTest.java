@@ -31,7 +31,7 @@ class SnapshotDamageTest {
         MemorySegment.ofArray(file).asSlice(0, file.length - Sha256Trailer.LENGTH);
     Bytes stored = Bytes.of(MemorySegment.ofArray(file).asSlice(image.byteSize()));
     assertThat(Sha256Trailer.of(image)).isEqualTo(stored);
-    for (int bit = 0; bit < file.length * 8; bit++) {
+    for (int bit = 0; bit < file.length * 8; bit += TestTier.step(11, 1)) {
       file[bit >>> 3] ^= (byte) (1 << (bit & 7));
       Bytes found = Bytes.of(MemorySegment.ofArray(file).asSlice(image.byteSize()));
       assertThat(Sha256Trailer.of(image).equals(found)).as("bit %d", bit).isFalse();

@@ -15,6 +15,7 @@ import io.fireweed.format.wal.WalRecord.MetadataRecord;
 import io.fireweed.format.wal.WalRecord.SnapshotRecord;
 import io.fireweed.format.wal.WalRecord.StateRecord;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -86,7 +87,9 @@ class WalGoldenTest {
     }
 
     for (Path segment : disk.list(walDir)) {
-      assertThat(sha256(again.resolve(segment.getFileName()))).isEqualTo(sha256(segment));
+      assertThat(Files.mismatch(again.resolve(segment.getFileName()), segment))
+          .as("the first byte of %s that differs", segment)
+          .isEqualTo(-1);
     }
     assertThat(disk.list(again)).hasSameSizeAs(disk.list(walDir));
   }
@@ -215,15 +218,6 @@ class WalGoldenTest {
 
   private static Dialect dialect(String directory) {
     return directory.startsWith("v37") ? Dialect.IMPLICIT_ZEROS : Dialect.EXPLICIT_ZEROS;
-  }
-
-  private String sha256(Path file) throws IOException {
-    MessageDigest digest = newDigest();
-    try (var opened = disk.openRead(file);
-        var arena = java.lang.foreign.Arena.ofConfined()) {
-      digest.update(opened.map(0, opened.size(), arena).asByteBuffer());
-    }
-    return HexFormat.of().formatHex(digest.digest());
   }
 
   private static String sha256(byte[] data) {

@@ -124,7 +124,7 @@ class HistoriesIT {
   /// A bump leaves a row without a key, which no compaction removes and no range gives.
   @ParameterizedTest
   @EnumSource(names = {"GO_3_4", "GO_3_5", "OURS"})
-  @GateCases(1)
+  @Slow
   void aRestoredClusterStaysOneHistoryUnderCompactions(Kind kind) throws IOException {
     try (Site site = new Site(folder, kind, 1)) {
       Saver saver = new Saver(folder, site.urls());

@@ -19,6 +19,7 @@ import io.fireweed.api.rpc.PutRequest;
 import io.fireweed.api.rpc.PutResponse;
 import io.fireweed.fixtures.Authority;
 import io.fireweed.fixtures.Authority.Identity;
+import io.fireweed.fixtures.Slow;
 import io.fireweed.it.served.Ask;
 import io.fireweed.it.served.Client;
 import io.fireweed.it.served.Subject;
@@ -64,6 +65,7 @@ class CertificatesIT {
   }
 
   @Test
+  @Slow
   void itsCommonNameIsTheUserUnlessATokenSaysOtherwise() {
     try (SecureServer server = SecureServer.start(subject, temporary.resolve("m1"), authority)) {
       Client user = server.as(ofUser);

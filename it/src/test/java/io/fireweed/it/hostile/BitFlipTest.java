@@ -31,7 +31,7 @@ class BitFlipTest {
   /// What every verb asks first: is it a db at all, and is its digest right.
   @Test
   void everyFlippedBitBreaksTheDigest() {
-    int step = TestTier.step(32, 1);
+    int step = TestTier.step(128, 1);
     long tried = all(step, BitFlipTest::hasRightDigest);
     assertThat(tried * step).isEqualTo(SmallSnapshot.real().length * 8L);
     Thoroughness.tell(BitFlipTest.class, "digest noticed %1$d of %1$d flips".formatted(tried));
@@ -40,7 +40,7 @@ class BitFlipTest {
   /// All that `fireweed verify` does, with the file in memory.
   @Test
   void everyFlippedBitIsNoticedByVerify() {
-    long tried = all(TestTier.step(128, 1), BitFlipTest::isSound);
+    long tried = all(TestTier.step(512, 1), BitFlipTest::isSound);
     Thoroughness.tell(BitFlipTest.class, "verify noticed %1$d of %1$d flips".formatted(tried));
   }
 
@@ -87,7 +87,7 @@ class BitFlipTest {
             Patient::restoreThree);
     Random random = Thoroughness.random();
     int tried = 0;
-    for (int at = random.nextInt(64); at < good.length; at += TestTier.step(768, 1)) {
+    for (int at = random.nextInt(64); at < good.length; at += TestTier.step(2304, 1)) {
       byte[] bad = good.clone();
       bad[at] ^= (byte) (1 << random.nextInt(8));
       patient.become(bad);

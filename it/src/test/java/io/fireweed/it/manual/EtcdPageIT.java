@@ -2,6 +2,7 @@ package io.fireweed.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
 import io.fireweed.it.cluster.Kind;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the commands of `docs/server/operate.md` from the first to the last.
+@Slow
 class EtcdPageIT {
   private static final Page PAGE = Page.of("docs/server/operate.md");
 

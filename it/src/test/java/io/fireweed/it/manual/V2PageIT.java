@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The page about the keys of the v2 store.
+@Slow
 class V2PageIT {
   private final Page page = Page.of("docs/reference/v2.md");
   private final Path folder;

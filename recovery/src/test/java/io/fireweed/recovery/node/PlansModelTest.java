@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /// The decisions of a recovery, under a seeded model of machines, partitions and wrong settings.
 class PlansModelTest {
-  private static final int ROUNDS = Integer.getInteger("rounds", TestTier.rounds(160, 10_000));
+  private static final int ROUNDS = Integer.getInteger("rounds", TestTier.rounds(80, 10_000));
 
   @Test
   void neverTwoWritableClustersAndNoDiskPassedOver() {

@@ -2,7 +2,6 @@ package io.fireweed.it.node.ordinary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fireweed.agent.status.Trouble;
 import io.fireweed.fixtures.SeededRandom;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.fixtures.TestTier;
@@ -29,6 +28,7 @@ import org.opentest4j.TestAbortedException;
 ///
 /// One cluster goes through every [Event], in the order of a seed. `-Dordinary.members=GO_3_6` runs
 /// one release alone, and `-Dordinary.events=POWER_CUT,REHEARSAL` only those events.
+@Slow
 class OrdinaryOperationIT {
   /// Above the size up to which every backup run compares all keys.
   private static final int LARGE_DB_MEBIBYTES = 34;
@@ -93,7 +93,6 @@ class OrdinaryOperationIT {
         .map(Kind::valueOf);
   }
 
-  @Slow
   @ParameterizedTest
   @MethodSource("releases")
   void everythingHappensToOneCluster(Kind kind) {
@@ -120,16 +119,6 @@ class OrdinaryOperationIT {
       for (Event event : events) {
         begun.add(event);
         System.out.println(Instant.now() + " " + kind + ": " + event);
-        if (!TestTier.isSlow()) {
-          // Beside the other tests of the gate, an agent may truly fall behind.
-          prod.allow(Trouble.Kind.BEHIND, Trouble.Kind.FAILING);
-          Stream.of(
-                  "be checked",
-                  "the cluster reached revision",
-                  "no run has read",
-                  "all machines share")
-              .forEach(words -> prod.allow(Trouble.Kind.REPOSITORY, words));
-        }
         event.procedure.by(operator);
         prod.requireWell(operator.any()).forEach(alarm -> falseAlarms.add(event + ": " + alarm));
       }
