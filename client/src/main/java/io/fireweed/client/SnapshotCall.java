@@ -20,6 +20,9 @@ final class SnapshotCall implements SnapshotReceiver.Pieces, AutoCloseable {
   /// Pieces that may wait for the reader: etcd's are 32 KiB, others may have 1 MiB.
   private static final int AHEAD_MAX = 16;
 
+  /// Each request for more pieces wakes the network thread, which costs system calls.
+  private static final int REQUESTED_AT_ONCE = AHEAD_MAX / 2;
+
   /// What arrives: a piece, or the end.
   private sealed interface Arrival {
     record Came(SnapshotPiece piece) implements Arrival {}
@@ -30,6 +33,7 @@ final class SnapshotCall implements SnapshotReceiver.Pieces, AutoCloseable {
   private final ClientCall<SnapshotRequest, SnapshotPiece> call;
   private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
   private Optional<Arrival> first = Optional.empty();
+  private long takenCount;
 
   private SnapshotCall(ClientCall<SnapshotRequest, SnapshotPiece> call) {
     this.call = call;
@@ -66,7 +70,9 @@ final class SnapshotCall implements SnapshotReceiver.Pieces, AutoCloseable {
     first = Optional.empty();
     return switch (arrival) {
       case Arrival.Came(SnapshotPiece piece) -> {
-        call.request(1);
+        if (++takenCount % REQUESTED_AT_ONCE == 0) {
+          call.request(REQUESTED_AT_ONCE);
+        }
         yield Optional.of(piece);
       }
       case Arrival.Ended(Status status) -> {

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /// Writes the pieces of a snapshot stream and digests all but the last 32 bytes, which are the
-/// digest, on another thread. A stream that just ends, however politely, is not a snapshot.
+/// digest. A stream that just ends, however politely, is not a snapshot.
 final class SnapshotReceiver {
   private final OutputStream out;
   private long sizeBytes;
@@ -26,16 +26,14 @@ final class SnapshotReceiver {
 
   SnapshotTransfer receive(Pieces pieces, Endpoint endpoint) throws IOException {
     long remainingBytes = 0;
-    TailDigest.Tail tail;
-    try (TailDigest digest = TailDigest.start()) {
-      for (Optional<SnapshotPiece> next = pieces.next(); next.isPresent(); next = pieces.next()) {
-        SnapshotPiece piece = next.get();
-        add(piece.blob(), digest);
-        remainingBytes = piece.remainingBytes();
-        storageVersion = piece.version().isEmpty() ? storageVersion : piece.version();
-      }
-      tail = digest.finish();
+    TailDigest digest = new TailDigest();
+    for (Optional<SnapshotPiece> next = pieces.next(); next.isPresent(); next = pieces.next()) {
+      SnapshotPiece piece = next.get();
+      add(piece.blob(), digest);
+      remainingBytes = piece.remainingBytes();
+      storageVersion = piece.version().isEmpty() ? storageVersion : piece.version();
     }
+    TailDigest.Tail tail = digest.finish();
     if (remainingBytes != 0 || !Sha256Trailer.present(sizeBytes)) {
       throw new CorruptException(
           "snapshot of %s is incomplete: the stream ended after %s bytes with %s announced bytes missing"
