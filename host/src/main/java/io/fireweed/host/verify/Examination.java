@@ -58,8 +58,14 @@ public record Examination(
 
   /// What is in a db.
   ///
+  /// @param computedHashKv empty after [Examination#withoutHashKv]
   /// @param keyRowsHash like HashKV, but also over rows that a compaction has yet to remove
-  public record Contents(StatusHash status, HashKv hashKv, int keyRowsHash, Keyspace keyspace) {}
+  public record Contents(
+      StatusHash status, Optional<HashKv> computedHashKv, int keyRowsHash, Keyspace keyspace) {
+    public HashKv hashKv() {
+      return computedHashKv.orElseThrow();
+    }
+  }
 
   public Examination {
     damage = List.copyOf(damage);
@@ -74,13 +80,24 @@ public record Examination(
     }
   }
 
+  /// Makes the same checks, but leaves out the HashKV, for which a compacted db is read twice.
+  public static Examination withoutHashKv(SnapshotImage image) throws IOException {
+    try (ReadTx tx = image.db().readDamaged(image.db().current())) {
+      return walk(tx, /* wantsHashKv= */ false);
+    }
+  }
+
   /// Reads one state of a db.
   ///
   /// @throws CorruptException if the file changes meanwhile
   public static Examination of(ReadTx tx) throws IOException {
+    return walk(tx, /* wantsHashKv= */ true);
+  }
+
+  private static Examination walk(ReadTx tx, boolean wantsHashKv) throws IOException {
     try (ExecutorService other = Executors.newSingleThreadExecutor()) {
       HandOver handOver = new HandOver();
-      Future<Rows> following = other.submit(() -> follow(tx, handOver));
+      Future<Rows> following = other.submit(() -> follow(tx, handOver, wantsHashKv));
       CheckReport pages;
       try (handOver) {
         pages = Checker.check(tx, handOver);
@@ -169,7 +186,7 @@ public record Examination(
   /// @param oddity why the rows must be looked at closer
   private record Rows(Optional<Contents> contents, Optional<String> oddity) {}
 
-  private static Rows follow(ReadTx tx, HandOver handOver) {
+  private static Rows follow(ReadTx tx, HandOver handOver, boolean wantsHashKv) {
     try (StatusVisitor status = new StatusVisitor(tx);
         SchemaCheck others = SchemaCheck.besidesKeys(tx)) {
       handOver.deliver(new BothVisitors(status, others));
@@ -179,7 +196,8 @@ public record Examination(
           counts.revision() == 0
               ? Keyspace.EMPTY
               : status.isKubernetes() ? Keyspace.KUBERNETES : Keyspace.OTHER;
-      Contents contents = new Contents(counts, status.hashKv(tx), status.keyRowsHash(), keyspace);
+      Optional<HashKv> hashKv = wantsHashKv ? Optional.of(status.hashKv(tx)) : Optional.empty();
+      Contents contents = new Contents(counts, hashKv, status.keyRowsHash(), keyspace);
       return new Rows(Optional.of(contents), isOdd ? Optional.of("") : Optional.empty());
     } catch (CorruptException refused) {
       return new Rows(Optional.empty(), Optional.of(String.valueOf(refused.getMessage())));

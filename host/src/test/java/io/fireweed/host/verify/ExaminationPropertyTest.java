@@ -77,7 +77,10 @@ class ExaminationPropertyTest {
     try (SnapshotImage image = SnapshotImage.open(disk, file)) {
       Examination quick = Examination.of(image);
       assertThat(quick.isSound()).as("%s", thorough).isEqualTo(thorough.isSound());
+      Examination unhashed = Examination.withoutHashKv(image);
+      assertThat(unhashed.damage()).isEqualTo(quick.damage());
       if (quick.isSound()) {
+        assertThat(unhashed.requireSound().status()).isEqualTo(thorough.status().get());
         assertThat(quick.contents().orElseThrow().status()).isEqualTo(thorough.status().get());
         assertThat(quick.contents().orElseThrow().hashKv()).isEqualTo(thorough.hashKv().get());
       }

@@ -63,9 +63,9 @@ import java.util.concurrent.Future;
 /// | over | pass | shows that |
 /// |---|---|---|
 /// | the db | receive, write, SHA-256 | it has arrived as the member sent it |
-/// | the db | check the pages, check the rows | etcd can start on it |
+/// | the db | read ahead, check the pages, check the rows | etcd can start on it |
 /// | the db | fill the ledger, a member's HashKV | the cluster has the same rows |
-/// | the db | compress; encrypt and digest the result | |
+/// | the db | compress, encrypt, digest the result | |
 /// | the object | upload | |
 /// | the object | read back and compare | the store has it |
 final class SnapshotSaver {

@@ -7,6 +7,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
 import io.fireweed.format.disk.SequentialFile;
 import io.fireweed.format.schema.SnapshotImage;
+import io.fireweed.host.Prefetch;
 import io.fireweed.host.Progress;
 import io.fireweed.host.Waiting;
 import io.fireweed.host.verify.Examination;
@@ -19,7 +20,7 @@ import java.util.concurrent.Future;
 
 /// A member's db, streamed into a file whose digest is right and that is on disk.
 ///
-/// @param examination the result of checking its pages and rows, on which the caller decides
+/// @param examination of its pages and rows, without a HashKV; the caller decides on it
 public record LiveSnapshot(SnapshotTransfer transfer, Examination examination) {
   /// Saves a snapshot. After a failure the file may be there, and is the caller's to delete.
   ///
@@ -34,8 +35,9 @@ public record LiveSnapshot(SnapshotTransfer transfer, Examination examination) {
       SnapshotTransfer transfer = client.snapshot(member, blocks, limit);
       DiskFile written = blocks.finish();
       Future<Boolean> durable = other.submit(() -> forced(written));
-      try (SnapshotImage image = SnapshotImage.open(disk, target)) {
-        Examination examination = Examination.of(image);
+      try (Prefetch _ = new Prefetch(disk.openRead(target));
+          SnapshotImage image = SnapshotImage.open(disk, target)) {
+        Examination examination = Examination.withoutHashKv(image);
         boolean _ = Waiting.on(durable);
         return new LiveSnapshot(transfer, examination);
       }

@@ -26,6 +26,7 @@ import io.fireweed.format.disk.Disk;
 import io.fireweed.format.schema.BumpRecord;
 import io.fireweed.format.schema.EtcdBucket;
 import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.SnapshotImage;
 import io.fireweed.host.verify.Examination;
@@ -42,6 +43,7 @@ public final class TakenSnapshot implements AutoCloseable {
   private final Examination.Contents contents;
   private final SnapshotImage image;
   private final ReadTx tx;
+  private final long compactRevision;
   private final RowLedger ledger = new RowLedger();
   private boolean isLedgerFilled;
 
@@ -55,6 +57,7 @@ public final class TakenSnapshot implements AutoCloseable {
     this.contents = live.examination().requireSound();
     this.image = SnapshotImage.open(disk, live.examination().file());
     this.tx = image.db().read();
+    this.compactRevision = Math.max(0, MetaRows.compactMainIfReadable(tx));
   }
 
   public Path file() {
@@ -63,11 +66,11 @@ public final class TakenSnapshot implements AutoCloseable {
 
   /// {@return its revision, read from its own bytes: the cluster went on after it was asked}
   public long revision() {
-    return contents.hashKv().hashRevision();
+    return Math.max(1, contents.status().revision());
   }
 
   public long compactRevision() {
-    return Math.max(0, contents.hashKv().compactRevision());
+    return compactRevision;
   }
 
   /// {@return the ledger of its rows} The first call reads them all.
