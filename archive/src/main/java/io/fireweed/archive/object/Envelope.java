@@ -30,8 +30,8 @@ final class Envelope {
   static final int BUFFER_BYTES = 1 << 17;
   private static final int LEVEL = 1;
 
-  /// A thread of zstd compresses a base while the caller reads, encrypts and digests, which takes
-  /// about as long. The result is still a single frame.
+  /// A thread of zstd compresses a base while the caller reads and encrypts, and a third thread
+  /// digests and writes. The result is still a single frame.
   private static final int BASE_WORKERS = 1;
 
   private Envelope() {}
@@ -44,13 +44,15 @@ final class Envelope {
     CRC32C checksum = new CRC32C();
     Bytes text =
         (keys.hasRecipient() ? label.with("link-key", keys.linkKey()) : label).encode(keys);
-    try (OutputStream stored =
-        new DigestOutputStream(
-            new BufferedOutputStream(
-                new CheckedOutputStream(
-                    Files.newOutputStream(target, StandardOpenOption.WRITE), checksum),
-                BUFFER_BYTES),
-            digest)) {
+    boolean isBase = label.kind().equals(ObjectKind.BASE.word());
+    try (OutputStream file =
+            new DigestOutputStream(
+                new BufferedOutputStream(
+                    new CheckedOutputStream(
+                        Files.newOutputStream(target, StandardOpenOption.WRITE), checksum),
+                    BUFFER_BYTES),
+                digest);
+        OutputStream stored = isBase ? new WriteBehindOutput(file) : file) {
       OutputStream plain = keys.hasRecipient() ? encrypting(stored, keys) : stored;
       plain.write(
           ByteBuffer.allocate(2 * Integer.BYTES)
@@ -60,7 +62,7 @@ final class Envelope {
               .array());
       plain.write(text.toArray());
       try (ZstdOutputStreamNoFinalizer packing = new ZstdOutputStreamNoFinalizer(plain, LEVEL)) {
-        if (label.kind().equals(ObjectKind.BASE.word())) {
+        if (isBase) {
           packing.setWorkers(BASE_WORKERS);
         }
         byte[] piece = new byte[BUFFER_BYTES];
