@@ -113,7 +113,7 @@ public final class Bench {
       new AgentBench(root.resolve(words.get(2)), work.resolve("agent"), 2).run(List.of("visitor"));
       System.exit(0);
     }
-    if (words.size() >= 3 && words.getFirst().equals("recover") && words.get(1).matches("[1-9]")) {
+    if (words.size() >= 3 && words.getFirst().equals("recover") && words.get(1).matches("\\d")) {
       Optional<Arguments> given =
           Arguments.parse(words.subList(3, words.size()), RecoverBench.USUAL, RecoverBench.ROWS);
       if (given.isPresent()) {

@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
 /// Folders of this machine that stand in for `m1`, `m2` and so on, each with a member of Go's etcd
 /// that scripts start and stop.
 final class Machines {
+  static final String SAVE =
+      "measured \"$ETCDCTL\" --endpoints ${ENDPOINTS/,*} snapshot save snapshot.db";
   static final String BACK_UP = "measured \"$FIREWEED\" backup -c m1.yaml";
   static final String NODE_RECOVER = "measured \"$FIREWEED\" node recover -c $m.yaml --timeout 20m";
 
@@ -32,6 +34,9 @@ final class Machines {
       done""";
 
   private static final String QUOTA = "--quota-backend-bytes=" + (16L << 30);
+
+  /// Otherwise a compaction sleeps for 10 ms after every thousand rows.
+  private static final String QUICK_COMPACTION = "--experimental-compaction-sleep-interval=1us";
 
   /// Puts the milliseconds since the start before each line, and notes those of the first write.
   private static final String RACE =
@@ -113,7 +118,7 @@ final class Machines {
 
   /// Starts the members on their directories, as children of this process that it can write to.
   BusyCluster startBusyCluster() {
-    return new BusyCluster(go, plan, file("cluster"), QUOTA);
+    return new BusyCluster(go, plan, file("cluster"), QUOTA, QUICK_COMPACTION);
   }
 
   /// @param cpuSeconds of the commands that were waited for, and so without the members

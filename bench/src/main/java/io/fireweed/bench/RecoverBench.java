@@ -67,7 +67,8 @@ final class RecoverBench {
   private final int rounds;
   private final List<String> rows;
 
-  /// Measures `root/bin/fireweed`. The inputs stay in `work` for the next time.
+  /// Measures `root/bin/fireweed`. The inputs stay in `work` for the next time, so zero
+  /// rounds only prepare them.
   RecoverBench(Path root, Path work, int rounds, Arguments arguments) throws IOException {
     this.installation = new Installation(root, work.resolve("running"));
     installation.remove("");
@@ -81,9 +82,10 @@ final class RecoverBench {
   /// Prints each figure as it arrives, with what the first machine did when, and then a table.
   void run() throws IOException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::stopMachines));
+    boolean timesBackups = rounds > 0 && rows.contains("backup");
     if (!inputs.isKept()) {
-      inputs.make(machines, this::backUp);
-    } else if (rows.contains("backup")) {
+      inputs.make(machines, timesBackups ? this::backUp : () -> inputs.backUp(machines));
+    } else if (timesBackups) {
       machines.shell(CLEAR + DISKS);
       try (BusyCluster _ = machines.startBusyCluster()) {
         backUp();
@@ -104,10 +106,9 @@ final class RecoverBench {
   private void backUp() throws IOException {
     // Otherwise the first turn alone would wait for the member's free pages to be read.
     String settle = "cat cluster/m?/member/snap/db >/dev/null; sync -f .";
-    for (int round = 0; round < (rows.contains("backup") ? rounds : 1); round++) {
+    for (int round = 0; round < rounds; round++) {
       machines.shell("rm -rf snapshot.db store state; " + settle);
-      String save = "measured \"$ETCDCTL\" --endpoints ${ENDPOINTS/,*} snapshot save snapshot.db";
-      IO.println(table.add(Row.SAVE, machines.time(save)));
+      IO.println(table.add(Row.SAVE, machines.time(Machines.SAVE)));
       machines.shell("dd if=snapshot.db iflag=nocache count=0; " + settle);
       BackupPhases phases =
           new BackupPhases(machines.file("state/m1"), machines.file("store/bench/m1"));

@@ -2,7 +2,10 @@ package io.fireweed.testkit;
 
 import io.fireweed.format.bbolt.BulkOptions;
 import io.fireweed.format.bbolt.BulkWriter;
+import io.fireweed.format.bbolt.Cursor;
+import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.Meta;
+import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.disk.AtomicFile;
 import io.fireweed.format.disk.Disk;
 import io.fireweed.format.disk.DiskFile;
@@ -75,6 +78,28 @@ public final class SnapshotGenerator {
       throws IOException {
     try (DiskFile file = new LocalDisk().create(target)) {
       Meta _ = write(file, history, putCount);
+    }
+  }
+
+  /// Writes a copy of a member's small db, with the first puts of a history instead of its keys.
+  public static void writeDbLike(Path model, Path target, GeneratedHistory history, int putCount)
+      throws IOException {
+    Disk disk = new LocalDisk();
+    try (DbFile db = DbFile.open(disk, model);
+        ReadTx tx = db.read();
+        DiskFile file = disk.create(target)) {
+      BulkWriter writer = new BulkWriter(file, BulkOptions.ETCD);
+      for (Bytes name : tx.bucketNames()) {
+        writer.startBucket(name);
+        if (name.equals(EtcdBucket.KEY.bytes())) {
+          rows(writer, history, putCount);
+        } else {
+          for (Cursor row = tx.requireBucket(name).cursor(); row.next(); ) {
+            writer.add(row.key(), row.value());
+          }
+        }
+      }
+      Meta _ = writer.finish();
     }
   }
 

@@ -1,6 +1,9 @@
 package io.fireweed.bench.member;
 
+import com.google.protobuf.ByteString;
 import io.fireweed.api.rpc.PutRequest;
+import io.fireweed.api.rpc.RequestOp;
+import io.fireweed.api.rpc.TxnRequest;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.grpc.MethodDescriptor;
@@ -11,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -24,11 +29,17 @@ public final class BusyCluster implements AutoCloseable {
   public static final int WRITES_PER_SECOND = SteadyWriter.PER_SECOND;
 
   private static final MethodDescriptor<byte[], byte[]> PUT = Driver.unary("KV/Put");
+  private static final MethodDescriptor<byte[], byte[]> TXN = Driver.unary("KV/Txn");
   private static final String SENT = "etcd_network_client_grpc_sent_bytes_total ";
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   /// A member that is 5,000 entries behind refuses puts.
   private static final int MAX_UNDER_WAY = 500;
+
+  /// With one more value of 1 MB, a request stays below etcd's limit.
+  private static final int TXN_BYTES = 400_000;
+
+  private static final int MAX_TXN_PUTS = 1_000;
 
   private final ClusterPlan plan;
   private final Team team;
@@ -141,6 +152,28 @@ public final class BusyCluster implements AutoCloseable {
     }
     done.orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
     return latencies;
+  }
+
+  /// Writes `count` puts in few transactions, which costs a member far less than single puts do.
+  public void writeInBulk(int count, Supplier<PutRequest> puts) throws IOException {
+    Driver driver = team.leader().driver();
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    Set<ByteString> keys = new HashSet<>();
+    int sizeBytes = 0;
+    for (int i = 0; i < count; i++) {
+      PutRequest put = puts.get();
+      // A transaction may put a key only once.
+      if (sizeBytes > TXN_BYTES || keys.size() == MAX_TXN_PUTS || keys.contains(put.getKey())) {
+        byte[] _ = driver.ask(TXN, txn.build().toByteArray());
+        txn.clear();
+        keys.clear();
+        sizeBytes = 0;
+      }
+      txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
+      keys.add(put.getKey());
+      sizeBytes += put.getSerializedSize();
+    }
+    byte[] _ = driver.ask(TXN, txn.build().toByteArray());
   }
 
   /// Compacts all history, and waits until the leader has removed it.
