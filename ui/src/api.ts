@@ -57,6 +57,8 @@ export interface Cluster {
   newest: Mark | null;
   proven: Mark | null;
   baseTime: number | null;
+  /** When a protected copy was last level with its source. */
+  copyTime: number | null;
   drill: Drill | null;
   machines: Machine[];
   members: Member[];

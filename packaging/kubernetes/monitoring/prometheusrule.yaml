@@ -145,6 +145,19 @@ spec:
           annotations:
             summary: "The standby of {{ $labels.cluster }} does not follow {{ $labels.repository }}"
             description: "Read journalctl -u fireweed-agent on its machine. A recovery works without it, but takes longer."
+        - alert: FireweedCopyBehind
+          expr: max by (repository) (fireweed_alarm{kind="copy"}) == 1
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: "The copy in {{ $labels.repository }} does not follow its source"
+            description: "Read journalctl -u fireweed-agent on the machine that copies."
+        - alert: FireweedCopySourceChanged
+          expr: max by (repository) (fireweed_alarm{kind="copy_source"}) == 1
+          labels: {severity: critical}
+          annotations:
+            summary: "The source of the copy in {{ $labels.repository }} has lost or changed backups"
+            description: "Run fireweed status on the machine that copies. The copy has kept its files."
         - alert: FireweedDeleteBurst
           expr: max by (cluster) (increase(fireweed_delete_bursts_total[15m])) > 0
           labels: {severity: warning}

@@ -12,17 +12,18 @@
   {#if time}<Time {time} asAge />{:else}None yet{/if}
 {/snippet}
 
-{#snippet point(title: string, mark: Mark | null, meaning: string)}
+{#snippet point(title: string, mark: Mark | null, meaning: string, copyTime: number | null)}
   <div>
     <dt>{title}</dt>
     <dd class="figure">{@render age(mark?.time)}</dd>
     {#if mark}<dd>Revision {mark.revision}, {meaning}</dd>{/if}
+    {#if copyTime}<dd>A protected copy, last updated <Time time={copyTime} asAge /></dd>{/if}
   </div>
 {/snippet}
 
 <dl>
-  {@render point('Newest point', cluster.newest, 'stored')}
-  {@render point('Newest proven point', cluster.proven, "matches the cluster's hash")}
+  {@render point('Newest point', cluster.newest, 'stored', cluster.copyTime)}
+  {@render point('Newest proven point', cluster.proven, "matches the cluster's hash", null)}
   <div>
     <dt>Newest base</dt>
     <dd class="figure">{@render age(cluster.baseTime)}</dd>

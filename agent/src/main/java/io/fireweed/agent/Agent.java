@@ -49,6 +49,7 @@ public final class Agent {
   private final Notifier notifier;
   private final Metrics metrics;
   private final PageProcess page;
+  private final Optional<CopyLoops> copy;
   private final AtomicBoolean mustReload = new AtomicBoolean();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final AtomicBoolean mustBackUp = new AtomicBoolean();
@@ -102,6 +103,17 @@ public final class Agent {
         new Notifier(host.machine(), () -> setup.settings(), text -> host.log().accept("", text));
     this.metrics = new Metrics(this::coverages, notifier, host.clock());
     this.page = new PageProcess(file, () -> setup, host);
+    this.copy =
+        settings
+            .agent()
+            .copy()
+            .map(
+                _ ->
+                    new CopyLoops(
+                        () -> setup,
+                        host.clock(),
+                        text -> host.log().accept("", text),
+                        () -> clusters.stream().allMatch(loops -> loops.coverage().isCovered())));
   }
 
   /// Works until it is told to [#stop], and then stores what it has.
@@ -119,6 +131,7 @@ public final class Agent {
           clusters.forEach(ClusterLoops::startCapture);
         }
         clusters.forEach(ClusterLoops::start);
+        copy.ifPresent(CopyLoops::start);
         host.log()
             .accept(
                 "",
@@ -237,7 +250,7 @@ public final class Agent {
     List<String> raised = new ArrayList<>();
     boolean isInformed = true;
     for (ClusterLoops loops : clusters) {
-      if (!loops.isAlive()) {
+      if (!loops.isAlive() || !copy.stream().allMatch(CopyLoops::isAlive)) {
         throw new IOException("a thread of the agent has died; see the lines above");
       }
       Coverage coverage = coverage(loops);
@@ -283,8 +296,9 @@ public final class Agent {
   }
 
   private Coverage coverage(ClusterLoops loops) {
-    return loops
-        .coverage()
+    Coverage own = loops.coverage();
+    return copy.map(copying -> copying.into(own))
+        .orElse(own)
         .with(settingsAlarms)
         .with(podAlarms.map(Supplier::get).orElse(List.of()));
   }
@@ -352,6 +366,8 @@ public final class Agent {
   private void closeLoops() throws IOException {
     long deadline = System.nanoTime() + STOP_LIMIT.toNanos();
     clusters.forEach(ClusterLoops::stop);
+    copy.ifPresent(CopyLoops::stop);
+    copy.ifPresent(loops -> loops.awaitEnd(() -> Duration.ofNanos(deadline - System.nanoTime())));
     for (ClusterLoops loops : clusters) {
       loops.awaitEnd(() -> Duration.ofNanos(deadline - System.nanoTime()));
     }

@@ -4,6 +4,7 @@ import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.agent.status.Drills;
 import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.copy.CopyState;
 import io.fireweed.archive.settings.AgentSettings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.format.fault.Fault;
@@ -110,6 +111,10 @@ final class DrillLoop {
       }
       if (Catalog.readRecent(open.repository(), place.cluster() + "/").folders().stream()
           .allMatch(folder -> folder.head().isEmpty() && folder.findNewest().isEmpty())) {
+        return soon;
+      }
+      if (place.settings().agent().copy().isPresent()
+          && CopyState.find(open.repository().store()).flatMap(CopyState::level).isEmpty()) {
         return soon;
       }
       turn.acquire();

@@ -101,7 +101,10 @@ final class RepositoryLoop {
         coverage = read;
         hasRead = true;
       }
-      pins.update(open, this::wake);
+      // Only its own retention deletes from a protected copy.
+      if (place.settings().agent().copy().isEmpty()) {
+        pins.update(open, this::wake);
+      }
       boolean _ = failing.succeeded();
       if (!isConfirmed) {
         return Collections.min(List.of(CONFIRMATION_PAUSE, schedule.every()));

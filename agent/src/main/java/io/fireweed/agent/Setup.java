@@ -3,6 +3,7 @@ package io.fireweed.agent;
 import io.fireweed.archive.capture.watch.SharedWatch;
 import io.fireweed.archive.object.Repository;
 import io.fireweed.archive.settings.AgentSettings;
+import io.fireweed.archive.settings.CopySettings;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
@@ -123,6 +124,8 @@ final class Setup {
             settings.workDir(),
             "listen",
             settings.agent().listen(),
+            "copy.from",
+            settings.agent().copy().map(CopySettings::from),
             "capture",
             settings.agent().capture(),
             "standby.dir",

@@ -7,6 +7,7 @@
 /// |---|---|
 /// | [CaptureLoop] | backs up; its [CaptureAlarms] raise `failing`, `spool` and `cluster` |
 /// | [RepositoryLoop] | reads the repository, and updates the [BurstPins] |
+/// | [CopyLoops] | keep a protected copy; all clusters share them |
 /// | [DrillLoop] | runs a drill when one is due |
 /// | [StandbyLoop] | keeps the standby up to date |
 ///

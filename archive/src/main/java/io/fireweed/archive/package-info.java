@@ -10,6 +10,7 @@
 /// | `point` | a db built from a base and segments; the check of a whole repository |
 /// | `timeline` | the rows between two moments, with their times, without a db |
 /// | `retention` | what expires |
+/// | `copy` | copies of a repository in another store |
 /// | `settings` | `fireweed.yaml` |
 /// | `capture` | one run of a backup beside a living cluster |
 @NullMarked

@@ -110,6 +110,10 @@ public final class Metrics {
         "Since the last full snapshot.",
         coverage -> coverage.base().map(this::age));
     add(
+        "copy_age_seconds",
+        "Since the copy last had all segments of its source.",
+        coverage -> coverage.copied().map(this::age));
+    add(
         "standby_lag_seconds",
         "Since the standby last had all that the repository had.",
         coverage -> coverage.standby().map(mark -> age(mark.time())));

@@ -34,6 +34,7 @@ record ClusterView(
     Optional<Coverage.Mark> newest,
     Optional<Coverage.Mark> proven,
     Optional<Instant> baseTime,
+    Optional<Instant> copyTime,
     Optional<Drill> drill,
     List<Machine> machines,
     List<Member> members,
@@ -186,6 +187,7 @@ record ClusterView(
         coverage.complete(),
         coverage.proven(),
         coverage.base(),
+        coverage.copied(),
         coverage.drill().map(Drill::of),
         overview.stream()
             .flatMap(known -> known.entries().stream())

@@ -1,6 +1,7 @@
 package io.fireweed.agent.page;
 
 import io.fireweed.agent.status.ClusterMembers;
+import io.fireweed.agent.status.CopyFacts;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.agent.status.Drills;
@@ -73,7 +74,8 @@ record Listing(
         name,
         shelf,
         voiceOf(name, shelf, before),
-        RepositoryFacts.of(catalog, overview, name, now),
+        CopyFacts.read(repository.store())
+            .over(RepositoryFacts.of(catalog, overview, name, now), now),
         Optional.of(found),
         Optional.empty());
   }

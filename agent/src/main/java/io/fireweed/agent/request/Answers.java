@@ -161,6 +161,9 @@ public final class Answers {
             .withAll("proven", numbers(coverage.proven()))
             .withAll("standby", numbers(coverage.standby()))
             .withAll("db", coverage.db().map(DbUsage::line).stream().toList())
+            .withAll(
+                "copied",
+                coverage.copied().map(time -> Long.toString(time.toEpochMilli())).stream().toList())
             .with("holes", coverage.holeCount())
             .with("contradictions", coverage.contradictionCount())
             .with("pins", coverage.pinCount())
@@ -195,6 +198,7 @@ public final class Answers {
         mark(answer, "complete"),
         mark(answer, "proven"),
         answer.find("base").map(_ -> answer.time("base")),
+        answer.find("copied").map(_ -> answer.time("copied")),
         answer.number("holes"),
         answer.number("contradictions"),
         answer.number("pins"),

@@ -25,6 +25,8 @@ public record AgentAlarm(Kind kind, Code code, String text, String hint) {
     DRILL_FAILED(Code.DRILL_NOT_PASSED),
     DRILL_OVERDUE(Code.DRILL_NOT_PASSED),
     STANDBY(Code.STANDBY_UNUSABLE),
+    COPY(Code.COPY_BEHIND),
+    COPY_SOURCE(Code.SOURCE_CHANGED),
     SETTINGS(Code.WRONG_SETTING),
     MEMBER(Code.MEMBER_NOT_READY);
 

@@ -62,6 +62,7 @@ public record CaptureFacts(
         proven,
         Stream.concat(listed.base().stream(), head.map(one -> one.base().time()).stream())
             .max(Comparator.naturalOrder()),
+        listed.copied(),
         listed.holeCount(),
         listed.contradictionCount(),
         listed.pinCount(),

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /// @param complete the newest revision that can be restored
 /// @param proven the newest revision that a second member has confirmed
 /// @param base when the last base was taken
+/// @param copied when a protected copy was last level with its source
 /// @param holeCount the number of ranges of revisions that no machine has saved
 /// @param contradictionCount the number of other clusters that have backups under this name
 /// @param capture present if this status comes from an agent that backs up
@@ -25,6 +26,7 @@ public record Coverage(
     Optional<Mark> complete,
     Optional<Mark> proven,
     Optional<Instant> base,
+    Optional<Instant> copied,
     long holeCount,
     long contradictionCount,
     long pinCount,
@@ -71,6 +73,7 @@ public record Coverage(
         complete,
         proven,
         base,
+        copied,
         holeCount,
         contradictionCount,
         pinCount,
@@ -81,6 +84,26 @@ public record Coverage(
         Stream.concat(alarms.stream(), more.stream()).toList());
   }
 
+  /// {@return this as the coverage of a protected copy, with other alarms}
+  Coverage asCopy(Optional<Instant> level, List<AgentAlarm> all) {
+    return new Coverage(
+        cluster,
+        repository,
+        stored,
+        complete,
+        proven,
+        base,
+        level,
+        holeCount,
+        contradictionCount,
+        pinCount,
+        drill,
+        capture,
+        standby,
+        db,
+        all);
+  }
+
   public Coverage withStandby(Optional<Mark> kept) {
     return new Coverage(
         cluster,
@@ -89,6 +112,7 @@ public record Coverage(
         complete,
         proven,
         base,
+        copied,
         holeCount,
         contradictionCount,
         pinCount,

@@ -67,6 +67,7 @@ public final class RepositoryFacts {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         0,
         0,
         0,
@@ -131,6 +132,7 @@ public final class RepositoryFacts {
             .flatMap(folder -> folder.all(ObjectKind.BASE).stream())
             .map(ObjectName::time)
             .max(Comparator.naturalOrder()),
+        Optional.empty(),
         holes.size(),
         Math.max(0, overview.generations().size() - 1),
         new Pins(repository).of(cluster).size(),

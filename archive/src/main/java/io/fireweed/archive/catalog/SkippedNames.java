@@ -14,7 +14,7 @@ import java.util.TreeMap;
 ///
 /// Segments sort by their first revision. Hashes sort by their compact revision and then by their
 /// own, and a base has both in its name.
-final class SkippedNames {
+public final class SkippedNames {
   /// Names sort by revision only below this revision, where the number still begins with a zero.
   static final long SORTED_REVISIONS = 100_000_000_000L;
 
@@ -30,6 +30,17 @@ final class SkippedNames {
         first = i + 1;
       }
     }
+  }
+
+  /// {@return the ranges of all chains before a base}
+  public static SkippedNames before(ObjectName base) {
+    SkippedNames names = new SkippedNames(List.of());
+    for (ObjectKind kind : ObjectKind.values()) {
+      if (base.to() < SORTED_REVISIONS && (kind == ObjectKind.SEGMENT || kind.isHash())) {
+        names.ranges.put(ObjectName.prefix(kind, 0, 0), startAt(base, kind));
+      }
+    }
+    return names;
   }
 
   private void add(ObjectName first, ObjectName until) {
@@ -48,7 +59,7 @@ final class SkippedNames {
   }
 
   /// {@return the end of the range that contains a file name}
-  Optional<String> findEnd(String file) {
+  public Optional<String> findEnd(String file) {
     Map.Entry<String, String> range = ranges.floorEntry(file);
     return range != null && file.compareTo(range.getValue()) < 0
         ? Optional.of(range.getValue())

@@ -109,7 +109,7 @@ public final class Expiry {
   }
 
   /// A place in a folder's order.
-  private record Place(long revision, long serial) {
+  record Place(long revision, long serial) {
     static Place of(ObjectName name) {
       return new Place(name.to(), name.serial());
     }
@@ -120,8 +120,14 @@ public final class Expiry {
   }
 
   /// From one base up to the next that stays.
-  private record Stretch(Place first, Place until) {
-    boolean holds(ObjectName name) {
+  public record Stretch(Place first, Place until) {
+    /// {@return what an expiry record covers}
+    public static Stretch of(ObjectName mark, Label label) {
+      return new Stretch(
+          new Place(mark.from(), mark.serial()), new Place(mark.to(), label.number("until")));
+    }
+
+    public boolean holds(ObjectName name) {
       return !first.isAfter(Place.of(name)) && until.isAfter(Place.of(name));
     }
 
@@ -190,7 +196,8 @@ public final class Expiry {
     return change;
   }
 
-  private Change plan(Folder folder, Set<ObjectName> kept) throws IOException {
+  /// @param kept the bases that stay, each with its segments
+  public Change plan(Folder folder, Set<ObjectName> kept) throws IOException {
     ChainIndex reach = new ChainIndex(folder);
     List<ObjectName> relied = reach.findFurthest().map(BackupChain::needed).orElse(List.of());
     Set<ObjectName> staying = staying(folder, reach);
@@ -199,15 +206,7 @@ public final class Expiry {
     Set<ObjectName> evidence = ComparisonEvidence.in(folder, catalog);
     Map<ObjectName, Stretch> marks = new HashMap<>();
     for (ObjectName name : folder.all(ObjectKind.EXPIRY)) {
-      catalog
-          .findLabel(folder, name)
-          .ifPresent(
-              label ->
-                  marks.put(
-                      name,
-                      new Stretch(
-                          new Place(name.from(), name.serial()),
-                          new Place(name.to(), label.number("until")))));
+      catalog.findLabel(folder, name).ifPresent(label -> marks.put(name, Stretch.of(name, label)));
     }
     List<Label> newMarks = new ArrayList<>();
     List<ObjectName> marked = new ArrayList<>();

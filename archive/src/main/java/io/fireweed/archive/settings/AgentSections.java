@@ -27,10 +27,14 @@ final class AgentSections {
 
   static AgentSettings read(Section top, Optional<Section> backup) {
     AgentSettings usual = AgentSettings.USUAL;
+    Optional<CopySettings> copy = top.find("copy").map(part -> CopySettings.read(top, part));
     AgentSettings.Capture capture =
-        top.find("capture").map(AgentSections::capture).orElse(usual.capture());
+        top.find("capture")
+            .map(AgentSections::capture)
+            .orElse(copy.isPresent() ? AgentSettings.Capture.OFF : usual.capture());
     return new AgentSettings(
         capture,
+        copy,
         backup.flatMap(part -> part.find("tick")).map(AgentSections::tick).orElse(usual.tick()),
         backup
             .flatMap(part -> part.find("may-wait"))
@@ -133,14 +137,20 @@ final class AgentSections {
     if (isOff(setting)) {
       return 0;
     }
-    Matcher size = SIZE.matcher(setting.text().strip());
+    return parseBytes(setting.text().strip())
+        .orElseThrow(() -> setting.mistake("a size such as 500MB or 2GiB, or off"));
+  }
+
+  static Optional<Long> parseBytes(String text) {
+    Matcher size = SIZE.matcher(text);
     if (!size.matches()) {
-      throw setting.mistake("a size such as 500MB or 2GiB, or off");
+      return Optional.empty();
     }
     int power = 1 + "kmgt".indexOf(size.group(2).toLowerCase(Locale.ROOT));
-    return (long)
-        (Double.parseDouble(size.group(1).replace(',', '.'))
-            * Math.pow(size.group(3).isEmpty() ? 1000 : 1024, power));
+    return Optional.of(
+        (long)
+            (Double.parseDouble(size.group(1).replace(',', '.'))
+                * Math.pow(size.group(3).isEmpty() ? 1000 : 1024, power)));
   }
 
   private static PortUrl listen(Setting setting) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 
 /// What only `fireweed run` reads of the configuration.
 ///
+/// @param copy present if the repository is a protected copy, which this agent keeps
 /// @param tick how often new revisions are stored between two segments; nothing for never
 /// @param mayWait the prefixes of keys whose writes need not be in the next tick
 /// @param spoolBytes how much may wait on this machine for a store that is away
@@ -20,6 +21,7 @@ import java.util.Optional;
 /// @param standbyEvery how often the standby lists the repository
 public record AgentSettings(
     Capture capture,
+    Optional<CopySettings> copy,
     Optional<Duration> tick,
     List<String> mayWait,
     long spoolBytes,
@@ -33,6 +35,7 @@ public record AgentSettings(
   public static final AgentSettings USUAL =
       new AgentSettings(
           Capture.ON,
+          Optional.empty(),
           Optional.of(Duration.ofMillis(500)),
           List.of(),
           1_000_000_000,

@@ -94,6 +94,7 @@ public final class SettingsFile {
         "rclone-conf|rclone-config",
         "environment|env",
         "capture",
+        "copy",
         "listen",
         "notify",
         "drill",
@@ -200,7 +201,7 @@ public final class SettingsFile {
     return top.find("clusters").orElseGet(() -> top.require("cluster")).items();
   }
 
-  private static String location(Setting setting) {
+  static String location(Setting setting) {
     String text = setting.text().strip();
     if (text.matches("(?i)file:[^/].*")) {
       return FILE_SCHEME + setting.resolve(text.substring(FILE_SCHEME.length()));
@@ -232,7 +233,7 @@ public final class SettingsFile {
             + location.substring(relative.end(1));
   }
 
-  private static Map<String, String> environment(Section top) {
+  static Map<String, String> environment(Section top) {
     Map<String, String> all = new HashMap<>(top.whole().environment());
     top.find("environment")
         .ifPresent(
@@ -285,7 +286,10 @@ public final class SettingsFile {
       throws IOException {
     Map<String, Settings.Cluster> clusters = new LinkedHashMap<>();
     for (Setting item : clustersOf(top)) {
-      Settings.Cluster cluster = ClusterSection.read(item, own);
+      // A machine that keeps a copy calls no member, so it needs no endpoints.
+      Settings.Cluster cluster =
+          ClusterSection.read(
+              item, own.or(() -> top.find("copy").map(_ -> ClientOptions.of(USUAL_ENDPOINT))));
       if (clusters.put(cluster.name(), cluster) != null) {
         throw item.invalid("the name '" + cluster.name() + "' is used twice");
       }

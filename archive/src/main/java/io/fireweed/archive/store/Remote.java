@@ -65,6 +65,10 @@ interface Remote extends AutoCloseable {
     return new OldVersions.NotKept();
   }
 
+  default Optional<ObjectLocks> findLocks() {
+    return Optional.empty();
+  }
+
   Creation create(String name, byte[] content) throws IOException;
 
   void delete(String name) throws IOException;

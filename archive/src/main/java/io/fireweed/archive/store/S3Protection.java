@@ -40,6 +40,14 @@ final class S3Protection {
     return lockDays > 0;
   }
 
+  String lockMode() {
+    return lockMode;
+  }
+
+  Duration lockPeriod() {
+    return Duration.ofDays(lockDays);
+  }
+
   /// The credentials may not ask whether the bucket locks. They serve for reading all the same.
   void refuseWrites() {
     isLockUnknown = true;
@@ -61,7 +69,7 @@ final class S3Protection {
       request.putHeader("x-amz-object-lock-mode", lockMode);
       request.putHeader(
           "x-amz-object-lock-retain-until-date",
-          Instant.now().plus(Duration.ofDays(lockDays)).truncatedTo(ChronoUnit.SECONDS).toString());
+          Instant.now().plus(lockPeriod()).truncatedTo(ChronoUnit.SECONDS).toString());
     }
   }
 

@@ -339,6 +339,18 @@ final class S3Remote implements Remote {
   }
 
   @Override
+  public Optional<ObjectLocks> findLocks() {
+    return protection.locks()
+        ? Optional.of(
+            new S3Locks(
+                new S3VersionCalls(s3, bucket, prefix, attempts),
+                versions,
+                protection.lockMode(),
+                protection.lockPeriod()))
+        : Optional.empty();
+  }
+
+  @Override
   public Creation create(String name, byte[] content) throws IOException {
     pause.await(name);
     return attempts.run(

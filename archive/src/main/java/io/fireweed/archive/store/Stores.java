@@ -7,6 +7,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /// Opens the store that a location names.
 public final class Stores {
@@ -62,6 +63,11 @@ public final class Stores {
     return store instanceof RemoteStore remote
         ? remote.remote().examineVersions()
         : new OldVersions.NotKept();
+  }
+
+  /// {@return the locks, if the store's location asks for them}
+  public static Optional<ObjectLocks> findLocks(ObjectStore store) {
+    return store instanceof RemoteStore remote ? remote.remote().findLocks() : Optional.empty();
   }
 
   /// {@return the location of a folder within a place, with the same parameters}

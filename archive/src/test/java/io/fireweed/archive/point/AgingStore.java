@@ -75,6 +75,7 @@ final class AgingStore implements ObjectStore {
     requestCount++;
     return objects.entrySet().stream()
         .filter(one -> one.getKey().startsWith(folder))
+        .filter(one -> !one.getKey().startsWith(".copier/", folder.length()))
         .map(
             one ->
                 new Entry(one.getKey(), one.getValue().content().length(), one.getValue().tier()))

@@ -10,7 +10,9 @@ final class CommandGuide {
   private static final List<Guidance.Topic> TOPICS =
       List.of(
           topic("Set up", "init", "kit", "doctor", "drill"),
-          topic("Back up", "run", "backup", "save", "status", "points", "verify", "pin", "expire"),
+          topic(
+              "Back up", "run", "backup", "save", "status", "points", "verify", "pin", "expire",
+              "copy"),
           topic("Look at the past", "ls", "get", "log", "diff", "serve", "ui"),
           topic("Undo", "changes", "put-back"),
           topic("Recover", "node", "recover", "restore", "extract", "files"),
@@ -36,6 +38,8 @@ final class CommandGuide {
       fireweed init --encrypt --write-config --output recovery-kit.txt
       # Set up the first machine of a kubeadm control plane
       fireweed init s3://backups/etcd --kubeadm --guard --output recovery-kit.txt
+      # Keep a protected copy on this machine, and drill it every day
+      fireweed init /srv/etcd-copy --copy-from s3://backups/etcd --identity recovery-kit.txt --enable
       # Pack this machine's programs and configuration
       fireweed kit --output kit.tar.gz
       # Check that a recovery would work
@@ -68,6 +72,12 @@ final class CommandGuide {
       fireweed pin s3://backups/etcd --remove before-upgrade
       # Preview a retention policy; add --confirm to apply it
       fireweed expire s3://backups/etcd prod --keep-last 4 --keep-daily 7
+      # Make or update a protected copy
+      fireweed copy s3://backups/etcd /srv/etcd-copy
+      # End the alarm of the configured copy
+      fireweed copy --acknowledge
+      # Make a new repository from the copy as it was at 14:05
+      fireweed copy /srv/etcd-copy s3://new/etcd --everything --before 'today 14:05'
       # List the keys under a prefix as they were at 14:05
       fireweed ls 's3://backups/etcd@today 14:05' /shop/
       # Show a Kubernetes object as YAML

@@ -26,6 +26,7 @@ import io.fireweed.cli.fireweed.node.RecoverVerb;
 import io.fireweed.cli.fireweed.output.WriteOut;
 import io.fireweed.cli.fireweed.page.UiVerb;
 import io.fireweed.cli.fireweed.putback.PutBackVerb;
+import io.fireweed.cli.fireweed.repository.CopyVerb;
 import io.fireweed.cli.fireweed.repository.ExpireVerb;
 import io.fireweed.cli.fireweed.repository.FilesVerbs;
 import io.fireweed.cli.fireweed.repository.PinVerb;
@@ -88,6 +89,7 @@ public final class Fireweed {
                 PointsVerb.command(),
                 PinVerb.command(),
                 ExpireVerb.command(),
+                CopyVerb.command(),
                 LsVerb.command(),
                 GetVerb.command(),
                 LogVerb.command(),

@@ -42,6 +42,8 @@ public enum Code {
   SPOOL_SET_ASIDE,
   DRILL_NOT_PASSED,
   STANDBY_UNUSABLE(Remedy.TIME),
+  COPY_BEHIND(Remedy.TIME),
+  SOURCE_CHANGED,
 
   // The running cluster
   NO_QUORUM(Remedy.TIME),

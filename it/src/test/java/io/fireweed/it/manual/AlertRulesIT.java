@@ -41,6 +41,8 @@ class AlertRulesIT {
           Map.entry(AgentAlarm.Kind.DRILL_FAILED, "DrillFailed"),
           Map.entry(AgentAlarm.Kind.DRILL_OVERDUE, "DrillOverdue"),
           Map.entry(AgentAlarm.Kind.STANDBY, "Standby"),
+          Map.entry(AgentAlarm.Kind.COPY, "CopyBehind"),
+          Map.entry(AgentAlarm.Kind.COPY_SOURCE, "CopySourceChanged"),
           Map.entry(AgentAlarm.Kind.MEMBER, "MemberWaiting"),
           Map.entry(AgentAlarm.Kind.SETTINGS, "SettingsRefused"));
 

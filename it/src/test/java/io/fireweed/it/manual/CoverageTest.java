@@ -23,6 +23,8 @@ class CoverageTest {
     "docs/backup/drills-and-standby.md, ToolPagesIT",
     "docs/backup/monitoring.md, AgentPageIT BackupPageIT",
     "docs/backup/retention.md, AgentPageIT BackupPageIT ToolPagesIT",
+    "docs/backup/copy.md, ../node/ordinary/ProtectedCopyIT",
+    "docs/restore/from-the-copy.md, ../node/ordinary/ProtectedCopyIT",
     "docs/backup/by-hand.md, BackupPageIT",
     "docs/backup/setup.md, BackupPageIT ../discover/DiscoverIT",
     "docs/reference/exit-codes-and-json.md, ToolPagesIT RecoverPageIT",

@@ -11,6 +11,8 @@ import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.ObjectStore;
 import io.fireweed.archive.store.Persistence;
 import io.fireweed.archive.store.Stores;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.recovery.machine.Machine;
 import io.fireweed.recovery.settings.SettingAlarms;
 import io.fireweed.recovery.settings.SettingsCheck;
@@ -45,6 +47,12 @@ public record MachineBackup(
   /// {@return the job for the store at a location} Old backups expire only in a configured one.
   public BackupJob job(String location, ObjectStore store, BackupJob.Scope scope) {
     Repository repository = new Repository(store, settings.keys());
+    if (settings.agent().copy().isPresent()) {
+      throw new RefusedException(
+          Code.WRONG_SETTING,
+          "this configuration keeps a protected copy, and cannot be used to back up",
+          "back up on an etcd machine");
+    }
     boolean isConfigured = settings.repositories().contains(location);
     OtherPlaces others =
         new OtherPlaces(

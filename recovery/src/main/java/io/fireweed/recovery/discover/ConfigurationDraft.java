@@ -119,7 +119,7 @@ public record ConfigurationDraft(
   }
 
   /// {@return a setting whose value is read back as it is given}
-  static String line(String key, Object text) {
+  public static String line(String key, Object text) {
     return key + ": " + value(text) + "\n";
   }
 

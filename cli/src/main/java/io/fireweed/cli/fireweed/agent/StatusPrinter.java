@@ -81,6 +81,10 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
             + Humanize.count(coverage.holeCount(), "hole")
             + ", "
             + Humanize.count(coverage.pinCount(), "pin"));
+    coverage
+        .copied()
+        .ifPresent(
+            time -> out.println("copy      last updated " + Ages.ago(time, clock.instant())));
     out.println("drill     " + coverage.drill().map(this::drill).orElse("never drilled"));
     coverage.standby().ifPresent(kept -> out.println("standby   " + mark(kept)));
     coverage.db().ifPresent(db -> out.println("db        " + usage(db)));
@@ -187,6 +191,7 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     mark(json.name("proven"), coverage.proven());
     coverage.standby().ifPresent(_ -> mark(json.name("standby"), coverage.standby()));
     coverage.base().ifPresent(time -> json.name("base_age_seconds").value(age(time)));
+    coverage.copied().ifPresent(time -> json.name("copy_age_seconds").value(age(time)));
     json.name("holes")
         .value(coverage.holeCount())
         .name("contradictions")

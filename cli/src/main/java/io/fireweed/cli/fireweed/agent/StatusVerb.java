@@ -1,6 +1,7 @@
 package io.fireweed.cli.fireweed.agent;
 
 import io.fireweed.agent.request.AgentCalls;
+import io.fireweed.agent.status.CopyFacts;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.archive.catalog.Catalog;
@@ -71,7 +72,10 @@ public final class StatusVerb {
       Catalog all = access.recentCatalog();
       for (String cluster : all.clusters()) {
         Coverage coverage =
-            RepositoryFacts.of(all.ofCluster(Optional.of(cluster)), cluster, call.now());
+            CopyFacts.read(access.repository().store())
+                .over(
+                    RepositoryFacts.of(all.ofCluster(Optional.of(cluster)), cluster, call.now()),
+                    call.now());
         printer.print(
             coverage,
             rewinds(call, access, coverage),
@@ -101,7 +105,10 @@ public final class StatusVerb {
           Coverage coverage =
               told.isPresent()
                   ? told.get()
-                  : RepositoryFacts.read(access.repository(), cluster.name(), call.now());
+                  : CopyFacts.read(access.repository().store())
+                      .over(
+                          RepositoryFacts.read(access.repository(), cluster.name(), call.now()),
+                          call.now());
           printer.print(
               coverage,
               rewinds(call, access, coverage),

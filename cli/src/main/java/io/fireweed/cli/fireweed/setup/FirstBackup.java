@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /// What `fireweed init` does once a machine has its configuration: the guard of a static pod, the
 /// first backup and the agent. Each step may be repeated.
 final class FirstBackup {
-  private static final String AGENT = "fireweed-agent";
+  static final String AGENT = "fireweed-agent";
 
   private final Invocation call;
   private final Settings settings;

@@ -68,6 +68,10 @@ public final class InitVerb {
       --kubeadm does the same from the manifests in DIR (default /etc/kubernetes), without the checks.
       --guard keeps a blank disk from founding an empty cluster; it restarts etcd on this machine
       once, so give it on one machine after the other.
+
+      With --copy-from, on a machine outside the cluster, REPO becomes a protected copy of that
+      repository. It makes the first copy and writes the configuration. Add --identity with the
+      recovery kit, which must then stay on this machine, for a daily drill of the copy.
       """;
   static final String OUTPUT = "output";
   static final String USUAL_KIT = "recovery-kit.txt";
@@ -93,10 +97,16 @@ public final class InitVerb {
         Configuration.flag(),
         Flag.onOff(
             MachineInit.DISCOVER, "write the configuration for the etcd that runs on this machine"),
-        Flag.onOff(MachineInit.ENABLE, "with --discover or --kubeadm: enable and start the agent"),
+        Flag.string(
+            CopyInit.FLAG,
+            "",
+            "set this machine up to keep REPO as a protected copy of this `repository`"),
+        Flag.onOff(
+            MachineInit.ENABLE,
+            "with --discover, --kubeadm or --copy-from: enable and start the agent"),
         Flag.onOff(
             DryRunFlag.NAME,
-            "with --discover or --kubeadm: print the configuration, and write nothing"),
+            "with --discover, --kubeadm or --copy-from: print the configuration, and write nothing"),
         Flag.onOff("encrypt", "encrypt the backups, to a new key unless --recipient names yours"),
         Flag.strings(RECIPIENT, "", "encrypt to this public `key` of age; may be repeated"),
         Flag.onOff(
@@ -107,7 +117,7 @@ public final class InitVerb {
         Flag.onOff(MachineInit.GUARD, "for kubeadm: enable the guard before the kubelet"),
         Flag.repeated(
                 RepositoryFlags.IDENTITY,
-                "with --discover or --kubeadm: take the keys for writing from this recovery kit `file`; if repeated, from the last kit, and check with all identities")
+                "with --discover or --kubeadm: take the keys for writing from this recovery kit `file`; if repeated, from the last kit, and check with all identities. With --copy-from: drill with it")
             .orShort("i"),
         Flag.string(
             RepositoryFlags.CLUSTER, "", "with --discover or --kubeadm: the `name` of the cluster"),
@@ -119,6 +129,9 @@ public final class InitVerb {
 
   private static ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
+    if (call.isGiven(CopyInit.FLAG)) {
+      return CopyInit.of(call).run(format);
+    }
     Optional<MachineInit> machine = MachineInit.find(call);
     if (machine.isPresent()) {
       return runForMachine(call, format, machine.get());
@@ -252,7 +265,7 @@ public final class InitVerb {
     }
   }
 
-  private static void probe(Invocation call, ObjectStore store) throws IOException {
+  static void probe(Invocation call, ObjectStore store) throws IOException {
     StoreProbe.Report report = RepositoryFlags.probe(call, store);
     PrintStream err = call.terminal().err();
     report.warnings().forEach(warning -> err.println("warning: " + warning.printed()));
@@ -283,7 +296,7 @@ public final class InitVerb {
   }
 
   /// The unit reads the usual configuration only.
-  private static String nextStep(Invocation call, String before) {
+  static String nextStep(Invocation call, String before) {
     return "next: "
         + before
         + "start the agent"

@@ -51,7 +51,7 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
   static final String KUBEADM = "kubeadm";
   static final String GUARD = "guard";
   static final String ENABLE = "enable";
-  private static final String HIDDEN = "not shown";
+  static final String HIDDEN = "not shown";
 
   static boolean isWanted(Invocation call) {
     return call.isOn(DISCOVER) || call.isOn(KUBEADM);
@@ -111,6 +111,10 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
     if (!call.isOn(KUBEADM) && call.arguments().size() > 1) {
       throw usage("init accepts one REPO, but got " + call.arguments().size() + " arguments");
     }
+    requireEnableFits(call);
+  }
+
+  static void requireEnableFits(Invocation call) {
     String usual = Configuration.flag().fallback();
     if (call.isOn(ENABLE) && !file(call).equals(Path.of(usual))) {
       throw usage(
@@ -124,7 +128,7 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
     }
   }
 
-  private static void requireNamedKit(Invocation call) {
+  static void requireNamedKit(Invocation call) {
     for (Path kit : call.allPaths(RepositoryFlags.IDENTITY)) {
       if (Files.notExists(kit)) {
         throw new NotFoundException(
@@ -148,7 +152,7 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
   }
 
   /// A file that cannot be read may be a configuration too, as may a link to an unmounted disk.
-  private static boolean isConfigured(Invocation call) throws IOException {
+  static boolean isConfigured(Invocation call) throws IOException {
     if (Files.exists(file(call), LinkOption.NOFOLLOW_LINKS) && !Files.isReadable(file(call))) {
       throw new RefusedException(
           file(call) + " exists, but cannot be read; it was not changed",
@@ -220,13 +224,13 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
   }
 
   /// A relative path would mean another place beside the configuration.
-  private static String place(String word) {
+  static String place(String word) {
     return Stores.isLocation(word) && !word.matches("(?is)file:[^/].*")
         ? word
         : "file:" + RawWords.path(word.replaceFirst("(?i)^file:", "")).toAbsolutePath().normalize();
   }
 
-  private static CommandFailure usage(String message) {
+  static CommandFailure usage(String message) {
     return new CommandFailure(ExitCode.USAGE, message);
   }
 
@@ -313,14 +317,7 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
                   wantedName(),
                   variables));
     }
-    if (format == WriteOut.JSON) {
-      Json json = new Json().beginObject().name("configuration").value(file(call).toString());
-      json.name("changed").value(false);
-      text.ifPresent(yaml -> json.name("text").value(yaml));
-      call.terminal().out().println(json.end());
-    } else {
-      text.ifPresent(call.terminal().out()::print);
-    }
+    printPreview(call, format, text);
     call.terminal()
         .err()
         .println(
@@ -329,6 +326,17 @@ record MachineInit(Invocation call, Optional<ConfigurationDraft> draft) {
                 + (draft.isPresent()
                     ? " would get these settings and the keys for writing"
                     : " is set up, and would stay as it is"));
+  }
+
+  static void printPreview(Invocation call, WriteOut format, Optional<String> text) {
+    if (format == WriteOut.JSON) {
+      Json json = new Json().beginObject().name("configuration").value(file(call).toString());
+      json.name("changed").value(false);
+      text.ifPresent(yaml -> json.name("text").value(yaml));
+      call.terminal().out().println(json.end());
+    } else {
+      text.ifPresent(call.terminal().out()::print);
+    }
   }
 
   /// {@return the configuration file, ready to be written and published}

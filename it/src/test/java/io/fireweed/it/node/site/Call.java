@@ -50,7 +50,8 @@ public final class Call {
     return inside(words, environment, InstantSource.system());
   }
 
-  static Work inside(List<String> words, Map<String, String> environment, InstantSource clock) {
+  public static Work inside(
+      List<String> words, Map<String, String> environment, InstantSource clock) {
     return out ->
         new CommandLine(
                 Fireweed.program(),

@@ -1,0 +1,200 @@
+package io.fireweed.agent;
+
+import io.fireweed.agent.status.AgentAlarm;
+import io.fireweed.agent.status.CopyFacts;
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.archive.copy.Bandwidth;
+import io.fireweed.archive.copy.Copier;
+import io.fireweed.archive.copy.CopyRetention;
+import io.fireweed.archive.copy.CopyState;
+import io.fireweed.archive.copy.LockExtension;
+import io.fireweed.archive.copy.Route;
+import io.fireweed.archive.settings.CopySettings;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Persistence;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.format.disk.LocalDisk;
+import io.fireweed.format.text.Humanize;
+import io.fireweed.host.Progress;
+import io.fireweed.recovery.backup.ThisMachine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Keeps the agent's repository a protected copy of `copy.from`.
+///
+/// One loop follows the source. Another compares everything, copies large bases and deletes what is
+/// due, and a third extends locks. So the long tasks never hold up a segment.
+final class CopyLoops {
+  private static final Duration COMPARISON = Duration.ofHours(1);
+  private static final Duration LONGEST_RETRY = Duration.ofMinutes(5);
+
+  private final Supplier<Setup> setups;
+  private final InstantSource clock;
+  private final Consumer<String> log;
+  private final BooleanSupplier isWell;
+  private final Copier copier;
+  private final Bandwidth bandwidth = new Bandwidth(() -> settings().bytesPerSecond());
+  private final Loop comparing;
+  private final List<Loop> loops;
+  private volatile boolean hasTriedComparison;
+  private volatile CopyFacts facts = CopyFacts.NONE;
+
+  private interface Job {
+    /// {@return the pause before the next round}
+    Duration run(ObjectStore copy) throws IOException;
+  }
+
+  /// @param isWell whether the agent has read the copy, and has no alarm about its backups
+  CopyLoops(
+      Supplier<Setup> setups, InstantSource clock, Consumer<String> log, BooleanSupplier isWell) {
+    this.setups = setups;
+    this.clock = clock;
+    this.log = log;
+    this.isWell = isWell;
+    this.copier = new Copier(clock);
+    this.comparing = new Loop("comparing the copy", this::compare);
+    this.loops =
+        List.of(
+            comparing,
+            new Loop("copying", this::follow),
+            new Loop("extending locks", this::extendLocks));
+  }
+
+  void start() {
+    loops.forEach(loop -> loop.worker.start());
+  }
+
+  /// An interrupted round does no harm, so none is finished.
+  void stop() {
+    loops.forEach(loop -> loop.worker.interrupt());
+  }
+
+  void awaitEnd(Supplier<Duration> left) {
+    for (Loop loop : loops) {
+      boolean _ = loop.worker.endsWithin(left.get());
+    }
+  }
+
+  boolean isAlive() {
+    return loops.stream().allMatch(loop -> loop.worker.isAlive());
+  }
+
+  Coverage into(Coverage listed) {
+    return facts
+        .over(listed, clock.instant())
+        .with(
+            loops.stream()
+                .flatMap(
+                    loop -> loop.failing.findLasting(settings().every().multipliedBy(3)).stream())
+                .limit(1)
+                .map(
+                    failure ->
+                        AgentAlarm.of(
+                            AgentAlarm.Kind.COPY, failure, "check both stores and the way to them"))
+                .toList());
+  }
+
+  private Duration follow(ObjectStore copy) throws IOException {
+    facts = CopyFacts.read(copy);
+    // After a start there may be much to catch up on, which two loops would copy twice.
+    if (hasTriedComparison && facts.state().flatMap(CopyState::level).isPresent()) {
+      try (ObjectStore source = openSource()) {
+        if (copier.follow(route(source, copy))
+            && comparing.failing.findLasting(Duration.ZERO).isEmpty()) {
+          comparing.worker.wake();
+        }
+      }
+      facts = CopyFacts.read(copy);
+    }
+    return settings().every();
+  }
+
+  private Duration compare(ObjectStore copy) throws IOException {
+    try (ObjectStore source = openSource()) {
+      Route route = route(source, copy);
+      copier.compare(route, Progress.NONE).notes().forEach(note -> log.accept("note: " + note));
+
+      facts = CopyFacts.read(copy);
+      long deletedCount =
+          isWell.getAsBoolean()
+              ? CopyRetention.apply(route, settings().keep(), clock.instant())
+              : 0;
+      if (deletedCount > 0) {
+        log.accept("deleted " + Humanize.count(deletedCount, "expired file") + " from the copy");
+      }
+    } finally {
+      hasTriedComparison = true;
+    }
+    return COMPARISON;
+  }
+
+  /// It needs no source, since the locks matter most when the source is gone.
+  private Duration extendLocks(ObjectStore copy) throws IOException {
+    if (facts.state().isEmpty()) {
+      return settings().every();
+    }
+    long count = LockExtension.apply(copy, clock.instant());
+    if (count > 0) {
+      log.accept("extended the locks of " + Humanize.count(count, "file"));
+    }
+    return COMPARISON;
+  }
+
+  private ObjectStore openSource() throws IOException {
+    return Stores.open(settings().from(), settings().environment());
+  }
+
+  private Route route(ObjectStore source, ObjectStore copy) throws IOException {
+    Path scratch = ThisMachine.workDir(setups.get().settings()).resolve("copy");
+    LocalDisk.allowingShares().createDirectories(scratch);
+    return new Route(source, copy, scratch, bandwidth);
+  }
+
+  private CopySettings settings() {
+    return setups.get().settings().agent().copy().orElseThrow();
+  }
+
+  private final class Loop {
+    private final Job job;
+    private final FailureTracker failing;
+    private final Worker worker;
+    private Duration usualPause = COMPARISON;
+    private int failureCount;
+
+    Loop(String task, Job job) {
+      this.job = job;
+      this.failing = new FailureTracker(log, task);
+      this.worker = new Worker(task, this::round, () -> {});
+    }
+
+    private Duration round() {
+      Settings all = setups.get().settings();
+      try (ObjectStore copy =
+          Stores.open(
+              all.repository(),
+              all.environment(),
+              new Persistence(Persistence.Scope.LARGE_OBJECTS, log))) {
+        usualPause = job.run(copy);
+        failureCount = 0;
+        boolean _ = failing.succeeded();
+        return usualPause;
+      } catch (IOException | RuntimeException failure) {
+        if (!worker.isStopping()) {
+          failing.failed(failure);
+        }
+        // Full listings cost too much to repeat them twice a minute for long.
+        failureCount++;
+        return Collections.min(
+            List.of(settings().every().multipliedBy(failureCount), usualPause, LONGEST_RETRY));
+      }
+    }
+  }
+}

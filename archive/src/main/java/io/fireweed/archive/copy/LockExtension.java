@@ -1,0 +1,50 @@
+package io.fireweed.archive.copy;
+
+import io.fireweed.archive.object.Label;
+import io.fireweed.archive.store.ObjectLocks;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Renews the Object Lock of all that a protected copy holds, after each third of the lock's time.
+public final class LockExtension {
+  private static final String PATH = CopierFolder.PATH + "locks";
+  private static final String KIND = "locks";
+  private static final int THREADS = 8;
+
+  private LockExtension() {}
+
+  /// {@return the number of files whose lock it has renewed; 0 if that is not due}
+  public static long apply(ObjectStore copy, Instant now) throws IOException {
+    Optional<ObjectLocks> found = Stores.findLocks(copy);
+    if (found.isEmpty()) {
+      return 0;
+    }
+    ObjectLocks locks = found.get();
+    CopierFolder records = new CopierFolder(copy);
+    if (records
+        .find(PATH, KIND)
+        .filter(
+            last ->
+                last.number("period") == locks.period().toMillis()
+                    && Duration.between(last.time("time"), now)
+                            .abs()
+                            .compareTo(locks.period().dividedBy(3))
+                        < 0)
+        .isPresent()) {
+      return 0;
+    }
+    List<ParallelRequests.Task> tasks =
+        Stream.concat(FileList.of(copy).entries().stream(), copy.list(CopierFolder.PATH).stream())
+            .<ParallelRequests.Task>map(entry -> () -> locks.extend(entry.name()))
+            .toList();
+    ParallelRequests.run(tasks, THREADS);
+    records.put(PATH, Label.of(KIND).with("time", now).with("period", locks.period().toMillis()));
+    return tasks.size();
+  }
+}

@@ -1,0 +1,52 @@
+package io.fireweed.archive.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.format.checksum.Sha256Trailer;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The copier's records as release 0.3.0 writes them.
+class CopierRecordsGoldenTest {
+  private static final Instant TIME = Instant.ofEpochMilli(2000);
+
+  @TempDir Path folder;
+
+  @Test
+  void storedRecordsKeepTheirMeaning() throws IOException {
+    try (ObjectStore store = Stores.open(folder.toString(), Map.of())) {
+      put(store, "head", "copy\nsource file:/a\nawaits-base 1\nlevel 2000\n");
+      put(store, "alarm", "alarm\ntime 2000\ntext a is gone\n");
+      put(store, "gone/000000000002000-0123456789abcdef.txt", "keys\nkey ba7816bf8f01cfea 2000\n");
+      put(store, "arrivals/000000000001999-0123456789abcdef.txt", "arrivals\nfile early\n");
+      put(
+          store,
+          "arrivals/000000000002000-0123456789abcdef.txt",
+          "arrivals\nfile new\nfile head old text%0a\n");
+      CopierFolder records = new CopierFolder(store);
+      assertThat(CopyState.find(store)).contains(new CopyState("file:/a", Optional.of(TIME), true));
+      assertThat(SourceAlarm.find(store)).contains(new SourceAlarm(TIME, "a is gone"));
+      assertThat(new SourceProblem(SourceProblem.Kind.LOST, "a").key()).isEqualTo("LOST:a:");
+      assertThat(DatedKeys.read(records, ".copier/gone/").find("abc")).contains(TIME);
+      assertThat(new Arrivals(records).undoFrom(TIME))
+          .isEqualTo(
+              Map.of("new", Optional.empty(), "head", Optional.of(Bytes.ofUtf8("old text\n"))));
+      assertThat(store.list("")).isEmpty();
+    }
+  }
+
+  private static void put(ObjectStore store, String name, String lines) throws IOException {
+    Bytes text = Bytes.ofUtf8("fireweed 1 " + lines);
+    store.put(
+        ".copier/" + name,
+        text.plus(Bytes.ofUtf8("sha256 " + Sha256Trailer.of(text.segment()).toHex() + "\n")));
+  }
+}

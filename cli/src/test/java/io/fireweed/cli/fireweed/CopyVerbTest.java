@@ -1,0 +1,93 @@
+package io.fireweed.cli.fireweed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.object.Keys;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Stores;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CopyVerbTest {
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource({
+    "~/source, 2, name both",
+    "~/source ~/new --before now, 2, requires --everything",
+    "~/copy ~/new --everything --before latest, 2, needs a time",
+    "~/source ~/new --keep 1m, 2, at least a day",
+    "~/source ~/new --bandwidth fast, 2, bytes a second",
+    "~/source ~/new --everything --keep 7d, 2, only one of",
+    "~/source ~/source/new, 4, within the other",
+    "~/copy ~/source, 4, is not a protected copy",
+    "~/source ~/copy --everything, 4, is a protected copy",
+    "~/other ~/copy, 4, is the copy of",
+    "~/other ~/source --everything, 4, not copied from this source",
+    "~/nothing ~/new, 5, not the top folder",
+    "~/source ~/new --acknowledge, 5, is not there",
+    "~/source ~/new --everything --before now, 5, not a protected copy"
+  })
+  void aMistakeIsRefusedAndWritesNothing(String words, int exitCode, String message)
+      throws IOException {
+    begin();
+    assertThat(run("copy " + words).requireExit(exitCode).err()).contains(message);
+    assertThat(folder.resolve("new")).doesNotExist();
+  }
+
+  @Test
+  void anAlarmStaysUntilItIsAcknowledged() throws IOException {
+    begin();
+    configure("copy: {from: source, bandwidth: 10MB/s}");
+    Files.delete(folder.resolve("source/repository"));
+    assertThat(run("copy -c ~/copy.yaml -w json").requireExit(3).out())
+        .contains("\"problem\":{\"code\":\"source-changed\"");
+    assertThat(run("copy -c ~/copy.yaml --acknowledge").requireExit(0).err())
+        .contains("repository is gone");
+    run("copy -c ~/copy.yaml").requireExit(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "copy: {keep: 7d}",
+        "copy: {from: a, keep: 1m}",
+        "copy: {from: a, every: 2m}",
+        "copy: {from: a}\ncapture: on",
+        "copy: {from: a}\nkeep: {last: 1}"
+      })
+  void aWrongSettingIsRefusedWithItsLine(String yaml) throws IOException {
+    configure(yaml);
+    assertThat(run("copy -c ~/copy.yaml").requireExit(2).err()).contains("copy.yaml: line ");
+  }
+
+  private void configure(String yaml) throws IOException {
+    Files.writeString(
+        folder.resolve("copy.yaml"), "repository: copy\ncluster: {name: prod}\n" + yaml);
+  }
+
+  private void begin() throws IOException {
+    for (String name : List.of("source", "other")) {
+      try (ObjectStore store = Stores.open(folder.resolve(name).toString(), Map.of())) {
+        new Repository(store, Keys.NONE).initialize(Instant.ofEpochSecond(name.length()));
+      }
+    }
+    run("copy ~/source ~/copy").requireExit(0);
+  }
+
+  private FireweedRun run(String words) {
+    return FireweedRun.of(
+        Stream.of(words.split(" ")).map(word -> word.replace("~", folder.toString())).toArray());
+  }
+}
