@@ -88,6 +88,7 @@ class AgentsIT extends Scenarios {
   }
 
   private void tick(LoggedProcess agent) {
+    agent.awaitLog("; watching");
     long ticked = site.write("ticked");
     agent.await(
         Site.PATIENCE,
@@ -631,10 +632,9 @@ class AgentsIT extends Scenarios {
     List<Box> copied = List.of(m2, m3);
     try (LoggedProcess killed = m1.agentProcess()) {
       killed.awaitLog("revision " + first);
+      // The members are idle. To freeze them could end the watch, and a segment would follow.
       for (Box box : copied) {
-        box.signal("STOP");
         Site.run("cp", "-a", box.data, box.home.resolve("image"));
-        box.signal("CONT");
       }
       tick(killed);
     }
