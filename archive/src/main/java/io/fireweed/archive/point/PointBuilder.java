@@ -66,7 +66,15 @@ public final class PointBuilder {
         return point.get();
       }
     }
-    return build(1, PointWriter::write);
+    try {
+      return build(1, PointWriter::write);
+    } catch (IOException failure) {
+      // A machine whose data disk takes no writes must still report what that disk holds.
+      if (Thread.currentThread().isInterrupted() || !scratch.leaveDestination()) {
+        throw failure;
+      }
+      return build(1, PointWriter::write);
+    }
   }
 
   Replayed buildAndKeep() throws IOException {

@@ -30,6 +30,7 @@ public final class Scratch implements AutoCloseable {
   private final Disk disk = LocalDisk.allowingShares();
   private final String roomHint;
   private final Path root;
+  private final long device;
   private final DiskFile lock;
   private final Thread atExit = new Thread(this::removeQuietly);
 
@@ -56,6 +57,7 @@ public final class Scratch implements AutoCloseable {
   Scratch(Path parent, String roomHint) throws IOException {
     this.roomHint = roomHint;
     removeLeftovers(parent);
+    this.device = Room.device(parent);
     this.root = Files.createTempDirectory(parent, PREFIX);
     // The file is locked before it gets its name, so that no other command takes this directory for
     // a leftover.
@@ -125,6 +127,23 @@ public final class Scratch implements AutoCloseable {
     }
   }
 
+  /// Gives up the destination and its dbs after a failure, if it is on a disk of its own.
+  ///
+  /// @return whether a second try would use another disk
+  boolean leaveDestination() {
+    if (atDestination.isEmpty() || atDestination.get().device == device) {
+      return false;
+    }
+    try (Scratch _ = atDestination.get()) {
+      destination = Optional.empty();
+      atDestination = Optional.empty();
+      syncs.clear();
+    } catch (IOException failing) {
+      // The next command removes the rest.
+    }
+    return true;
+  }
+
   /// {@return whether a file lies at the destination} Only such a file has the group and the
   /// security label that a member's files get there.
   public boolean isAtDestination(Path file) {
@@ -141,7 +160,7 @@ public final class Scratch implements AutoCloseable {
       Path _ = atDestination.get().fresh(name);
     }
     Optional<Scratch> other = fitsAtDestination(dbBytes) ? openDestination() : Optional.empty();
-    boolean isOnThisDisk = other.isEmpty() || Room.device(other.get().root) == Room.device(root);
+    boolean isOnThisDisk = other.isEmpty() || other.get().device == device;
     requireRoom((isOnThisDisk ? dbBytes : 0) + alsoBytes, what);
     return other.isPresent() ? other.get().fresh(name) : here;
   }
@@ -162,7 +181,7 @@ public final class Scratch implements AutoCloseable {
     }
     Destination at = destination.get();
     long neededBytes = (long) ((1.0 + at.memberCount()) * dbBytes + at.reservedBytes());
-    return Room.device(at.folder()) == Room.device(root) || Room.fits(at.folder(), neededBytes);
+    return Room.device(at.folder()) == device || Room.fits(at.folder(), neededBytes);
   }
 
   private Optional<Scratch> openDestination() {

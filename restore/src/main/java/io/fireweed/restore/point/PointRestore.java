@@ -92,17 +92,14 @@ public final class PointRestore implements AutoCloseable {
     new Restore(opener.disk(), Progress.NONE).requireFree(wanted);
     boolean isBumped = !given.equals(Optional.of(new Bump.None()));
     RepositoryPoint point =
-        findDestination(wanted)
-            .map(opener::buildingAt)
-            .orElse(opener)
-            .build(
-                name,
-                isBumped ? PointRequest.Shape.COMPACTED : PointRequest.Shape.AS_IT_WAS,
-                wanted.proof() == Proof.PAGES
-                    ? PointRequest.Dissent.ACCEPTED
-                    : PointRequest.Dissent.REFUSED,
-                standby,
-                search);
+        opener.build(
+            name,
+            isBumped ? PointRequest.Shape.COMPACTED : PointRequest.Shape.AS_IT_WAS,
+            wanted.proof() == Proof.PAGES
+                ? PointRequest.Dissent.ACCEPTED
+                : PointRequest.Dissent.REFUSED,
+            standby,
+            search);
     try {
       RestoreSource source =
           new RestoreSource(opener.disk(), point.built().file(), evidence, opener.listener());
@@ -150,6 +147,13 @@ public final class PointRestore implements AutoCloseable {
       point.close();
       throw failure;
     }
+  }
+
+  /// {@return an opener that builds its points on the disk of some members} That saves a copy of
+  /// the db, but writes to that disk, so it is not for a preview.
+  public static PointOpener buildingBeside(PointOpener opener, RestorePlan members)
+      throws IOException {
+    return findDestination(members).map(opener::buildingAt).orElse(opener);
   }
 
   /// {@return the folder around the first member} A data directory that is a mount point has no

@@ -158,7 +158,7 @@ public final class RestoreVerb implements Action {
       Optional<Bump> bump = givenBump(call, "auto");
       PointRestore restore =
           PointRestore.of(
-              opener,
+              DryRunFlag.isOn(call) ? opener : PointRestore.buildingBeside(opener, members),
               name.get(),
               evidence(call),
               members,

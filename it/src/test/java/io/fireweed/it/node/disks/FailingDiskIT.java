@@ -2,21 +2,32 @@ package io.fireweed.it.node.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.archive.catalog.Moment;
+import io.fireweed.archive.point.BuiltPoint;
+import io.fireweed.archive.point.PointBuilder;
+import io.fireweed.archive.point.PointRequest;
+import io.fireweed.archive.point.Scratch;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.format.fault.Code;
+import io.fireweed.host.Progress;
 import io.fireweed.it.node.site.Box;
 import io.fireweed.it.node.site.Call;
 import io.fireweed.it.node.site.Scenarios;
+import io.fireweed.it.node.site.Site;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/// A db that changes on its disk while the machine waits for others never starts.
+/// A db that changes on its disk while the machine waits for others never starts. A disk
+/// is written to only where that is needed.
 @Slow
 class FailingDiskIT extends Scenarios {
   private static final String KEY = "about-to-be-damaged";
@@ -55,6 +66,48 @@ class FailingDiskIT extends Scenarios {
 
     Files.write(m2.db(), intact);
     m2.node("recover").ends(0);
+  }
+
+  /// The disk has inodes for a folder and its lock, but not for a db.
+  @Test
+  void aPointIsBuiltElsewhereIfTheDataDiskTakesNoDb() throws IOException {
+    Path disk = Files.createDirectory(site.folder.resolve("failing"));
+    Assumptions.assumeTrue(
+        Site.succeeds("mount -t tmpfs -o nr_inodes=3 none '" + disk + "'"), "cannot mount");
+    try (Scratch scratch = new Scratch(site.folder)) {
+      site.size = 1;
+      site.begin();
+      long revision = site.write("later");
+      site.backup();
+      scratch.buildDbsAt(new Scratch.Destination(disk, 1, 0));
+      PointRequest newest =
+          new PointRequest(
+              new Moment.Latest(),
+              Optional.empty(),
+              PointRequest.Shape.COMPACTED,
+              PointRequest.Dissent.REFUSED);
+
+      BuiltPoint point = new PointBuilder(site.catalog(), newest, scratch, Progress.NONE).build();
+
+      assertThat(point.revision()).isEqualTo(revision);
+      assertThat(disk).isEmptyDirectory();
+    } finally {
+      Site.run("umount", "-l", disk);
+    }
+  }
+
+  @Test
+  void aPreviewWritesNothingBesideTheMembers() throws IOException {
+    site.size = 1;
+    site.begin();
+    Path members = Files.createDirectory(site.folder.resolve("members"));
+    FileTime before = Files.getLastModifiedTime(members);
+
+    m1.fireweed(
+            "restore @latest --plan --members m1=%s --output-dir %s".formatted(m1.peerUrl, members))
+        .ends(0);
+
+    assertThat(Files.getLastModifiedTime(members)).isEqualTo(before);
   }
 
   private static void damage(Path db) throws IOException {
