@@ -10,6 +10,7 @@ import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.wire.Bytes;
+import io.fireweed.host.ReadAheadInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -26,11 +27,14 @@ import java.security.MessageDigest;
 ///
 /// Bytes that cannot be unpacked are a [CorruptException]; a store that fails keeps its own fault.
 public final class OpenObject extends InputStream {
+  /// A smaller body is not worth a thread.
+  private static final long READ_AHEAD_BYTES = 1 << 21;
+
   private final Stored stored;
   private final ObjectName name;
   private final String where;
   private final Label label;
-  private final InputStream body;
+  private InputStream body;
 
   OpenObject(InputStream source, ObjectName name, Keys keys, String where) throws IOException {
     this.stored = new Stored(source);
@@ -71,6 +75,13 @@ public final class OpenObject extends InputStream {
           Code.KEYS_NEEDED,
           where + ": the given secret key cannot decrypt this file",
           "the recipients may have changed, and a file needs the keys for which it was written. Add the recovery kit of that time, or its age identity; --identity can be repeated");
+    }
+  }
+
+  /// Has another thread decrypt and decompress a large segment. It must come from a local file.
+  public void readAhead() {
+    if (label.number("bytes") >= READ_AHEAD_BYTES) {
+      body = new ReadAheadInput(body);
     }
   }
 

@@ -12,6 +12,7 @@ import io.fireweed.format.bbolt.DbFile;
 import io.fireweed.format.bbolt.ReadTx;
 import io.fireweed.format.schema.MetaRows;
 import io.fireweed.format.schema.hash.HashKv;
+import io.fireweed.host.Prefetch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,8 +93,9 @@ final class FromMember extends Shortcut {
         return Optional.empty();
       }
       FirstRows first = new FirstRows(label, rest.get(), tx, witness.to(), () -> {});
-      try (Replay replay =
-          new Replay(repository, plan, writer.scratch(), _ -> first, witness.to())) {
+      try (Prefetch _ = new Prefetch(writer.scratch().disk().openRead(db));
+          Replay replay =
+              new Replay(repository, plan, writer.scratch(), _ -> first, witness.to())) {
         if (!run(replay, witness, writer)
             || !writer.verifier().accepts(writer.chooser().generation(), replay)) {
           return Optional.empty();

@@ -68,7 +68,8 @@ final class FromStandby extends Shortcut {
       }
       Path target = writer.scratch().freshDb("moved.db", Files.size(folder.db()), 0, "the db");
       try (ExecutorService other = Executors.newSingleThreadExecutor()) {
-        Future<Checkpoint> copied = other.submit(() -> folder.copy(marked, target));
+        Future<Checkpoint> copied =
+            other.submit(() -> folder.copy(marked, target, writer.scratch()));
         ledger.addAll(writer.scratch().disk(), folder.db());
         return Optional.of(new Copy(target, Waiting.on(copied)));
       } catch (IOException | RuntimeException | InternalError failure) {

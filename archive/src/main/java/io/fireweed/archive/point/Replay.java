@@ -179,6 +179,7 @@ final class Replay implements AutoCloseable {
     if (first.revision() == chain.base().to() || !name.equals(segments.getFirst())) {
       requireLink(object, "link-before");
     }
+    object.readAhead();
     SegmentReader reader = new SegmentReader(object, repository.keys());
     reader.finish(
         row -> {
@@ -245,6 +246,7 @@ final class Replay implements AutoCloseable {
         continue;
       }
       try (OpenObject object = downloads.open(chain.folder(), name)) {
+        object.readAhead();
         new SegmentReader(object, repository.keys()).readAgain(sink);
       }
     }

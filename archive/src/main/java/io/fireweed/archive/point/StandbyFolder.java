@@ -28,6 +28,7 @@ import io.fireweed.format.wire.Origin;
 import io.fireweed.host.Retry;
 import io.fireweed.host.Waiting;
 import io.fireweed.host.WorkDiskErrors;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -299,11 +300,12 @@ public final class StandbyFolder {
   }
 
   /// Copies the db. {@return its point, with the buckets that come from the base}
-  Checkpoint copy(Marked marked, Path target) throws IOException {
+  Checkpoint copy(Marked marked, Path target, Scratch scratch) throws IOException {
     try (DbFile kept = DbFile.open(disk, db());
         ReadTx tx = kept.read();
         DiskFile source = disk.openRead(db());
-        DiskFile copy = disk.create(target)) {
+        DiskFile copy = disk.create(target);
+        Closeable _ = scratch.syncEarly(target)) {
       // The room to grow behind the last page is an eighth of the file.
       source.copyTo(copy, 0, tx.sizeBytes());
     }

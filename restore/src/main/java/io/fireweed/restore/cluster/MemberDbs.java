@@ -11,6 +11,7 @@ import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.schema.BumpRecord;
 import io.fireweed.format.schema.Revision;
 import io.fireweed.format.schema.RevisionKey;
+import io.fireweed.format.schema.hash.KeyRowsVisitor;
 import io.fireweed.format.schema.hash.RowChecksum;
 import io.fireweed.host.Defragmentation;
 import io.fireweed.host.Progress;
@@ -124,11 +125,12 @@ final class MemberDbs {
   private void requirePagesAndKeys(Path db) throws IOException {
     try (DbFile file = DbFile.open(disk, db);
         ReadTx tx = file.readDamaged(file.current())) {
-      CheckReport pages = Checker.check(tx);
+      KeyRowsVisitor keys = new KeyRowsVisitor();
+      CheckReport pages = Checker.check(tx, keys);
       if (!pages.isClean()) {
         throw changed(db, pages.findings().getFirst().line());
       }
-      if (RowChecksum.ofKeyRowsWithout(tx, Set.of()) != keyRowsHash) {
+      if (keys.value() != keyRowsHash) {
         throw changed(db, "its keys have another hash");
       }
     }
