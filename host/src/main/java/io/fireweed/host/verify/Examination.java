@@ -83,8 +83,13 @@ public record Examination(
   /// Makes the same checks, but leaves out the HashKV, for which a compacted db is read twice.
   public static Examination withoutHashKv(SnapshotImage image) throws IOException {
     try (ReadTx tx = image.db().readDamaged(image.db().current())) {
-      return walk(tx, /* wantsHashKv= */ false);
+      return withoutHashKv(tx);
     }
+  }
+
+  /// The same for one state of a db.
+  public static Examination withoutHashKv(ReadTx tx) throws IOException {
+    return walk(tx, /* wantsHashKv= */ false);
   }
 
   /// Reads one state of a db.

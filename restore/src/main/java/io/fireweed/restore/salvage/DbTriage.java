@@ -89,7 +89,9 @@ final class DbTriage {
 
   private Optional<DbEvidence> look(DbFile file, Meta state) throws IOException {
     try (ReadTx tx = file.readDamaged(state)) {
-      return Examination.of(tx).isSound() ? Optional.of(whole(tx, state)) : lookCloser(file, state);
+      return Examination.withoutHashKv(tx).isSound()
+          ? Optional.of(whole(tx, state))
+          : lookCloser(file, state);
     } catch (Fault damaged) {
       damage.add(FailureText.of(damaged));
       return Optional.empty();
