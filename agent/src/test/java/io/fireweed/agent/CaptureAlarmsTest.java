@@ -92,6 +92,18 @@ class CaptureAlarmsTest {
     tick = Optional.ofNullable(interval);
     assertThat(storingNothingFor(limitMillis)).isEmpty();
     assertThat(storingNothingFor(1)).containsExactly("ALARM behind backup-behind");
+    assertThat(storingFor(60_000)).containsExactly("RESOLVED behind backup-behind");
+  }
+
+  @Test
+  void anAgentThatBarelyKeepsUpPostsOneAlarmAndOneEnd() {
+    assertThat(storingNothingFor(25_000)).containsExactly("ALARM behind backup-behind");
+    for (int upload = 0; upload < 10; upload++) {
+      assertThat(storingFor(1000)).isEmpty();
+      assertThat(coverage().alarms()).isEmpty();
+      assertThat(storingNothingFor(25_000)).isEmpty();
+    }
+    assertThat(storingFor(59_999)).isEmpty();
     assertThat(storingFor(1)).containsExactly("RESOLVED behind backup-behind");
   }
 

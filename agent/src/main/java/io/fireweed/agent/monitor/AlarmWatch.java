@@ -2,6 +2,7 @@ package io.fireweed.agent.monitor;
 
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -11,6 +12,11 @@ import java.util.Optional;
 
 /// Notices when the alarms of one cluster and repository begin and end.
 public final class AlarmWatch {
+  /// An agent that barely keeps up ends `behind` with each upload, and raises it again seconds
+  /// later. So the end of that alarm is announced only when it has lasted this long.
+  private static final Duration CAUGHT_UP = Duration.ofMinutes(1);
+
+  private Instant lastBehind = Instant.EPOCH;
   private final Map<AgentAlarm.Kind, AgentAlarm> raised = new EnumMap<>(AgentAlarm.Kind.class);
 
   /// {@return an event for each alarm that has begun or ended since the last call}
@@ -32,6 +38,13 @@ public final class AlarmWatch {
     List<Event> events = new ArrayList<>();
     for (AgentAlarm.Kind kind : AgentAlarm.Kind.values()) {
       AgentAlarm alarm = present.get(kind);
+      if (kind == AgentAlarm.Kind.BEHIND) {
+        if (alarm != null) {
+          lastBehind = now;
+        } else if (Duration.between(lastBehind, now).abs().compareTo(CAUGHT_UP) < 0) {
+          continue;
+        }
+      }
       AgentAlarm before = alarm == null ? raised.remove(kind) : raised.putIfAbsent(kind, alarm);
       if (alarm != null && before == null) {
         events.add(

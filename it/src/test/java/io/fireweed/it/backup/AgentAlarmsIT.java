@@ -194,7 +194,7 @@ class AgentAlarmsIT {
       assertThat(page("/metrics")).containsPattern("fireweed_alarm\\{.*\"behind\".*} 1\n");
       assertThat(beats).hasValue(before);
       site.start();
-      awaitPost(agent, "resolved", "behind");
+      awaitPost(agent, "resolved", "failing");
       Eventually.within(Member.PATIENCE, agent::log, () -> beats.get() > before);
     }
   }
