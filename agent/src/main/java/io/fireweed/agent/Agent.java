@@ -5,6 +5,7 @@ import io.fireweed.agent.monitor.Metrics;
 import io.fireweed.agent.monitor.Notifier;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
+import io.fireweed.agent.status.RepositoryFacts;
 import io.fireweed.agent.status.ServiceHints;
 import io.fireweed.archive.capture.job.BackupJob;
 import io.fireweed.archive.settings.Settings;
@@ -121,6 +122,10 @@ public final class Agent {
   /// @throws RefusedException if another agent is at work, or a store cannot be used as it is named
   public void run(Supervisor supervisor) throws IOException {
     openLoops();
+    runLoops(supervisor);
+  }
+
+  private void runLoops(Supervisor supervisor) throws IOException {
     Optional<PortUrl> address = setup.settings().agent().listen();
     try (notifier;
         Closeable _ = this::closeLoops) {
@@ -157,7 +162,24 @@ public final class Agent {
   public void runInPod(Supervisor supervisor, Supplier<List<AgentAlarm>> alarms)
       throws IOException {
     podAlarms = Optional.of(alarms);
-    run(supervisor);
+    if (workDirectoryWait().repeat(this::openLoops, WorkDirectoryWait.PAUSE)) {
+      runLoops(supervisor);
+    }
+  }
+
+  private WorkDirectoryWait workDirectoryWait() throws IOException {
+    String cluster = setup.settings().clusters().getFirst().name();
+    try (OpenRepository open =
+        setup.open(setup.settings().repository(), cluster, Persistence.NONE)) {
+      return new WorkDirectoryWait(
+          RepositoryFacts.nothing(cluster, open.repository().store().location()),
+          host.clock(),
+          stopping,
+          event -> {
+            host.log().accept(cluster, event.printed());
+            notifier.send(event);
+          });
+    }
   }
 
   /// Has it begin a backup run at once. For any thread.
@@ -212,6 +234,7 @@ public final class Agent {
       for (ClusterLoops loops : clusters) {
         loops.abandon();
       }
+      clusters.clear();
       throw failure;
     }
   }
@@ -275,7 +298,7 @@ public final class Agent {
   }
 
   private void announce(Place place, Event event) {
-    place.log().accept(event.told() + (event.hint().isEmpty() ? "" : "\nhint: " + event.hint()));
+    place.log().accept(event.printed());
     if (event.change() == Event.Change.PINNED) {
       metrics.countBurst(event.cluster(), event.repository());
     }

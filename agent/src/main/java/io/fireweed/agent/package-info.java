@@ -15,7 +15,7 @@
 /// `behind`. The agent hands that status to `agent.monitor`.
 ///
 /// [Setup] is one reading of the configuration; [Reloading] notices when there is a new one.
-/// [PageProcess] keeps `fireweed ui` running.
+/// [PageProcess] keeps `fireweed ui` running. In a pod, a [WorkDirectoryWait] comes first.
 ///
 /// Callers: the command line. Invariant: nothing is printed; lines go to the caller's log.
 @NullMarked

@@ -50,17 +50,15 @@ public record Event(
     return change.word() + " " + kind + ": " + code.map(cause -> cause.tag(text)).orElse(text);
   }
 
+  /// {@return the same, and a line with the hint}
+  public String printed() {
+    return told() + (hint.isEmpty() ? "" : "\nhint: " + hint);
+  }
+
   /// {@return the body of a webhook} Slack and Mattermost show `text`, and Discord `content`. An
   /// event may quote keys, which must not notify anybody; `message` has them unchanged.
   String json(String machine) {
-    String shown =
-        "Fireweed on "
-            + machine
-            + ": "
-            + cluster
-            + ": "
-            + told()
-            + (hint.isEmpty() ? "" : "\nhint: " + hint);
+    String shown = "Fireweed on " + machine + ": " + cluster + ": " + printed();
     return Stream.of(
             Map.entry("text", MENTION.matcher(shown).replaceAll("$0" + ZERO_WIDTH_SPACE)),
             Map.entry("event", change.word()),

@@ -20,8 +20,11 @@ import io.fireweed.host.Waiting;
 import io.fireweed.host.WorkDiskErrors;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -98,14 +101,30 @@ public final class Mailbox {
             "see its state with: fireweed status -c FILE");
       }
     }
-    Files.setLastModifiedTime(name, FileTime.from(now));
-    for (Path left : disk.list(folder)) {
-      if (left.toString().endsWith(ANSWER)) {
-        disk.delete(left);
+    try {
+      stamp(name, now);
+      for (Path left : disk.list(folder)) {
+        if (left.toString().endsWith(ANSWER)) {
+          disk.delete(left);
+        }
       }
+    } catch (IOException failure) {
+      lock.close();
+      throw failure;
     }
     FileOwner.inherit(workspace);
     return lock::close;
+  }
+
+  /// Only its owner may set the time of a file, and a pod may come back as another user of the same
+  /// group. Truncating the empty file renews its time too, and needs no room.
+  private static void stamp(Path lock, Instant now) throws IOException {
+    try {
+      Files.setLastModifiedTime(lock, FileTime.from(now));
+    } catch (FileSystemException notOwner) {
+      Files.newOutputStream(lock, StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS)
+          .close();
+    }
   }
 
   /// {@return whether the lock of its agent has been deleted, as with the whole work directory}

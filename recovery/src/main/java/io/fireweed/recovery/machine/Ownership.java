@@ -5,6 +5,7 @@ import io.fireweed.format.disk.FileOwner;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.RefusedException;
+import io.fireweed.host.RunsIn;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -12,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 
 /// Gives new files the owner, group and modes of those that they replace.
@@ -57,12 +60,26 @@ final class Ownership {
         FileOwner.copy(model, fresh);
       }
     } catch (FileSystemException forbidden) {
+      if (isSharedInPod(fresh, model)) {
+        return;
+      }
       throw new RefusedException(
           Code.COMMAND_FAILED,
           "cannot give %s the owner and group of %s, without which etcd cannot open it: %s"
               .formatted(fresh, model, FailureText.reason(forbidden)),
           "run the command again as that owner, or as root with CAP_CHOWN");
     }
+  }
+
+  /// Kubernetes shares a volume through its group, and the files keep the owner of an earlier pod.
+  private static boolean isSharedInPod(Path fresh, Path model) throws IOException {
+    PosixFileAttributes own =
+        Files.readAttributes(fresh, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    return RunsIn.of(System.getenv()) == RunsIn.POD
+        && !own.isSymbolicLink()
+        && own.group().equals(Files.readAttributes(model, PosixFileAttributes.class).group())
+        && own.permissions()
+            .containsAll(List.of(PosixFilePermission.GROUP_READ, PosixFilePermission.GROUP_WRITE));
   }
 
   private static String ending(Path path) {
