@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// Recognises failures of the work directory, so that they are not blamed on the store.
 public final class WorkDiskErrors {
   public static final String ROOM_HINT =
-      "free some space there, or name another disk as backup.work-dir";
+      "free some space there, enlarge that disk, or name another disk as backup.work-dir";
 
   private static final int MAX_CAUSES = 20;
 

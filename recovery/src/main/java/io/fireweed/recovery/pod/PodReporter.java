@@ -4,6 +4,7 @@ import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.fault.Finding;
+import io.fireweed.host.Room;
 import io.fireweed.recovery.machine.Machine;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,8 +29,12 @@ public final class PodReporter {
   /// old addresses for 30 seconds.
   private static final Duration PATIENCE = Duration.ofSeconds(45);
 
+  private static final Set<Code> SYMPTOMS_OF_FULL_VOLUME =
+      Set.of(Code.RECOVERY_NEEDED, Code.CERTIFICATE_UNUSABLE);
+
   private final Machine machine;
   private final Consumer<String> log;
+  private final LongSupplier freeBytes;
   private final PodAlarm alarm;
   private final Set<String> logged = new HashSet<>();
   private String activity = "";
@@ -38,6 +43,12 @@ public final class PodReporter {
   private volatile Optional<Finding> loss = Optional.empty();
 
   public PodReporter(Machine machine, LongSupplier nanoTime, Consumer<String> log) {
+    this(machine, nanoTime, () -> Room.freeBytes(machine.place().dataDir()), log);
+  }
+
+  PodReporter(
+      Machine machine, LongSupplier nanoTime, LongSupplier freeBytes, Consumer<String> log) {
+    this.freeBytes = freeBytes;
     this.machine = machine;
     this.log = log;
     this.alarm = new PodAlarm(PATIENCE, nanoTime);
@@ -54,21 +65,34 @@ public final class PodReporter {
 
   /// @param flaw what is wrong with the cluster all the same
   void serving(Optional<Finding> flaw) {
+    Optional<Finding> full = findFullVolume();
     if (!isServing) {
       isServing = true;
       activity = "";
       logged.clear();
-      alarm.clear();
+      // On a full volume, etcd may serve for a moment after each restart.
+      if (full.isEmpty()) {
+        alarm.clear();
+      }
       log.accept(machine.name() + " is serving");
     }
-    flaw.ifPresentOrElse(this::note, alarm::clear);
+    full.or(() -> flaw).ifPresentOrElse(this::note, alarm::clear);
   }
 
-  void waiting(Finding reason) {
+  void waiting(Finding apparent) {
+    Finding reason = findFullVolume().orElse(apparent);
     isServing = false;
     activity = "";
     progress("waiting: " + reason.message());
+    if (!SYMPTOMS_OF_FULL_VOLUME.contains(apparent.code())) {
+      progress("waiting: " + apparent.message());
+    }
     note(reason);
+  }
+
+  /// A full volume goes before any other reason, because every other remedy needs space too.
+  private Optional<Finding> findFullVolume() {
+    return FullVolume.find(machine.name(), freeBytes.getAsLong());
   }
 
   /// The agent logs only the beginning of an alarm, so a later change of its reason is logged here.
@@ -91,7 +115,11 @@ public final class PodReporter {
       activity = what;
       progress(what);
       alarm.note(
-          new Finding(Code.MEMBER_NOT_READY, machine.name() + " is still " + what, READ_LOG));
+          findFullVolume()
+              .orElseGet(
+                  () ->
+                      new Finding(
+                          Code.MEMBER_NOT_READY, machine.name() + " is still " + what, READ_LOG)));
     }
   }
 
@@ -106,7 +134,7 @@ public final class PodReporter {
                     .formatted(
                         activity.isEmpty() ? "checking the member" : activity,
                         isExpected ? cause.message() : FailureText.ofDefect(failure)));
-    alarm.note(reason);
+    alarm.note(findFullVolume().orElse(reason));
     progress("warning: " + fromOutside(reason).printed());
   }
 

@@ -2,6 +2,8 @@ package io.fireweed.recovery.pod;
 
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.settings.Settings;
+import io.fireweed.client.Endpoint;
+import io.fireweed.client.RefusedCertificate;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.Finding;
 import io.fireweed.format.text.ListText;
@@ -35,11 +37,12 @@ record WaitReasons(
       Set.of(PodAction.Wait.QUORUM, PodAction.Wait.OWN_MEMBER, PodAction.Wait.FOUNDER);
 
   Finding of(PodAction.Wait wait) {
-    if (FOR_ANSWERS.contains(wait) && !tlsFailures.isEmpty()) {
-      return new Finding(
-          Code.CERTIFICATE_UNUSABLE,
-          tlsFailures.getFirst(),
-          "correct the Secret with the certificate. If its authority has changed, restart the pods too");
+    Optional<Finding> obstacle =
+        FOR_ANSWERS.contains(wait)
+            ? findProxy().or(this::findRefusedCertificate).or(this::findTlsFailure)
+            : Optional.empty();
+    if (obstacle.isPresent()) {
+      return obstacle.get();
     }
 
     String name = machine.name();
@@ -79,7 +82,7 @@ record WaitReasons(
           new Finding(
               Code.MEMBER_NOT_READY,
               "%s founds the cluster once all pods are up and none runs etcd%s"
-                  .formatted(machine.pods().getFirst().name(), silence()),
+                  .formatted(machine.pods().getFirst().name(), silence() + openPorts()),
               "check that all pods are scheduled, and reach each other's peer port");
       case FIRST_BACKUP ->
           new Finding(
@@ -99,6 +102,38 @@ record WaitReasons(
                   .formatted(planId(), name),
               "if the former pod is gone for good: fireweed recover REPO --lost " + name);
     };
+  }
+
+  /// Pods found or recover a cluster only when peer ports refuse connections.
+  private Optional<Finding> findProxy() {
+    if (survey.facts().permit() != PodFacts.Permit.NONE
+        || !podsWith(Network.Port.OPEN).contains(machine.name())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            Code.WRONG_SETTING,
+            machine.name()
+                + " runs no etcd, but something answers at its peer port, so every pod seems to run a member"
+                + openPorts(),
+            "keep the peer port out of your service mesh, in both directions, and delete the unready pods; see \"Use a service mesh\" in docs/helm.md"));
+  }
+
+  /// Peer ports ask for a certificate even where client ports do not.
+  private Optional<Finding> findRefusedCertificate() {
+    return RefusedCertificate.find(
+        openPeerUrls().stream().map(Endpoint::parse).toList(), machine.cluster().client().tls());
+  }
+
+  private Optional<Finding> findTlsFailure() {
+    return tlsFailures.stream()
+        .findFirst()
+        .map(
+            failure ->
+                new Finding(
+                    Code.CERTIFICATE_UNUSABLE,
+                    failure,
+                    "correct the Secret with the certificate. If its authority is new, see \"Change the authority\" in docs/helm.md"));
   }
 
   private String readEtcdLog() {
@@ -133,6 +168,10 @@ record WaitReasons(
     if (crashes.isLikely()) {
       hints.add(readEtcdLog());
     }
+    if (machine.pods().size() > 1) {
+      hints.add(
+          "read the logs of the other pods first, which may name a full volume or a service mesh");
+    }
     if (survey.plan().flatMap(plan -> plan.opening().at()).isPresent()) {
       hints.add("to keep the writes after that revision, first: fireweed recover cancel REPO");
     }
@@ -145,6 +184,7 @@ record WaitReasons(
             + (isBlank ? ", and the volume of " + machine.name() + " is blank" : "")
             + (crashes.isLikely() ? ", and etcd keeps exiting in " + machine.name() : "")
             + silence()
+            + openPorts()
             + survey.plan().map(WaitReasons::describe).orElse(""),
         String.join(NEXT_HINT, hints));
   }
@@ -217,6 +257,18 @@ record WaitReasons(
   private String silence() {
     List<String> silent = podsWith(Network.Port.SILENT);
     return silent.isEmpty() ? "" : "; no answer from " + ListText.of(silent);
+  }
+
+  private String openPorts() {
+    List<String> open = openPeerUrls();
+    return open.isEmpty() ? "" : "; connections are accepted at " + ListText.of(open);
+  }
+
+  private List<String> openPeerUrls() {
+    return machine.pods().stream()
+        .filter(pod -> survey.ports().get(pod) == Network.Port.OPEN)
+        .flatMap(pod -> pod.peerUrls().stream())
+        .toList();
   }
 
   private List<String> podsWith(Network.Port port) {

@@ -4,7 +4,8 @@
 /// [PodLoop] repeats one round. [PodSurvey] reads the volume, the cluster and, through
 /// [RepositoryReader], the repository, and sums them up as [PodFacts]. [PodAction] is the table
 /// that chooses what to do, and [WaitReasons] words a wait for the [PodReporter]. [Founding]
-/// creates a new cluster. [CommandTurn] lets the operator's commands go first.
+/// creates a new cluster. [CommandTurn] lets the operator's commands go first. A [FullVolume] is
+/// reported before anything else.
 @NullMarked
 package io.fireweed.recovery.pod;
 

@@ -11,10 +11,12 @@ import io.fireweed.client.ClientOptions;
 import io.fireweed.client.Endpoint;
 import io.fireweed.client.EtcdClient;
 import io.fireweed.client.EtcdctlFlags;
+import io.fireweed.client.RefusedCertificate;
 import io.fireweed.client.Rpc;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
 import io.fireweed.format.fault.RefusedException;
 import io.fireweed.format.fault.UnavailableException;
 import io.fireweed.format.schema.ClusterId;
@@ -140,6 +142,14 @@ public final class LiveCluster {
   }
 
   private RuntimeException noVoter() {
+    Optional<Finding> refusal =
+        RefusedCertificate.find(
+            options.endpoints().stream().filter(this::hasHungUp).toList(), options.tls());
+    if (refusal.isPresent()) {
+      return new MemberFailure(
+          new UnavailableException(
+              refusal.get().code(), refusal.get().message(), refusal.get().hint()));
+    }
     return AnsweringMember.translated(
         failures.stream()
             .filter(fault -> !CallWords.isOutOfReach(fault))
@@ -154,8 +164,17 @@ public final class LiveCluster {
                                 .collect(Collectors.joining()),
                         failures.stream().anyMatch(CallWords::isSlowHandshake)
                             ? "the member or this machine is overloaded, or the network loses packets; the next run tries again"
-                            : "check endpoints and certificates with: etcdctl endpoint status "
+                            : (failures.stream().allMatch(CallWords::isUnreached)
+                                    ? "check that etcd runs at these endpoints"
+                                    : "check endpoints and certificates")
+                                + " with: etcdctl endpoint status "
                                 + EtcdctlFlags.of(options, options.endpoints()))));
+  }
+
+  private boolean hasHungUp(Endpoint endpoint) {
+    return findFailure(endpoint)
+        .filter(fault -> !CallWords.isUnreached(fault) && !CallWords.isFromEtcd(fault))
+        .isPresent();
   }
 
   private void admit(AnsweringMember answering) {
