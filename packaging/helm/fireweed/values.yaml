@@ -42,7 +42,7 @@ auth:
   # For an external etcd, this may be any user with the role root.
   user: root
 
-# Fireweed's image.
+# Fireweed's image. Each architecture has its own, so set nodeSelector if your nodes differ.
 image:
   repository: localhost/fireweed
   # The chart's version, unless set.
@@ -96,9 +96,14 @@ updateStrategy: RollingUpdate
 # The name of the StatefulSet and the Service. The release's name, unless set. Set it in a subchart.
 fullnameOverride: ""
 clusterDomain: cluster.local
-# An existing account, for storage that accepts a workload identity. It needs no rights in Kubernetes.
+# The pods' account, for storage that accepts a workload identity. It needs no rights in Kubernetes.
 serviceAccountName: ""
+serviceAccount:
+  # Whether the chart creates that account. It is named like the StatefulSet, unless serviceAccountName is set.
+  create: false
+  annotations: {}
 podLabels: {}
+# The chart adds the peer port to the ports that Istio and Linkerd leave out.
 podAnnotations: {}
 extraVolumes: []
 # On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
@@ -107,5 +112,6 @@ podSecurityContext:
   runAsUser: 65532
   runAsGroup: 65532
   fsGroup: 65532
-  fsGroupChangePolicy: OnRootMismatch
+  # etcd keeps its files from the group. With OnRootMismatch, another runAsUser could not read them.
+  fsGroupChangePolicy: Always
   seccompProfile: {type: RuntimeDefault}

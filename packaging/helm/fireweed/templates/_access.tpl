@@ -5,7 +5,10 @@ automountServiceAccountToken: false
 {{- /* etcd would take the variables of a Service named etcd for its own settings. */}}
 enableServiceLinks: false
 securityContext: {{ toJson .Values.podSecurityContext }}
-{{- range $name, $value := pick .Values "serviceAccountName" "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
+{{- with include "fireweed.serviceAccount" . }}
+serviceAccountName: {{ quote . }}
+{{- end }}
+{{- range $name, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
 {{- if $value }}
 {{ $name }}: {{ toJson $value }}
 {{- end }}

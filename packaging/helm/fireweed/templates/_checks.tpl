@@ -8,6 +8,9 @@
   {{- if ne (empty .Values.encryption.recipients) (empty .Values.encryption.linkKeySecret) }}
     {{- fail "encryption.recipients and encryption.linkKeySecret require each other: both keys are in the recovery kit" }}
   {{- end }}
+  {{- if and (.Values.serviceAccount).annotations (not (.Values.serviceAccount).create) }}
+    {{- fail "serviceAccount.annotations requires serviceAccount.create: the chart does not change an existing account" }}
+  {{- end }}
   {{- if hasPrefix "file:" .Values.repository }}
     {{- $isMounted := false }}
     {{- range .Values.fireweed.volumeMounts }}

@@ -4,6 +4,11 @@
 {{ .Values.fullnameOverride | default .Release.Name }}
 {{- end }}
 
+{{/* Empty for the default account. `helm upgrade --reuse-values` may give no section serviceAccount. */}}
+{{- define "fireweed.serviceAccount" -}}
+{{ with .Values.serviceAccountName }}{{ . }}{{ else }}{{ if (.Values.serviceAccount).create }}{{ include "fireweed.name" . }}{{ end }}{{ end }}
+{{- end }}
+
 {{- define "fireweed.image" -}}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}

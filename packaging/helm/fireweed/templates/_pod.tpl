@@ -9,7 +9,18 @@ metadata:
     kubectl.kubernetes.io/default-container: fireweed
     {{- /* Fireweed applies all other settings while it runs. */}}
     fireweed/repository-checksum: {{ list .Values.repository .Values.clusterName | toJson | sha256sum | quote }}
-    {{- with .Values.podAnnotations }}
+    {{- /* A pod gets its workload identity when it is created. */}}
+    {{- with (.Values.serviceAccount).annotations }}
+    fireweed/account-checksum: {{ toJson . | sha256sum | quote }}
+    {{- end }}
+    {{- $annotations := .Values.podAnnotations | default dict | deepCopy }}
+    {{- if $isMember }}
+    {{- /* The proxy of a service mesh accepts every connection, so a stopped member would seem to run. */}}
+    {{- range list "traffic.sidecar.istio.io/excludeInboundPorts" "traffic.sidecar.istio.io/excludeOutboundPorts" "config.linkerd.io/skip-inbound-ports" "config.linkerd.io/skip-outbound-ports" }}
+      {{- $_ := append (get $annotations . | nospace | splitList ",") "2380" | compact | uniq | join "," | set $annotations . }}
+    {{- end }}
+    {{- end }}
+    {{- with $annotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:

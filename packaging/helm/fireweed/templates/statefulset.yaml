@@ -15,7 +15,12 @@ spec:
   serviceName: {{ include "fireweed.name" . }}-headless
   {{- /* No member becomes ready until a majority runs. */}}
   podManagementPolicy: Parallel
-  updateStrategy: {type: {{ .Values.updateStrategy }}}
+  updateStrategy:
+    type: {{ .Values.updateStrategy }}
+    {{- if eq .Values.updateStrategy "RollingUpdate" }}
+    {{- /* Without this, a deleted pod comes back with the old values until the update has reached it. */}}
+    rollingUpdate: {partition: 0}
+    {{- end }}
   selector:
     matchLabels:
       {{- include "fireweed.selector" . | nindent 6 }}

@@ -1,4 +1,6 @@
-{{- /* `helm test`: etcd answers, and every agent has a backup and no alarm. The pod stays, for its log. */ -}}
+{{- /* `helm test`: etcd answers, and every agent has a backup and no alarm. Only a pod that has failed stays, for its log. */ -}}
+{{- /* `helm template` gets no list, not even an empty one. Whoever applies its output would run this pod at once. */ -}}
+{{- if hasKey (lookup "apps/v1" "StatefulSet" .Release.Namespace "") "items" -}}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -7,6 +9,7 @@ metadata:
   labels: {{ merge (dict "app.kubernetes.io/component" "test") .Values.podLabels | toJson }}
   annotations:
     helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   {{- include "fireweed.podSettings" . | nindent 2 }}
   restartPolicy: Never
@@ -41,3 +44,4 @@ spec:
   volumes:
     - {name: tls, secret: {secretName: {{ quote . }}}}
   {{- end }}
+{{- end }}

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `docs/helm.md` as typed, on three nodes with a real kubelet, containerd, CoreDNS and MinIO.
+/// `docs/helm.md` as typed, on nodes with a real kubelet, containerd, CoreDNS and MinIO.
 ///
 /// To work on single steps, keep the nodes running with `-Dmachines.keep=DIR`, and name them as in
 /// `-Dchart.steps=boot,prepareNode,install`. Each run uses the checkout's chart. The checkout is
@@ -48,6 +48,10 @@ abstract class ChartStory {
     }
   }
 
+  int nodeCount() {
+    return 3;
+  }
+
   /// Adds the steps that follow the start of the nodes.
   abstract void addSteps(SystemdMachine node, Map<String, Runnable> steps);
 
@@ -63,8 +67,9 @@ abstract class ChartStory {
     String layer = room.shared().resolveSibling("fireweed-layer").toString();
     room.call("kubeadm-cluster", "layer", UnpackedImage.assumePackages(folder).toString(), layer);
     room.call("kubeadm-cluster", "up", "1", layer);
-    room.call("kubeadm-cluster", "worker", "2");
-    room.call("kubeadm-cluster", "worker", "3");
+    for (int number = 2; number <= nodeCount(); number++) {
+      room.call("kubeadm-cluster", "worker", Integer.toString(number));
+    }
   }
 
   /// Puts MinIO, the test's scripts and the chart for the node's image into `/mnt`.

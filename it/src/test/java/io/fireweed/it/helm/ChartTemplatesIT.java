@@ -72,6 +72,7 @@ class ChartTemplatesIT {
     "etcd.image=localhost/etcd:v3.5.9, etcd.image",
     "etcd.flags.force-new-cluster=true, etcd.flags.force-new-cluster",
     "etcd.flags.initial-cluster-state=new, etcd.flags.initial-cluster-state",
+    "serviceAccount.annotations.a=b, serviceAccount.create",
     "persistence.size=8GB, size",
     "fullnameOverride=my.etcd, fullnameOverride"
   })
@@ -84,6 +85,45 @@ class ChartTemplatesIT {
     assertThat(podChecksum("replicas=3"))
         .isEqualTo(podChecksum("replicas=5,settings.keep.last=3"))
         .isNotEqualTo(podChecksum("repository=s3://other/etcd"));
+  }
+
+  @Test
+  void aDeletedPodComesBackWithTheNewValues() {
+    assertThat(render("replicas=3")).contains("rollingUpdate: {partition: 0}");
+    assertThat(render("updateStrategy=OnDelete"))
+        .contains("type: OnDelete")
+        .doesNotContain("rollingUpdate");
+  }
+
+  @Test
+  void theRenderedManifestsHaveNoTestPod() {
+    assertThat(render("replicas=3")).doesNotContain("kind: Pod\n", "helm.sh/hook");
+  }
+
+  @Test
+  void thePeerPortIsAddedToThePortsThatAMeshLeavesOut() {
+    assertThat(render("podAnnotations.config\\.linkerd\\.io/skip-outbound-ports=443\\,9000"))
+        .contains(
+            "istio.io/excludeInboundPorts: \"2380\"",
+            "istio.io/excludeOutboundPorts: \"2380\"",
+            "linkerd.io/skip-inbound-ports: \"2380\"",
+            "linkerd.io/skip-outbound-ports: 443,9000,2380\n");
+    assertThat(render("externalEndpoints={http://a:2379}")).doesNotContain("2380");
+  }
+
+  @Test
+  void aCreatedAccountHasItsAnnotationsAndChangingThemRestartsThePods() {
+    String values =
+        "fullnameOverride=etcd,serviceAccount.create=true,serviceAccount.annotations.role=";
+    assertThat(render(values + "a"))
+        .contains(
+            "kind: ServiceAccount\nmetadata:\n  name: \"etcd\"",
+            "{\"role\":\"a\"}",
+            "serviceAccountName: \"etcd\"")
+        .doesNotContain(podChecksum(values + "b"));
+    assertThat(render("serviceAccountName=mine,serviceAccount=null"))
+        .contains("serviceAccountName: \"mine\"")
+        .doesNotContain("kind: ServiceAccount");
   }
 
   @Test

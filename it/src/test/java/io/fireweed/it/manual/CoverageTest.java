@@ -19,7 +19,7 @@ class CoverageTest {
     "CONTRIBUTING.md, WorkedExampleTest",
     "docs/ansible.md, ../rollout/AnsibleIT ../rollout/Controller",
     "docs/kubernetes.md, ../kubeadm/KubeadmIT ../kubeadm/RealNodesStory ../kubeadm/DaemonSetIT",
-    "docs/helm.md, ../helm/Namespace ../helm/ExistingEtcdSteps ../helm/ClusterSteps",
+    "docs/helm.md, ../helm/Namespace ../helm/ExistingEtcdSteps ../helm/ClusterSteps ../helm/UpkeepSteps ../helm/GuideCertificates",
     "docs/backup/drills-and-standby.md, ToolPagesIT",
     "docs/backup/monitoring.md, AgentPageIT BackupPageIT",
     "docs/backup/retention.md, AgentPageIT BackupPageIT ToolPagesIT",

@@ -55,7 +55,8 @@ class SlowPartsTest {
 
     assertThat(listed.replaceAll("[^a-z,-]", "").split(","))
         .contains("data")
-        .doesNotContain("agent-unit", "daemonset", "chart", "chart-others", "node-pods")
+        .doesNotContain(
+            "agent-unit", "daemonset", "chart", "chart-others", "chart-upkeep", "node-pods")
         .isSubsetOf(names(tables().getFirst()).toList());
   }
 

@@ -1,0 +1,32 @@
+package io.fireweed.it.helm;
+
+import io.fireweed.fixtures.Slow;
+import io.fireweed.it.machines.SystemdMachine;
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// What happens to a release over the years, on one node. Any etcd from 3.5.24 on will do.
+@Slow
+class UpkeepIT extends ChartStory {
+  @Test
+  void theGuideHoldsOnARealNode() throws IOException {
+    play();
+  }
+
+  @Override
+  int nodeCount() {
+    return 1;
+  }
+
+  @Override
+  void addSteps(SystemdMachine node, Map<String, Runnable> steps) {
+    UpkeepSteps upkeep = new UpkeepSteps(new Namespace(node, "upkeep"));
+    steps.put("install", upkeep::install);
+    steps.put("correctValue", upkeep::correctValue);
+    steps.put("fillVolume", upkeep::fillVolume);
+    steps.put("changeAuthority", upkeep::changeAuthority);
+    steps.put("changeUser", upkeep::changeUser);
+    steps.put("recoverAsNewUser", upkeep::recoverAsNewUser);
+  }
+}
