@@ -315,6 +315,45 @@ export interface DiffEntry {
   fields: FieldChange[];
 }
 
+/** /api/usage?cluster&history&span&prefix&kind&namespace: `span` milliseconds up to the newest backup. */
+export interface Usage {
+  from: number;
+  to: number;
+  revision: number;
+  /** The period begins with the oldest saved revision. */
+  fromOldest: boolean;
+  /** The bytes that were written in equal parts of that time. */
+  written: number[];
+  total: Amounts;
+  prefix: Leaders;
+  /** A name in parentheses stands for the keys that have no kind, or no namespace. */
+  kind: Leaders;
+  namespace: Leaders;
+  keys: Leaders;
+  warnings: string[];
+}
+
+export interface Leaders {
+  largest: Share[];
+  /** Groups by bytes written, and keys by writes. */
+  busiest: Share[];
+}
+
+export interface Share {
+  name: string;
+  amounts: Amounts;
+}
+
+export interface Amounts {
+  keys: number;
+  liveBytes: number;
+  oldBytes: number;
+  growthBytes: number;
+  puts: number;
+  deletes: number;
+  writtenBytes: number;
+}
+
 /** /api/recovery?cluster */
 export interface Recovery {
   /** Newest first. */

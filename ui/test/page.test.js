@@ -196,6 +196,23 @@ slowStep('a long read waits to be asked for, and shows its progress', async () =
   await page.getByText(shop).waitFor();
 });
 
+slowStep('the usage leads from a kind to its namespaces, and to a key', async () => {
+  await visitor.amend('overview', ({ clusters }) => ({
+    clusters: clusters.map((cluster) => ({ ...cluster, db: { ...cluster.db, bytes: 2e9 } })),
+  }));
+  await page.reload();
+  await visitor.use(visitor.link('Usage'));
+  await visitor.use(visitor.button('Read about 2.0 GB'));
+  await visitor.stopAmending();
+  await visitor.card('Total').locator('canvas').waitFor();
+  await visitor.audit();
+  await visitor.use(visitor.link('By kind'));
+  await visitor.use(visitor.card('Largest kinds').getByRole('link', { name: 'pods', exact: true }));
+  await visitor.card('Largest namespaces').waitFor();
+  await visitor.use(visitor.card('Largest keys').getByRole('link').first());
+  assert.match(place().get('key'), /^\/registry\/pods\//);
+});
+
 slowStep('alarms, a recovery and a missing key are told in words', async () => {
   const alarms = [
     { kind: 'behind', text: 'it is behind', hint: 'look', command: 'fireweed status' },

@@ -9,6 +9,7 @@ export interface Answers {
   value: api.Value;
   versions: api.Versions;
   diff: api.Diff;
+  usage: api.Usage;
   recovery: api.Recovery;
 }
 

@@ -5,6 +5,7 @@ export const VIEWS = {
   timeline: 'Timeline',
   keys: 'Keys',
   diff: 'Compare',
+  usage: 'Usage',
   recovery: 'Recovery',
 } as const;
 
@@ -23,6 +24,11 @@ type Name =
   | 'after'
   | 'key'
   | 'form'
+  | 'span'
+  | 'by'
+  | 'prefix'
+  | 'kind'
+  | 'namespace'
   | 'since';
 
 export type Place = Partial<Record<Name, string | number | null>>;

@@ -86,7 +86,7 @@
     translate: 0 -60px;
   }
 
-  @media (max-width: 760px) {
+  @media (max-width: 860px) {
     .bar {
       grid-template: 'brand end' 48px 'tabs tabs' auto / auto minmax(0, 1fr);
       column-gap: 12px;

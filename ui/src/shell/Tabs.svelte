@@ -65,7 +65,7 @@
     color: var(--tone);
   }
 
-  @media (max-width: 380px) {
+  @media (max-width: 480px) {
     a {
       gap: 2px;
       padding: 0 1px;

@@ -8,6 +8,7 @@
   import Notice from '../parts/Notice.svelte';
   import RecoveryView from '../recovery/RecoveryView.svelte';
   import TimelineView from '../timeline/TimelineView.svelte';
+  import UsageView from '../usage/UsageView.svelte';
   import NoCluster from './NoCluster.svelte';
 
   interface Props {
@@ -44,7 +45,13 @@
           </p>
         </Notice>
       {/if}
-      {#if route.view === 'keys'}<MomentView {scope} />{:else}<DiffView {scope} />{/if}
+      {#if route.view === 'keys'}
+        <MomentView {scope} />
+      {:else if route.view === 'usage'}
+        <UsageView {scope} db={cluster.db} />
+      {:else}
+        <DiffView {scope} />
+      {/if}
     {/if}
   {/key}
 {/if}

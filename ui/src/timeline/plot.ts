@@ -47,10 +47,11 @@ export function plotOptions(colour: string, withTimes: boolean): uPlot.Options {
         ...axis,
         size: GUTTER,
         space: 24,
-        incrs: Array.from({ length: 10 }, (_, power) =>
+        incrs: Array.from({ length: 13 }, (_, power) =>
           [1, 2, 5].map((step) => step * 10 ** power),
         ).flat(),
-        values: (_plot, counts) => counts.map((count) => compact.format(count)),
+        // The B of a billion would read as bytes.
+        values: (_plot, counts) => counts.map((count) => compact.format(count).replace('B', 'G')),
       },
     ],
     series: [

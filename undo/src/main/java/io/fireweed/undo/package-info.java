@@ -3,6 +3,7 @@
 /// | package | job |
 /// |---|---|
 /// | `changes` | lists what was written and deleted, without building a db |
+/// | `usage` | adds up what fills the db and what writes most |
 /// | `browse` | answers the web page's questions about a moment |
 /// | `putback` | writes the keys of a point back; `kubernetes.revival.Stages` orders objects |
 /// | `extract` | writes a point as a plain snapshot |

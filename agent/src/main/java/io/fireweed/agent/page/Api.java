@@ -112,6 +112,11 @@ final class Api implements Closeable {
                   quick, (listing, _, _) -> RecoveryView.of(listing, options.clock().instant()));
           case "activity" -> new Route(periods, activities::activity);
           case "versions" -> new Route(periods, activities::versions);
+          case "usage" ->
+              new Route(
+                  periods,
+                  (listing, query, progress) ->
+                      UsageView.of(listing, query, options.folders(), progress));
           case "moment" -> new Route(dbs, moments::moment);
           case "keys" -> new Route(dbs, moments::keys);
           case "value" -> new Route(dbs, moments::value);

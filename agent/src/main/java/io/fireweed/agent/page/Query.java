@@ -102,6 +102,11 @@ record Query(Map<String, List<String>> parameters, InstantSource clock) {
         from, to, (int) Math.max(1, number("buckets", USUAL_BUCKETS, MAX_BUCKETS)));
   }
 
+  /// {@return the length of a period that ends with the newest backup}
+  Duration span(Duration usual) {
+    return Duration.ofMillis(number("span", usual.toMillis(), MAX_MILLIS));
+  }
+
   private long number(String name, long usual, long most) {
     return find(name)
         .map(

@@ -10,7 +10,8 @@
 /// | [Jobs] | long work, with its progress |
 /// | [Shelf], [Listings], [Listing] | a repository, and what its last list has told |
 /// | [ClusterView], [TimelineView], [ActivityViews], [MomentViews], [RecoveryView] | the answers |
-/// | [RecordJson] | their spelling |
+/// | [UsageView] | the answer about what fills the db |
+/// | [RecordJson] | the spelling of all answers |
 ///
 /// ## How a request is answered
 ///

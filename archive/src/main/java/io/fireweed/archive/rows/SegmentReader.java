@@ -57,6 +57,11 @@ public final class SegmentReader {
     return Surroundings.decode(surroundings, object.where());
   }
 
+  /// {@return the compact revision of the surroundings, without decoding their leases}
+  public long compactRevision() {
+    return Surroundings.compactRevisionIn(surroundings, object.where());
+  }
+
   /// Hands over the rows up to a revision. {@return where the chain then stands}
   public Position readUpTo(long revision, RowSource.Sink sink) throws IOException {
     while (chain.revision() < revision) {

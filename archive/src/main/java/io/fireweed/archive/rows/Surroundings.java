@@ -92,6 +92,15 @@ public record Surroundings(
     return new Surroundings(leases, alarms, members, versions, compactRevision);
   }
 
+  static long compactRevisionIn(Bytes bytes, String name) {
+    for (ProtoReader reader = new ProtoReader(bytes, name); reader.next(); reader.skip()) {
+      if (reader.field() == 5) {
+        return reader.varint();
+      }
+    }
+    return 0;
+  }
+
   private static <T> void readPair(
       ProtoReader pair, Map<Long, T> into, Function<ProtoReader, T> value) {
     long id = 0;

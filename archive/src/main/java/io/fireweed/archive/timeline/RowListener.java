@@ -18,6 +18,18 @@ public interface RowListener {
   /// delivered.
   default void leases(LaterLeases leases) {}
 
+  /// Called before the rows of a base that replace all that is known about the keys.
+  ///
+  /// @param revision the rows up to this revision follow
+  /// @param compactRevision the base lacks the values that were replaced up to this revision
+  default void allKeysFollow(long revision, long compactRevision) {}
+
+  /// {@return whether a gap is followed by all keys, and not only by those written in it} Only all
+  /// keys show which were deleted in the gap.
+  default boolean wantsAllKeys() {
+    return false;
+  }
+
   void gap(Gap gap) throws IOException;
 
   /// Called for each restore within the period.

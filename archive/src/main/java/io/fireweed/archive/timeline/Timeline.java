@@ -5,10 +5,13 @@ import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.ClusterGenerations;
 import io.fireweed.archive.catalog.Moment;
 import io.fireweed.archive.catalog.Span;
+import io.fireweed.archive.object.OpenObject;
 import io.fireweed.archive.point.ResolvedPoint;
 import io.fireweed.archive.point.Scratch;
+import io.fireweed.archive.rows.SegmentReader;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.fault.CommandHint;
+import io.fireweed.format.fault.CorruptException;
 import io.fireweed.format.fault.NotFoundException;
 import io.fireweed.host.Progress;
 import java.io.IOException;
@@ -220,6 +223,22 @@ public final class Timeline implements AutoCloseable {
   /// {@return the last revision of the period}
   public long upTo() {
     return sections.getLast().upTo();
+  }
+
+  /// {@return the cluster's last compaction that a backup had seen by the end of the period}
+  public long compactRevision() throws IOException {
+    TimelineSection section = sections.getLast();
+    long inBases = section.compactRevisionOfBases();
+    for (SourceObject segment : section.segmentsBackTo(inBases)) {
+      try (OpenObject object = context.readAhead().open(segment)) {
+        segment.folder().requireOwn(object.label(), object.where());
+        return Math.max(
+            inBases, new SegmentReader(object, context.repository().keys()).compactRevision());
+      } catch (CorruptException | NotFoundException damaged) {
+        findings.exclude(segment, damaged);
+      }
+    }
+    return inBases;
   }
 
   /// {@return how many bases there are up to the start of the period}

@@ -75,6 +75,9 @@ final class TimelineReader implements AutoCloseable {
       throws IOException {
     Optional<Checked> checked = check(source, () -> checkBase(section, source, after, upTo));
     if (checked.isPresent()) {
+      if (after == 0) {
+        listener.allKeysFollow(upTo, source.from());
+      }
       long _ = checked.get().deliver();
     }
     return checked.isPresent();
@@ -143,7 +146,7 @@ final class TimelineReader implements AutoCloseable {
     Gap gap = section.explain(new Span(after + 1, upTo));
     listener.gap(gap);
     if (bases == Bases.FOR_KEYS_TOO) {
-      readFromNextBase(section, after, upTo);
+      readFromNextBase(section, listener.wantsAllKeys() ? 0 : after, upTo);
     }
   }
 

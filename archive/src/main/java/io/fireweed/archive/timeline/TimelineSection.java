@@ -165,6 +165,31 @@ final class TimelineSection {
     return sources.stream().filter(one -> one.to() > saved && one.from() < upTo).toList();
   }
 
+  /// {@return the last compaction in the bases that lead to this section's end} A later base counts
+  /// only if no other object has that revision.
+  long compactRevisionOfBases() {
+    boolean needsLaterBase =
+        sources.stream()
+            .noneMatch(
+                one -> one.to() == upTo || (!one.isBase() && one.from() < upTo && upTo < one.to()));
+    return sources.stream()
+        .filter(one -> one.isBase() && (needsLaterBase ? one.from() : one.to()) <= upTo)
+        .mapToLong(SourceObject::from)
+        .max()
+        .orElse(0);
+  }
+
+  /// {@return the segments that end in this section and after a revision, the newest first}
+  List<SourceObject> segmentsBackTo(long revision) {
+    return sources.stream()
+        .filter(one -> !one.isBase() && !one.isTick() && revision < one.to() && one.to() <= upTo)
+        .sorted(
+            Comparator.comparingLong(SourceObject::to)
+                .thenComparingLong(one -> one.name().timeMillis())
+                .reversed())
+        .toList();
+  }
+
   /// {@return the times of this section's bases, segments and ticks}
   Stream<Instant> marks() {
     return sources.stream()

@@ -13,7 +13,7 @@ final class CommandGuide {
           topic(
               "Back up", "run", "backup", "save", "status", "points", "verify", "pin", "expire",
               "copy"),
-          topic("Look at the past", "ls", "get", "log", "diff", "serve", "ui"),
+          topic("Look at the past", "ls", "get", "log", "diff", "serve", "ui", "usage"),
           topic("Undo", "changes", "put-back"),
           topic("Recover", "node", "recover", "restore", "extract", "files"),
           topic("Repair", "salvage", "accept", "inspect", "v2"),
@@ -94,6 +94,10 @@ final class CommandGuide {
       fireweed ui --demo
       # Browse your own backups
       fireweed ui s3://backups/etcd --identity recovery-kit.txt
+      # Show what fills the db, and what has written most in the last hour
+      fireweed usage
+      # Show which Kubernetes kinds have grown in one namespace within a day
+      fireweed usage --since 24h --by kind --namespace shop
       # List what was deleted in the last two hours
       fireweed changes --since 2h --deleted
       # Bring back a namespace; leave out --confirm for a preview

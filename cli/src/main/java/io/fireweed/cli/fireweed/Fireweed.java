@@ -20,6 +20,7 @@ import io.fireweed.cli.fireweed.history.DiffVerb;
 import io.fireweed.cli.fireweed.history.GetVerb;
 import io.fireweed.cli.fireweed.history.LogVerb;
 import io.fireweed.cli.fireweed.history.LsVerb;
+import io.fireweed.cli.fireweed.history.UsageVerb;
 import io.fireweed.cli.fireweed.inspect.InspectVerb;
 import io.fireweed.cli.fireweed.node.NodeVerbs;
 import io.fireweed.cli.fireweed.node.RecoverVerb;
@@ -93,6 +94,7 @@ public final class Fireweed {
                 LsVerb.command(),
                 GetVerb.command(),
                 LogVerb.command(),
+                UsageVerb.command(),
                 ChangesVerb.command(),
                 DiffVerb.command(),
                 ServeVerb.command(),

@@ -12,7 +12,7 @@
 /// | `backup` | backup, save, accept |
 /// | `agent` | run, status |
 /// | `repository` | points, pin, expire, verify, files |
-/// | `history` | ls, get, diff, log, changes |
+/// | `history` | ls, get, diff, log, changes, usage |
 /// | `putback` | put-back |
 /// | `restore` | restore, extract |
 /// | `node` | recover, node |

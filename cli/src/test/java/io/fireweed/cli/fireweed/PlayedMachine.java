@@ -46,8 +46,6 @@ import java.util.TreeMap;
 /// Saves a [PlayedCluster] into a directory, as `docs/internals/repository.md` says.
 final class PlayedMachine {
   private static final long CLUSTER_ID = 7;
-  private static final Surroundings NOTHING =
-      new Surroundings(new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), 0);
 
   enum Kind {
     TIMER,
@@ -169,6 +167,9 @@ final class PlayedMachine {
 
   private Map.Entry<ObjectName, Label> storeRows(Label fields, Position before) throws IOException {
     Chain chain = new Chain(Keys.NONE, before.revision(), before.link());
+    Surroundings around =
+        new Surroundings(
+            new TreeMap<>(), List.of(), List.of(), new TreeMap<>(), cluster.compactRevision);
     ByteArrayOutputStream rows = new ByteArrayOutputStream();
     while (chain.revision() < cluster.revision) {
       assertThat(chain.extend(cluster, row -> row.writeTo(rows))).isTrue();
@@ -177,9 +178,9 @@ final class PlayedMachine {
         chain
             .position()
             .into(fields.with("link-before", before.link()))
-            .with("content", NOTHING.digest())
+            .with("content", around.digest())
             .with("bytes", rows.size()),
-        SegmentReader.body(NOTHING, new ByteArrayInputStream(rows.toByteArray())));
+        SegmentReader.body(around, new ByteArrayInputStream(rows.toByteArray())));
   }
 
   private void storeBase(Position position) throws IOException {

@@ -25,6 +25,7 @@ class CoverageTest {
     "docs/backup/retention.md, AgentPageIT BackupPageIT ToolPagesIT",
     "docs/backup/copy.md, ../node/ordinary/ProtectedCopyIT",
     "docs/restore/from-the-copy.md, ../node/ordinary/ProtectedCopyIT",
+    "docs/backup/usage.md, UsagePageIT",
     "docs/backup/by-hand.md, BackupPageIT",
     "docs/backup/setup.md, BackupPageIT ../discover/DiscoverIT",
     "docs/reference/exit-codes-and-json.md, ToolPagesIT RecoverPageIT",

@@ -95,8 +95,10 @@ class JsonFieldsIT {
           folder.resolve("live.yaml"),
           "repository: file:%1$s/fresh\ncluster: {name: prod, endpoints: ['%2$s']}\nbackup: {work-dir: %1$s/work}\n"
               .formatted(folder, etcd.clientUrl()));
+      etcd.etcdctl("put", "/app/greeting", "hello").requireSuccess();
       aVerbPrintsItsFields("save", "~/live.db -c ~/live.yaml");
       aVerbPrintsItsFields("backup", "-c ~/live.yaml --machine-id a");
+      aVerbPrintsItsFields("usage", "-c ~/live.yaml");
     }
     Path head = folder.resolve("fresh/prod/a/head");
     Files.write(

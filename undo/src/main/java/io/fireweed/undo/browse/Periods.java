@@ -8,6 +8,7 @@ import io.fireweed.archive.timeline.GenerationOutline;
 import io.fireweed.archive.timeline.Outline;
 import io.fireweed.archive.timeline.Period;
 import io.fireweed.archive.timeline.Timeline;
+import io.fireweed.archive.timeline.WriteTime;
 import io.fireweed.format.wire.Bytes;
 import io.fireweed.host.Progress;
 import io.fireweed.kubernetes.key.ObjectFilter;
@@ -17,6 +18,8 @@ import io.fireweed.undo.changes.ChangeFilter;
 import io.fireweed.undo.changes.Changes;
 import io.fireweed.undo.changes.Deletion;
 import io.fireweed.undo.changes.OpenTimeline;
+import io.fireweed.undo.usage.Usage;
+import io.fireweed.undo.usage.UsageQuestion;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,8 +29,9 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ObjLongConsumer;
 
-/// Reads periods of one lane as `fireweed changes` and `fireweed log` do, without a db.
+/// Reads periods of one lane as `fireweed changes`, `log` and `usage` do, without a db.
 ///
 /// @param history the id of a folder, if the lane is not the only current one
 public record Periods(
@@ -85,6 +89,15 @@ public record Periods(
         since(outline.require(history), from),
         new Moment.Latest(),
         open -> Versions.read(open, key, around, values));
+  }
+
+  /// {@return what fills the db at the newest backup, and what was written in a span before it}
+  public Usage usage(Duration span, UsageQuestion question, ObjLongConsumer<WriteTime> writes)
+      throws IOException {
+    return open(
+        new Period.Start.Recent(span),
+        new Moment.Latest(),
+        open -> Usage.measure(open, question, writes, progress));
   }
 
   private Period.Start since(GenerationOutline lane, Instant from) {

@@ -9,6 +9,7 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.format.text.Printable;
 import io.fireweed.format.wire.Bytes;
 import java.time.Instant;
+import java.util.Optional;
 
 /// The flags `--since` and `--until`.
 public final class PeriodFlags {
@@ -47,6 +48,23 @@ public final class PeriodFlags {
           "--since " + shown(call, SINCE) + " must be before --until " + shown(call, UNTIL));
     }
     return until;
+  }
+
+  /// {@return the argument REPO of a verb that reads a period, if it is given}
+  public static Optional<String> repository(Invocation call, String verb) {
+    Optional<String> word = call.arguments().stream().findFirst();
+    if (word.filter(String::isEmpty).isPresent()) {
+      throw new CommandFailure(ExitCode.USAGE, "REPO cannot be empty");
+    }
+    if (word.filter(text -> text.contains("@"))
+        .flatMap(text -> Moment.parse(text.substring(text.lastIndexOf('@') + 1), call.now()))
+        .isPresent()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          verb
+              + " takes a repository, not a point\nhint: leave out the @, and give the moment to --until");
+    }
+    return word;
   }
 
   private static boolean isAfter(Moment one, Moment other) {

@@ -8,7 +8,6 @@ import io.fireweed.archive.timeline.Timeline;
 import io.fireweed.cli.command.Action;
 import io.fireweed.cli.command.ArgumentCount;
 import io.fireweed.cli.command.Command;
-import io.fireweed.cli.command.CommandFailure;
 import io.fireweed.cli.command.ExitCode;
 import io.fireweed.cli.command.Flag;
 import io.fireweed.cli.command.Invocation;
@@ -96,7 +95,7 @@ public record ChangesVerb(Disk disk) implements Action {
   @Override
   public ExitCode run(Invocation call) throws IOException {
     WriteOut format = WriteOut.of(call);
-    Optional<String> location = location(call);
+    Optional<String> location = PeriodFlags.repository(call, "changes");
     ChangeFilter filter = filter(call);
     Period.Start since = PeriodFlags.since(call, new Period.Start.Recent(USUAL_SPAN));
     Moment until = PeriodFlags.until(call, since);
@@ -125,21 +124,6 @@ public record ChangesVerb(Disk disk) implements Action {
     }
   }
 
-  private static Optional<String> location(Invocation call) {
-    Optional<String> word = call.arguments().stream().findFirst();
-    if (word.filter(String::isEmpty).isPresent()) {
-      throw new CommandFailure(ExitCode.USAGE, "REPO cannot be empty");
-    }
-    if (word.filter(text -> text.contains("@"))
-        .flatMap(text -> Moment.parse(text.substring(text.lastIndexOf('@') + 1), call.now()))
-        .isPresent()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "changes takes a repository, not a point\nhint: leave out the @, and give the moment to --until");
-    }
-    return word;
-  }
-
   private static ChangeFilter filter(Invocation call) {
     return new ChangeFilter(
         call.all(PREFIX).stream().map(word -> PastFlags.key(call, word)).toList(),
@@ -148,7 +132,7 @@ public record ChangesVerb(Disk disk) implements Action {
         call.isOn(NOISE) ? ChangeFilter.Noise.SHOWN : ChangeFilter.Noise.HIDDEN);
   }
 
-  private static void tellPeriod(Invocation call, OpenTimeline open) {
+  static void tellPeriod(Invocation call, OpenTimeline open) {
     Timeline timeline = open.timeline();
     PrintStream err = call.terminal().err();
     err.printf(

@@ -1,4 +1,5 @@
-/// The verbs that show past keys and their changes: `ls`, `get`, `diff`, `log` and `changes`.
+/// The verbs that show past keys and their changes: `ls`, `get`, `diff`, `log`, `changes` and
+/// `usage`.
 @NullMarked
 package io.fireweed.cli.fireweed.history;
 

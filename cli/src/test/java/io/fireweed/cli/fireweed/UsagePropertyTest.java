@@ -1,0 +1,162 @@
+package io.fireweed.cli.fireweed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.archive.rows.Row;
+import io.fireweed.cli.fireweed.Visitor.Told;
+import io.fireweed.fixtures.SeededRandom;
+import io.fireweed.format.wire.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Every figure of `fireweed usage` is that of a model, across compactions, bases, holes and ticks.
+class UsagePropertyTest {
+  private static final List<String> FIELDS =
+      List.of(
+          "keys", "live_bytes", "old_bytes", "growth_bytes", "puts", "deletes", "written_bytes");
+
+  @TempDir Path folder;
+
+  @Test
+  void everyKeyAndPrefixHasTheFiguresOfTheModel() {
+    SeededRandom.check(
+        12, random -> new Round(Files.createTempDirectory(folder, "round"), random).run());
+  }
+
+  private static final class Round {
+    private final PlayedCluster etcd = new PlayedCluster();
+    private final Set<Long> unsaved = new TreeSet<>();
+    private final BackedUp repo;
+    private final Random random;
+
+    Round(Path folder, Random random) {
+      this.repo = new BackedUp(folder.resolve("repo"));
+      this.random = random;
+    }
+
+    void run() throws IOException {
+      write();
+      PlayedMachine agent =
+          new PlayedMachine(repo.root, "a", PlayedMachine.Kind.AGENT, etcd.compact());
+      List<Long> starts = new ArrayList<>();
+      for (int step = 0; step < 5; step++) {
+        long saved = etcd.revision;
+        starts.add(saved);
+        write();
+        int choice = random.nextInt(5);
+        if (choice < 3) {
+          etcd.compact();
+          write();
+        }
+        switch (choice) {
+          case 0 -> {
+            unsaved.addAll(etcd.rows.subMap(saved, false, etcd.compactRevision, true).keySet());
+            agent.baseAfterHole();
+          }
+          case 1, 3 -> agent.base();
+          default -> agent.save();
+        }
+        starts.add(etcd.revision - 1);
+      }
+      write();
+      agent.tick();
+      compare(starts.getFirst());
+      compare(starts.get(random.nextInt(starts.size())));
+    }
+
+    private void write() {
+      for (int i = 0; i < 15; i++) {
+        StringBuilder letters = new StringBuilder();
+        random.ints(1 + random.nextInt(5), 0, 2).forEach(at -> letters.append("/a".charAt(at)));
+        String key = letters.toString();
+        etcd.pass(Duration.ofSeconds(1));
+        if (etcd.living.containsKey(key) && random.nextBoolean()) {
+          etcd.delete(key);
+        } else {
+          etcd.put(key, "v".repeat(random.nextInt(300)));
+        }
+      }
+    }
+
+    private void compare(long after) {
+      FireweedRun run =
+          repo.run("usage", "", "--since=rev:" + after, "--limit=1000", "-w", "json")
+              .requireExit(unsaved.stream().anyMatch(revision -> revision > after) ? 3 : 0);
+      assertThat(run.err()).doesNotContain("may be wrong");
+      Told usage = UsageVerbTest.parse(run);
+      assertThat(figures(usage.at("total"))).isEqualTo(model(after, _ -> true));
+      assertThat(usage.each("largest_keys", "key")).containsAll(etcd.living.keySet());
+      for (String list : List.of("largest_", "busiest_")) {
+        for (Told key : usage.all(list + "keys")) {
+          assertThat(figures(key)).as("%s", key).isEqualTo(model(after, key.text("key")::equals));
+        }
+        for (Told group : usage.all(list + "groups")) {
+          assertThat(figures(group))
+              .as("%s", group)
+              .isEqualTo(model(after, key -> isIn(group.text("name"), key)));
+        }
+      }
+      assertThat(usage.each("largest_groups", "name"))
+          .doesNotHaveDuplicates()
+          .containsAll(
+              etcd.living.keySet().stream()
+                  .map(key -> key.substring(0, key.lastIndexOf('/') + 1))
+                  .filter(prefix -> prefix.length() > 1)
+                  .toList());
+    }
+
+    private List<Long> model(long after, Predicate<String> keys) {
+      Predicate<Row> selected = row -> keys.test(row.userKey().toUtf8());
+      List<Row> rows = etcd.rows.values().stream().flatMap(List::stream).filter(selected).toList();
+      List<Row> live = living(rows, etcd.revision);
+      List<Row> stored =
+          etcd.stored().stream()
+              .filter(selected)
+              .filter(row -> !row.isTombstone() || row.main() > etcd.compactRevision)
+              .toList();
+      List<Row> written =
+          rows.stream().filter(row -> row.main() > after && !unsaved.contains(row.main())).toList();
+      long deletes = written.stream().filter(Row::isTombstone).count();
+      return List.of(
+          (long) live.size(),
+          bytes(live),
+          bytes(stored) - bytes(live),
+          bytes(live) - bytes(living(rows, after)),
+          written.size() - deletes,
+          deletes,
+          bytes(written));
+    }
+  }
+
+  private static boolean isIn(String group, String key) {
+    return group.equals("(no prefix)") ? key.lastIndexOf('/') < 1 : key.startsWith(group);
+  }
+
+  private static List<Row> living(List<Row> rows, long revision) {
+    Map<Bytes, Row> last = new HashMap<>();
+    rows.stream()
+        .filter(row -> row.main() <= revision)
+        .forEach(row -> last.put(row.userKey(), row));
+    return last.values().stream().filter(row -> !row.isTombstone()).toList();
+  }
+
+  private static long bytes(List<Row> rows) {
+    return rows.stream().mapToLong(row -> row.key().byteSize() + row.value().byteSize()).sum();
+  }
+
+  private static List<Long> figures(Told share) {
+    return FIELDS.stream().map(field -> share.number(field)).toList();
+  }
+}
