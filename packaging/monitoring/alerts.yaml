@@ -167,3 +167,31 @@ groups:
         annotations:
           summary: "A db of {{ $labels.cluster }} has reached {{ $value | humanizePercentage }} of its quota"
           description: "At the quota, etcd refuses new writes. fireweed status gives the command that makes room."
+      - alert: FireweedEtcdNoSpace
+        expr: max by (cluster) (fireweed_etcd_warning{kind="nospace"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }} refuses new writes: its alarm NOSPACE is raised"
+          description: "fireweed status gives the commands that make room and disarm the alarm."
+      - alert: FireweedEtcdCorrupt
+        expr: max by (cluster) (fireweed_etcd_warning{kind="corrupt"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }} refuses new writes: its alarm CORRUPT is raised"
+          description: "Replace the member whose hash differs, and then disarm the alarm. fireweed status gives the commands."
+      - alert: FireweedQuotaForecast
+        expr: max by (cluster) (fireweed_etcd_warning{kind="quota_forecast"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A db of {{ $labels.cluster }} will reach its quota within 30 days"
+          description: "fireweed status says when, and fireweed usage shows what fills the db."
+      - alert: FireweedMaintenanceBlocked
+        expr: max by (cluster) (fireweed_etcd_warning{kind="maintenance"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The maintenance of {{ $labels.cluster }} is blocked"
+          description: "fireweed status on the machines of the members says what it waits for."

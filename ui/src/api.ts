@@ -64,7 +64,8 @@ export interface Cluster {
   members: Member[];
   hashes: { verdict: 'agree' | 'differ' | 'unknown'; told: string };
   /** Of the member that is nearest to its quota. */
-  db: { bytes: number; quotaBytes: number | null; percent: number; warning: Alarm | null } | null;
+  db: { bytes: number; quotaBytes: number | null; percent: number } | null;
+  warnings: EtcdWarning[];
   alarms: Alarm[];
   /** A recovery plan is open. */
   recovering: boolean;
@@ -107,6 +108,14 @@ export interface Alarm {
   text: string;
   hint: string;
   command: string | null;
+}
+
+/** About etcd itself, and not about its backups. */
+export interface EtcdWarning {
+  kind: string;
+  stopsWrites: boolean;
+  text: string;
+  steps: { hint: string; command: string | null }[];
 }
 
 /**

@@ -36,13 +36,15 @@
   {#if cluster.verdict !== 'unknown'}<Figures {cluster} />{/if}
 </section>
 {#if cluster.alarms.length > 0}<Alarms alarms={cluster.alarms} />{/if}
-{#if cluster.db?.warning}
-  <Notice tone="warn" icon="bad">
-    <p><strong>{sentence(cluster.db.warning.text)}</strong></p>
-    <p>{sentence(cluster.db.warning.hint)}</p>
-    {#if cluster.db.warning.command}<CommandLine line={cluster.db.warning.command} />{/if}
+{#each cluster.warnings as { stopsWrites, text, steps }, index (index)}
+  <Notice tone={stopsWrites ? 'bad' : 'warn'} icon="bad">
+    <p><strong>{sentence(text)}</strong></p>
+    {#each steps as { hint, command }, step (step)}
+      <p>{sentence(hint)}</p>
+      {#if command}<CommandLine line={command} />{/if}
+    {/each}
   </Notice>
-{/if}
+{/each}
 {#if cluster.newest}<LastDay cluster={cluster.id} readable={cluster.readable} />{/if}
 {#if cluster.verdict !== 'unknown'}
   <div class="columns">

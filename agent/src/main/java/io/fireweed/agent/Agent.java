@@ -3,6 +3,7 @@ package io.fireweed.agent;
 import io.fireweed.agent.monitor.Event;
 import io.fireweed.agent.monitor.Metrics;
 import io.fireweed.agent.monitor.Notifier;
+import io.fireweed.agent.monitor.WarningWatch;
 import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.RepositoryFacts;
@@ -25,9 +26,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -35,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// The service: backs up every configured cluster all the time, and says when it does not.
 public final class Agent {
@@ -47,6 +52,8 @@ public final class Agent {
   private final Host host;
   private final Reloading reloading;
   private final List<ClusterLoops> clusters = new CopyOnWriteArrayList<>();
+  private final Map<String, MaintenanceLoop> maintenance = new ConcurrentHashMap<>();
+  private final Map<String, WarningWatch> warningWatches = new HashMap<>();
   private final Notifier notifier;
   private final Metrics metrics;
   private final PageProcess page;
@@ -136,6 +143,7 @@ public final class Agent {
           clusters.forEach(ClusterLoops::startCapture);
         }
         clusters.forEach(ClusterLoops::start);
+        maintenance.values().forEach(MaintenanceLoop::start);
         copy.ifPresent(CopyLoops::start);
         host.log()
             .accept(
@@ -151,6 +159,7 @@ public final class Agent {
         supervise(supervisor);
       } finally {
         supervisor.stopping();
+        maintenance.values().forEach(MaintenanceLoop::stop);
         clusters.forEach(ClusterLoops::stop);
         page.stop();
         port.ifPresent(ListeningPorts::close);
@@ -227,6 +236,8 @@ public final class Agent {
                                 lead + host.advice().of(cluster.name(), location, text)));
             clusters.add(
                 new ClusterLoops(place, shown, drillTurn, event -> announce(place, event)));
+            maintenance.computeIfAbsent(
+                cluster.name(), name -> new MaintenanceLoop(place, () -> stepNow(name)));
           }
         }
       }
@@ -273,7 +284,9 @@ public final class Agent {
     List<String> raised = new ArrayList<>();
     boolean isInformed = true;
     for (ClusterLoops loops : clusters) {
-      if (!loops.isAlive() || !copy.stream().allMatch(CopyLoops::isAlive)) {
+      if (!loops.isAlive()
+          || !copy.stream().allMatch(CopyLoops::isAlive)
+          || !maintenanceOf(loops.place().cluster()).isAlive()) {
         throw new IOException("a thread of the agent has died; see the lines above");
       }
       Coverage coverage = coverage(loops);
@@ -286,6 +299,7 @@ public final class Agent {
           .alarms()
           .forEach(alarm -> raised.add(coverage.cluster() + ": " + alarm.kind().word()));
     }
+    maintenance.keySet().forEach(this::announceWarnings);
     boolean isWell = raised.isEmpty() && isInformed;
     if (isWell) {
       notifier.beat();
@@ -295,6 +309,14 @@ public final class Agent {
         : raised.isEmpty()
             ? "connecting"
             : "alarms: " + String.join(", ", raised.stream().distinct().toList());
+  }
+
+  private void announceWarnings(String cluster) {
+    List<ClusterLoops> all = loopsOf(cluster);
+    warningWatches
+        .computeIfAbsent(cluster, _ -> new WarningWatch())
+        .changes(all.stream().map(this::coverage).toList(), host.clock().instant())
+        .forEach(event -> announce(all.getFirst().place(), event));
   }
 
   private void announce(Place place, Event event) {
@@ -319,11 +341,25 @@ public final class Agent {
   }
 
   private Coverage coverage(ClusterLoops loops) {
+    Coverage own = withCurrentWarnings(loops);
+    return maintenanceOf(loops.place().cluster())
+        .into(
+            copy.map(copying -> copying.into(own))
+                .orElse(own)
+                .with(settingsAlarms)
+                .with(podAlarms.map(Supplier::get).orElse(List.of())));
+  }
+
+  /// A repository that gets no backups has outdated warnings, so those of the other one count.
+  private Coverage withCurrentWarnings(ClusterLoops loops) {
     Coverage own = loops.coverage();
-    return copy.map(copying -> copying.into(own))
-        .orElse(own)
-        .with(settingsAlarms)
-        .with(podAlarms.map(Supplier::get).orElse(List.of()));
+    return Stream.concat(
+            Stream.of(own), loopsOf(own.cluster()).stream().map(ClusterLoops::coverage))
+        .filter(
+            one -> one.alarms().stream().noneMatch(alarm -> alarm.kind() == AgentAlarm.Kind.BEHIND))
+        .findFirst()
+        .map(current -> own.withFindings(current.warnings(), own.alarms()))
+        .orElse(own);
   }
 
   private List<Coverage> coverages() {
@@ -332,9 +368,21 @@ public final class Agent {
 
   private void watchEnded(String cluster, String why) {
     host.log().accept(cluster, "note: " + why);
-    clusters.stream()
-        .filter(loops -> loops.place().cluster().equals(cluster))
-        .forEach(ClusterLoops::stepNow);
+    stepNow(cluster);
+    // It finds out whether the watched member is being defragmented.
+    maintenanceOf(cluster).wake();
+  }
+
+  private void stepNow(String cluster) {
+    loopsOf(cluster).forEach(ClusterLoops::stepNow);
+  }
+
+  private List<ClusterLoops> loopsOf(String cluster) {
+    return clusters.stream().filter(loops -> loops.place().cluster().equals(cluster)).toList();
+  }
+
+  private MaintenanceLoop maintenanceOf(String cluster) {
+    return Objects.requireNonNull(maintenance.get(cluster));
   }
 
   /// Settings with a mistake change nothing: the old ones go on.
@@ -359,6 +407,7 @@ public final class Agent {
       settingsAlarms = List.of();
       host.log().accept("", "the configuration, certificates and credentials are read again");
       clusters.forEach(ClusterLoops::renew);
+      maintenance.values().forEach(MaintenanceLoop::wake);
       page.renew();
     } catch (Fault | IOException mistake) {
       AgentAlarm told =
@@ -394,5 +443,8 @@ public final class Agent {
     for (ClusterLoops loops : clusters) {
       loops.awaitEnd(() -> Duration.ofNanos(deadline - System.nanoTime()));
     }
+    maintenance
+        .values()
+        .forEach(loop -> loop.awaitEnd(Duration.ofNanos(deadline - System.nanoTime())));
   }
 }

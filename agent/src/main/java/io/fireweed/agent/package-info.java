@@ -10,6 +10,7 @@
 /// | [CopyLoops] | keep a protected copy; all clusters share them |
 /// | [DrillLoop] | runs a drill when one is due |
 /// | [StandbyLoop] | keeps the standby up to date |
+/// | [MaintenanceLoop], one for each cluster | compacts, defragments and disarms NOSPACE |
 ///
 /// Once a second, `agent.status` turns what the loops know into a status with alarms, such as
 /// `behind`. The agent hands that status to `agent.monitor`.

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /// Something that an operator is told when it happens.
 ///
-/// @param kind the word of an alarm, or `burst`
+/// @param kind the word of an alarm or a warning, or `burst`
 /// @param code the cause of an alarm; a pin has none
 public record Event(
     Change change,
@@ -37,6 +37,7 @@ public record Event(
   /// What has happened.
   public enum Change {
     ALARM,
+    WARNING,
     RESOLVED,
     PINNED;
 

@@ -4,6 +4,7 @@ import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.archive.object.DbUsage;
+import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.net.PortUrl;
 import io.fireweed.net.http.HttpAnswer;
 import io.fireweed.net.http.HttpBody;
@@ -57,6 +58,13 @@ public final class Metrics {
       registry.gauges(
           PREFIX + "alarm",
           "1 while the alarm of that kind is raised.",
+          "cluster",
+          "kind",
+          "repository");
+  private final MetricFamily<Gauge> warnings =
+      registry.gauges(
+          PREFIX + "etcd_warning",
+          "1 while there is a warning of that kind about etcd itself.",
           "cluster",
           "kind",
           "repository");
@@ -195,6 +203,11 @@ public final class Metrics {
         alarms
             .with(cluster, kind.word(), repository)
             .set(coverage.alarms().stream().anyMatch(alarm -> alarm.kind() == kind) ? 1 : 0);
+      }
+      for (EtcdWarning.Kind kind : EtcdWarning.Kind.values()) {
+        warnings
+            .with(cluster, kind.word(), repository)
+            .set(coverage.warnings().stream().anyMatch(one -> one.kind() == kind) ? 1 : 0);
       }
       bursts.with(cluster, repository).add(0);
     }

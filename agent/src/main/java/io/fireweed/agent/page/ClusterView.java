@@ -9,6 +9,7 @@ import io.fireweed.archive.catalog.ClusterGeneration;
 import io.fireweed.archive.catalog.Folder;
 import io.fireweed.archive.catalog.Overview;
 import io.fireweed.archive.object.DbUsage;
+import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
 import io.fireweed.format.fault.Fault;
 import io.fireweed.format.schema.MemberRow;
@@ -40,6 +41,7 @@ record ClusterView(
     List<Member> members,
     Hashes hashes,
     Optional<Db> db,
+    List<Warning> warnings,
     List<AlarmLine> alarms,
     boolean recovering) {
   enum Verdict {
@@ -103,22 +105,25 @@ record ClusterView(
 
   record Hashes(MemberAgreement.Verdict verdict, String told) {}
 
-  record Db(long bytes, Optional<Long> quotaBytes, long percent, Optional<AlarmLine> warning) {
-    static Db of(DbUsage db, UnaryOperator<String> advice) {
-      Failure.Advice next = Failure.Advice.of(DbUsage.HINT, advice);
-      return new Db(
-          db.sizeBytes(),
-          db.findQuotaBytes(),
-          db.percent(),
-          db.findWarning()
-              .map(
-                  text ->
-                      new AlarmLine("quota", Optional.empty(), text, next.hint(), next.command())));
+  record Db(long bytes, Optional<Long> quotaBytes, long percent) {
+    static Db of(DbUsage db) {
+      return new Db(db.sizeBytes(), db.findQuotaBytes(), db.percent());
     }
   }
 
   record AlarmLine(
       String kind, Optional<String> code, String text, String hint, Optional<String> command) {}
+
+  /// @param steps the remedy, in order
+  record Warning(String kind, boolean stopsWrites, String text, List<Failure.Advice> steps) {
+    static Warning of(EtcdWarning warning, UnaryOperator<String> advice) {
+      return new Warning(
+          warning.kind().word(),
+          warning.kind().isAlarm(),
+          warning.text(),
+          warning.hint().lines().map(step -> Failure.Advice.of(step.strip(), advice)).toList());
+    }
+  }
 
   /// @param met what the page itself has found
   static ClusterView of(Listing listing, List<AgentAlarm> met, Instant now) {
@@ -198,7 +203,10 @@ record ClusterView(
             .map(member -> new Member(member.getKey(), member.getValue()))
             .toList(),
         new Hashes(agreement.verdict(), agreement.evidence()),
-        coverage.db().map(db -> Db.of(db, listing.voice().advice())),
+        coverage.db().map(Db::of),
+        coverage.warnings().stream()
+            .map(warning -> Warning.of(warning, listing.voice().advice()))
+            .toList(),
         alarms,
         listing.found().filter(Listing.Found::isRecovering).isPresent());
   }

@@ -6,6 +6,7 @@ import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.agent.status.ServiceHints;
 import io.fireweed.archive.capture.job.BackupReport;
 import io.fireweed.archive.object.DbUsage;
+import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.archive.object.ObjectKind;
@@ -161,6 +162,9 @@ public final class Answers {
             .withAll("proven", numbers(coverage.proven()))
             .withAll("standby", numbers(coverage.standby()))
             .withAll("db", coverage.db().map(DbUsage::line).stream().toList())
+            .withAll("warning", texts(coverage.warnings(), warning -> warning.kind().name()))
+            .withAll("warning-text", texts(coverage.warnings(), EtcdWarning::text))
+            .withAll("warning-hint", texts(coverage.warnings(), EtcdWarning::hint))
             .withAll(
                 "copied",
                 coverage.copied().map(time -> Long.toString(time.toEpochMilli())).stream().toList())
@@ -225,7 +229,31 @@ public final class Answers {
                         answer.number("differing"))),
         mark(answer, "standby"),
         answer.find("db").flatMap(DbUsage::parse),
+        warnings(answer),
         each(answer, "trouble", i -> alarm(answer, i)));
+  }
+
+  /// An agent of an earlier release sends only the size, and one of a later release new kinds.
+  private static List<EtcdWarning> warnings(Label answer) {
+    if (answer.all("warning").isEmpty()) {
+      return answer.find("db").flatMap(DbUsage::parse).flatMap(EtcdWarning::findNearlyFull).stream()
+          .toList();
+    }
+    return each(answer, "warning", i -> findWarning(answer, i)).stream()
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<EtcdWarning> findWarning(Label answer, int index) {
+    return Stream.of(EtcdWarning.Kind.values())
+        .filter(kind -> kind.name().equals(answer.all("warning").get(index)))
+        .findFirst()
+        .map(
+            kind ->
+                new EtcdWarning(
+                    kind,
+                    answer.all("warning-text").get(index),
+                    answer.all("warning-hint").get(index)));
   }
 
   private static AgentAlarm alarm(Label answer, int index) {

@@ -3,6 +3,7 @@ package io.fireweed.agent.status;
 import io.fireweed.archive.capture.ContinuousCapture;
 import io.fireweed.archive.capture.continuous.DivergedMember;
 import io.fireweed.archive.object.DbUsage;
+import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Witness;
 import io.fireweed.format.wire.Bytes;
@@ -70,6 +71,9 @@ public record CaptureFacts(
         Optional.of(capture()),
         listed.standby(),
         head.flatMap(DbUsage::findFullest).or(listed::db),
+        head.filter(one -> DbUsage.findFullest(one).isPresent())
+            .map(EtcdWarning::allIn)
+            .orElse(listed.warnings()),
         all);
   }
 

@@ -1,6 +1,7 @@
 package io.fireweed.agent.status;
 
 import io.fireweed.archive.object.DbUsage;
+import io.fireweed.archive.object.EtcdWarning;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 /// @param capture present if this status comes from an agent that backs up
 /// @param standby present if the agent keeps one; its time is when it last matched the repository
 /// @param db the size of the db of the member that is nearest to its quota
+/// @param warnings about etcd itself, which do not count for [#isCovered]
 public record Coverage(
     String cluster,
     String repository,
@@ -34,10 +36,12 @@ public record Coverage(
     Optional<Capture> capture,
     Optional<Mark> standby,
     Optional<DbUsage> db,
+    List<EtcdWarning> warnings,
     List<AgentAlarm> alarms) {
   private static final Duration USUAL_START = Duration.ofSeconds(20);
 
   public Coverage {
+    warnings = List.copyOf(warnings);
     alarms = List.copyOf(alarms);
   }
 
@@ -66,6 +70,11 @@ public record Coverage(
 
   /// {@return a copy with more alarms}
   public Coverage with(List<AgentAlarm> more) {
+    return withFindings(warnings, Stream.concat(alarms.stream(), more.stream()).toList());
+  }
+
+  /// {@return a copy with other warnings and alarms}
+  public Coverage withFindings(List<EtcdWarning> otherWarnings, List<AgentAlarm> otherAlarms) {
     return new Coverage(
         cluster,
         repository,
@@ -81,10 +90,12 @@ public record Coverage(
         capture,
         standby,
         db,
-        Stream.concat(alarms.stream(), more.stream()).toList());
+        otherWarnings,
+        otherAlarms);
   }
 
-  /// {@return this as the coverage of a protected copy, with other alarms}
+  /// {@return this as the coverage of a protected copy, with other alarms} A copy lags, so it does
+  /// not warn about etcd.
   Coverage asCopy(Optional<Instant> level, List<AgentAlarm> all) {
     return new Coverage(
         cluster,
@@ -101,6 +112,7 @@ public record Coverage(
         capture,
         standby,
         db,
+        List.of(),
         all);
   }
 
@@ -120,6 +132,7 @@ public record Coverage(
         capture,
         kept,
         db,
+        warnings,
         alarms);
   }
 }

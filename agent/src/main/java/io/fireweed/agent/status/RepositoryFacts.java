@@ -12,6 +12,7 @@ import io.fireweed.archive.catalog.RepositoryProblem;
 import io.fireweed.archive.catalog.Span;
 import io.fireweed.archive.catalog.UnlinkedHistories;
 import io.fireweed.archive.object.DbUsage;
+import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.ObjectKind;
 import io.fireweed.archive.object.ObjectName;
@@ -75,6 +76,7 @@ public final class RepositoryFacts {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        List.of(),
         List.of());
   }
 
@@ -122,6 +124,7 @@ public final class RepositoryFacts {
       }
     }
     drill.flatMap(record -> record.findAlarm(now)).ifPresent(alarms::add);
+    List<Head> heads = folders().flatMap(folder -> folder.head().stream()).toList();
     return new Coverage(
         cluster,
         repository.store().location(),
@@ -139,7 +142,8 @@ public final class RepositoryFacts {
         drill,
         Optional.empty(),
         Optional.empty(),
-        DbUsage.findLatest(folders().flatMap(folder -> folder.head().stream()).toList()),
+        DbUsage.findLatest(heads),
+        EtcdWarning.latestIn(heads),
         alarms);
   }
 

@@ -302,10 +302,10 @@ final class BackupStep implements SlowWork {
   }
 
   private void check(ObservedCluster observed, Optional<Head> earlier) throws IOException {
+    QuotaRecorder.note(run, observed.cluster());
     Optional<StoppedMember> stopped = inspect(observed.cluster(), observed.now().member());
     SplitCheck.check(run, observed, earlier, stopped);
     new SecondClusterCheck(run).check(observed.cluster().listOf(observed.now().member()));
-    QuotaRecorder.note(run, observed.cluster());
   }
 
   /// Begins a new history whose record names the other cluster. An alarm would end with the split,

@@ -29,7 +29,7 @@ public record DbUsage(long member, long sizeBytes, long usedBytes, long quotaByt
       Pattern.compile("([0-9a-f]{1,16}) (\\d{1,18}) (\\d{1,18}) (\\d{1,18}) (\\d{1,18})");
 
   /// An earlier release moves a head on and leaves these notes as they are.
-  private static final Duration OUTDATED = Duration.ofHours(1);
+  static final Duration OUTDATED = Duration.ofHours(1);
 
   /// {@return those of the members that answered the last run}
   public static List<DbUsage> allIn(Head head) {
@@ -49,14 +49,24 @@ public record DbUsage(long member, long sizeBytes, long usedBytes, long quotaByt
         .max(Comparator.comparingDouble(DbUsage::share).thenComparingLong(DbUsage::sizeBytes));
   }
 
-  /// {@return the same by the newest head that has notes} Those of earlier releases have none.
+  /// {@return the same by the newest head that has notes}
   public static Optional<DbUsage> findLatest(List<Head> heads) {
+    return findLatestHead(heads).flatMap(DbUsage::findFullest);
+  }
+
+  /// {@return the newest head that has notes} Those of earlier releases have none.
+  static Optional<Head> findLatestHead(List<Head> heads) {
     List<Head> newestFirst =
         heads.stream().sorted(Comparator.comparing(Head::reached).reversed()).toList();
     return newestFirst.stream()
-        .flatMap(head -> findFullest(head).stream())
-        .findFirst()
-        .filter(usage -> usage.asked.plus(OUTDATED).isAfter(newestFirst.getFirst().reached()));
+        .filter(
+            head ->
+                findFullest(head)
+                    .filter(
+                        usage ->
+                            usage.asked.plus(OUTDATED).isAfter(newestFirst.getFirst().reached()))
+                    .isPresent())
+        .findFirst();
   }
 
   /// {@return the smallest quota in the newest head that has any}

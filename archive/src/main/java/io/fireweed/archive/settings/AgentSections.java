@@ -52,6 +52,7 @@ final class AgentSections {
                 Optional.of(AgentSettings.Drill.USUAL)
                     .filter(_ -> capture == AgentSettings.Capture.OFF)),
         top.find("pins").map(AgentSections::pins).orElse(usual.pins()),
+        top.find("maintenance").map(MaintenanceSection::read).orElse(usual.maintenance()),
         top.find("ui").flatMap(AgentSections::page),
         top.find("standby").filter(part -> !isOff(part)).map(AgentSections::standby),
         top.find("standby")
@@ -80,12 +81,12 @@ final class AgentSections {
         .path();
   }
 
-  private static boolean isOff(Setting setting) {
+  static boolean isOff(Setting setting) {
     return setting.node() instanceof ScalarNode
         && setting.text().strip().matches("(?i)off|false|no|never|0");
   }
 
-  private static boolean isOn(Setting setting) {
+  static boolean isOn(Setting setting) {
     return setting.node() instanceof ScalarNode
         && setting.text().strip().matches("(?i)on|true|yes");
   }

@@ -29,6 +29,7 @@ public record AgentSettings(
     Notify notifications,
     Optional<Drill> drill,
     AutoPins pins,
+    MaintenanceSettings maintenance,
     Optional<PageSettings> page,
     Optional<Path> standby,
     Duration standbyEvery) {
@@ -43,6 +44,7 @@ public record AgentSettings(
           new Notify(Optional.empty(), Optional.empty(), Duration.ofMinutes(1)),
           Optional.empty(),
           new AutoPins(Map.of("", 1000), Duration.ofDays(7), 10),
+          MaintenanceSettings.OFF,
           Optional.empty(),
           Optional.empty(),
           Duration.ofSeconds(1));

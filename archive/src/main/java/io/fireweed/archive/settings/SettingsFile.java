@@ -100,6 +100,7 @@ public final class SettingsFile {
         "drill",
         "standby",
         "pins",
+        "maintenance",
         "ui");
   }
 

@@ -52,7 +52,7 @@ final class LiveDefrag {
     flags.add(Flag.onOff("cluster", "use all endpoints from the cluster member list"));
     flags.add(
         Flag.string(DATA_DIR, "", "if given, defragments a data directory not in use by etcd."));
-    flags.addAll(CarefulDefrag.flags());
+    flags.addAll(DefragOptions.flags());
     return flags;
   }
 
@@ -71,7 +71,7 @@ final class LiveDefrag {
   }
 
   private static ExitCode defragment(Invocation call, Online online) {
-    CarefulDefrag careful = new CarefulDefrag(call, online);
+    DefragOptions careful = new DefragOptions(call, online);
     return careful.isAskedFor() ? defragment(careful, online) : defragment(online);
   }
 
@@ -85,7 +85,7 @@ final class LiveDefrag {
     return code;
   }
 
-  private static ExitCode defragment(CarefulDefrag careful, Online online) {
+  private static ExitCode defragment(DefragOptions careful, Online online) {
     careful.check();
     careful.compact();
     List<Place> places = leaderLast(online);

@@ -3,9 +3,12 @@ package io.fireweed.cli.fireweed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fireweed.api.rpc.AlarmRequest;
+import io.fireweed.api.rpc.AlarmType;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.cli.fireweed.BackedUp.Due;
 import io.fireweed.cli.fireweed.Visitor.Told;
+import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.ClusterPlan;
 import io.fireweed.fixtures.Eventually;
 import io.fireweed.format.text.Printable;
@@ -78,6 +81,25 @@ class PageServerIT extends BackupScene {
       assertThat(cluster.number("newest", "revision")).isEqualTo(etcd.revision());
       assertThat(visitor.ask("versions", "key", "k2").each("versions", "change"))
           .containsExactly("created", "deleted", "changed", "created");
+    }
+  }
+
+  @Test
+  void etcdsAlarmIsShownWithItsRemedy() throws IOException {
+    RecordedCluster etcd = only("etcd").write(2);
+    etcd.client.ask(
+        Rpc.ALARM,
+        AlarmRequest.newBuilder()
+            .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+            .setMemberID(1)
+            .setAlarm(AlarmType.NOSPACE)
+            .build());
+    repo.save(etcd, "a");
+    try (Visitor visitor = new Visitor(repo)) {
+      Told cluster = visitor.ask("overview").all("clusters").getFirst();
+      assertThat(cluster.each("warnings", "kind")).containsExactly("nospace");
+      assertThat(cluster.all("warnings").getFirst().each("steps", "command"))
+          .containsExactly("etcdctl alarm disarm");
     }
   }
 

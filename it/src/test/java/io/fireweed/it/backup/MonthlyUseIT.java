@@ -40,7 +40,8 @@ class MonthlyUseIT {
       saver.backupSettings = ", may-wait: [/registry/leases/]";
       saver.settings = member;
       assertThat(doctor(saver))
-          .contains("one agent would cost about 29.40 dollars", "or 5.20 if only");
+          .contains("one agent would cost about 29.40 dollars", "or 5.20 if only")
+          .doesNotContain("list keys in");
       assertThat(saver.read("init", "").requireSuccess().err())
           .contains("3 agents would cost about 33.70 dollars", "or 9.50 if only");
 

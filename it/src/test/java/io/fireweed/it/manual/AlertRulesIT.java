@@ -65,6 +65,21 @@ class AlertRulesIT {
     expect("a burst", with(BURSTS, "0x25 1x4"), "DeleteBurst");
     expect("a burst long ago, and a restart", with(BURSTS, "0x4 1x20 0x4"));
     expect("a db at 80 percent", with(series("db_size_bytes", ""), "800x30"), "QuotaNearlyFull");
+    Map.of(
+            "nospace",
+            "EtcdNoSpace",
+            "corrupt",
+            "EtcdCorrupt",
+            "quota_forecast",
+            "QuotaForecast",
+            "maintenance",
+            "MaintenanceBlocked")
+        .forEach(
+            (kind, alert) ->
+                expect(
+                    kind,
+                    with(series("etcd_warning", ",kind=\"" + kind + "\""), "0x19 1x10"),
+                    alert));
     expect("restarts", with(STARTED, "1x20 2+1x9"), "AgentRestarting");
     expect("one restart", with(STARTED, "1x25 2x4"));
     expect("a webhook that is away", with(FAILURES, "0+1x30"), "NotifyFailing");

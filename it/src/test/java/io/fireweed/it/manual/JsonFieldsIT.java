@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.fireweed.api.rpc.AlarmRequest;
+import io.fireweed.api.rpc.AlarmType;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.Label;
 import io.fireweed.cli.fireweed.Fireweed;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.EtcdClient;
+import io.fireweed.client.Rpc;
 import io.fireweed.fixtures.EtcdPrograms;
 import io.fireweed.fixtures.Fixtures;
 import io.fireweed.fixtures.RealEtcd;
@@ -121,6 +126,15 @@ class JsonFieldsIT {
     EtcdPrograms programs = EtcdPrograms.assumeAny().getFirst();
     try (RealEtcd etcd = RealEtcd.start(programs, folder.resolve("watched"))) {
       etcd.etcdctl("put", "greeting", "hello").requireSuccess();
+      try (EtcdClient client = EtcdClient.open(ClientOptions.of(etcd.clientUrl()))) {
+        client.ask(
+            Rpc.ALARM,
+            AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                .setMemberID(1)
+                .setAlarm(AlarmType.NOSPACE)
+                .build());
+      }
       Path file =
           Files.writeString(
               folder.resolve("agent.yaml"),

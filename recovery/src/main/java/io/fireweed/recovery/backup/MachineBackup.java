@@ -101,7 +101,7 @@ public record MachineBackup(
     };
   }
 
-  private Machine machine(Settings.Member member) {
+  public Machine machine(Settings.Member member) {
     return new Machine(id, cluster, member, ThisMachine.workDir(settings), environment);
   }
 }

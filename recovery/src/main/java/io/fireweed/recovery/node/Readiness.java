@@ -13,6 +13,8 @@ import io.fireweed.archive.catalog.RepositoryProblem;
 import io.fireweed.archive.files.FileSelection;
 import io.fireweed.archive.files.FileSet;
 import io.fireweed.archive.files.StoredSet;
+import io.fireweed.archive.object.EtcdAlarm;
+import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.archive.object.Head;
 import io.fireweed.archive.object.Keys;
 import io.fireweed.archive.object.ObjectKind;
@@ -357,9 +359,21 @@ public final class Readiness {
             Part.CLUSTER,
             Peer.names(voters) + " answer as cluster " + new ClusterId(serving.clusterId()));
       }
+      warnOfEtcdAlarms(probe, serving.clusterId());
       attempt(Part.SETTINGS, () -> examineSettings(seen, catalog));
       return voters;
     }
+  }
+
+  private void warnOfEtcdAlarms(ClientProbe probe, long cluster) {
+    List<EtcdAlarm> alarms =
+        EtcdAlarm.reportedIn(
+            probe.answers().stream()
+                .filter(responder -> responder.clusterId() == cluster)
+                .map(ClientProbe.Responder::status)
+                .toList());
+    EtcdWarning.ofAlarms(alarms)
+        .forEach(warning -> add(Part.CLUSTER, State.WARNING, warning.finding()));
   }
 
   private void warnOfLeaderless(ClientProbe probe, long cluster, List<Peer> voters) {

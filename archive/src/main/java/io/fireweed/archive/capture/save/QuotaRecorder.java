@@ -3,14 +3,16 @@ package io.fireweed.archive.capture.save;
 import io.fireweed.archive.capture.member.AnsweringMember;
 import io.fireweed.archive.capture.member.LiveCluster;
 import io.fireweed.archive.capture.run.BackupRun;
+import io.fireweed.archive.object.DbGrowth;
 import io.fireweed.archive.object.DbUsage;
-import io.fireweed.client.MemberMetrics;
+import io.fireweed.archive.object.EtcdAlarm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/// Notes the [DbUsage] of each member in the head.
+/// Notes the [DbUsage] of each member in the head, with the [DbGrowth] and each [EtcdAlarm].
 ///
 /// Before 3.6, only a member's metrics have its quota. That page is large and a quota seldom
 /// changes, so it is read again only now and then, or while there is a warning that a new quota
@@ -26,14 +28,26 @@ public final class QuotaRecorder {
   public static void note(BackupRun run, LiveCluster cluster) {
     List<DbUsage> before = DbUsage.allIn(run.writer().head());
     Instant now = run.clock().instant();
-    List<DbUsage> all =
+    Stream<DbUsage> answered =
         cluster.members().stream()
             .map(
                 member ->
                     findRemembered(member, before, now)
-                        .orElseGet(() -> usage(member, askQuota(member, cluster), now)))
-            .toList();
-    run.writer().change(head -> DbUsage.into(head, all));
+                        .orElseGet(() -> ask(member, cluster, before, now)));
+    // A warning must not end and return because its member has missed a run.
+    Stream<DbUsage> silent =
+        before.stream()
+            .filter(
+                old ->
+                    old.isNearlyFull()
+                        && run.writer().head().members().listed().containsKey(old.member()))
+            .filter(
+                old -> cluster.members().stream().noneMatch(member -> member.id() == old.member()));
+    List<DbUsage> all = Stream.concat(answered, silent).toList();
+    List<EtcdAlarm> alarms =
+        EtcdAlarm.reportedIn(cluster.members().stream().map(AnsweringMember::first).toList());
+    run.writer()
+        .change(head -> EtcdAlarm.into(DbGrowth.record(DbUsage.into(head, all), now), alarms, now));
   }
 
   private static Optional<DbUsage> findRemembered(
@@ -46,14 +60,15 @@ public final class QuotaRecorder {
         .findFirst();
   }
 
-  private static long askQuota(AnsweringMember member, LiveCluster cluster) {
-    long reported = member.first().getDbSizeQuota();
-    return reported != 0
-        ? reported
-        : Math.round(
-            new MemberMetrics(member.endpoint(), cluster.options().tls())
-                .find("etcd_server_quota_backend_bytes")
-                .orElse(0));
+  /// If the metrics cannot be read this time, the last quota stays until its note is outdated.
+  private static DbUsage ask(
+      AnsweringMember member, LiveCluster cluster, List<DbUsage> before, Instant now) {
+    long quotaBytes = cluster.askQuotaBytes(member);
+    return before.stream()
+        .filter(old -> quotaBytes == 0 && old.member() == member.id() && old.quotaBytes() > 0)
+        .map(old -> usage(member, old.quotaBytes(), old.asked()))
+        .findFirst()
+        .orElseGet(() -> usage(member, quotaBytes, now));
   }
 
   private static DbUsage usage(AnsweringMember member, long quotaBytes, Instant asked) {

@@ -67,6 +67,11 @@ public final class SnapshotTurn implements AutoCloseable {
     return rivals.isEmpty();
   }
 
+  /// {@return whether another owner has the turn}
+  public boolean isTaken() throws IOException {
+    return !rivals().isEmpty();
+  }
+
   public void await() throws IOException {
     Retry retry = Retry.every(PAUSE).within(length.multipliedBy(MAX_TURNS_AHEAD));
     while (!tryToTake() && !retry.isOver()) {

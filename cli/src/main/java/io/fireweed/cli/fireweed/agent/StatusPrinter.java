@@ -4,6 +4,7 @@ import io.fireweed.agent.status.AgentAlarm;
 import io.fireweed.agent.status.Coverage;
 import io.fireweed.agent.status.DrillRecord;
 import io.fireweed.archive.object.DbUsage;
+import io.fireweed.archive.object.EtcdWarning;
 import io.fireweed.cli.fireweed.output.Ages;
 import io.fireweed.cli.fireweed.output.StoredText;
 import io.fireweed.cli.fireweed.output.WriteOut;
@@ -88,14 +89,15 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     out.println("drill     " + coverage.drill().map(this::drill).orElse("never drilled"));
     coverage.standby().ifPresent(kept -> out.println("standby   " + mark(kept)));
     coverage.db().ifPresent(db -> out.println("db        " + usage(db)));
-    coverage
-        .db()
-        .flatMap(DbUsage::findWarning)
-        .ifPresent(
-            text -> {
-              out.println("warning   " + text);
-              out.println(advice.apply(HINT + DbUsage.HINT));
-            });
+    for (EtcdWarning warning : coverage.warnings()) {
+      // The warning at 80 % was released without a code.
+      String text =
+          warning.kind() == EtcdWarning.Kind.QUOTA
+              ? warning.text()
+              : warning.kind().code().tag(warning.text());
+      out.println("warning   " + StoredText.shown(text));
+      out.println(advice.apply(HINT + warning.hint()));
+    }
     for (PendingRewind rewind : rewinds) {
       Finding finding = rewind.finding();
       out.println("warning   " + finding.code().tag(finding.message()));
@@ -240,22 +242,28 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
                     .value(drill.took().toMillis() / 1e3)
                     .end(),
             json::nothing);
-    json.name("alarms").beginArray();
+    json.name("etcd_warnings").beginArray();
     coverage
-        .alarms()
-        .forEach(
-            alarm ->
-                FindingJson.addCode(
-                        json.beginObject()
-                            .name("kind")
-                            .value(alarm.kind().word())
-                            .name("text")
-                            .value(alarm.text())
-                            .name("hint")
-                            .value(advice.apply(HINT + alarm.hint()).substring(HINT.length())),
-                        alarm.code())
-                    .end());
+        .warnings()
+        .forEach(warning -> finding(json, warning.kind().word(), warning.finding(), advice));
+    json.end().name("alarms").beginArray();
+    for (AgentAlarm alarm : coverage.alarms()) {
+      finding(
+          json, alarm.kind().word(), new Finding(alarm.code(), alarm.text(), alarm.hint()), advice);
+    }
     return json.end().end();
+  }
+
+  private static void finding(
+      Json json, String kind, Finding finding, UnaryOperator<String> advice) {
+    json.beginObject()
+        .name("kind")
+        .value(kind)
+        .name("text")
+        .value(finding.message())
+        .name("hint")
+        .value(advice.apply(HINT + finding.hint()).substring(HINT.length()));
+    FindingJson.addCode(json, finding.code()).end();
   }
 
   private void mark(Json json, Optional<Coverage.Mark> mark) {

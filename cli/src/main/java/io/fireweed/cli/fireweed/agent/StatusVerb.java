@@ -39,8 +39,9 @@ public final class StatusVerb {
       Says in a few lines for each cluster whether it is covered: the newest stored and the newest
       proven revision, the last base and the last drill, and then each alarm. Without REPO it asks
       the agent of this machine; if none runs, and with REPO, it reads the repository, and needs no
-      key for that. It also warns if a db has reached 80 % of its quota, and of an open recovery
-      plan that goes back in time. These warnings are not alarms.
+      key for that. It also warns of etcd's NOSPACE and CORRUPT alarms, of a db that has reached 80 %
+      of its quota or will be full within 30 days, of blocked maintenance, and of an open recovery
+      plan that goes back in time. These warnings do not change the exit code.
 
       Exit codes: 0 no alarm; 3 an alarm; 5 no backups in REPO; 6 the store did not answer.
       """;

@@ -17,6 +17,7 @@ import io.fireweed.cli.print.FindingJson;
 import io.fireweed.format.text.Humanize;
 import io.fireweed.format.text.Json;
 import io.fireweed.recovery.machine.Machine;
+import io.fireweed.recovery.maintenance.MaintenanceAdvice;
 import io.fireweed.recovery.node.Readiness;
 import io.fireweed.recovery.saved.OtherRepository;
 import io.fireweed.restore.repository.MonthlyUse;
@@ -89,7 +90,15 @@ public final class ReadinessVerb {
                   AlternateRepository.hintForSecond(call, settings, machine.cluster().name(), hint),
               settings.files(),
               call.clock())
-          .examine(catalog -> examineStore(call, catalog, settings), history, scratch, progress);
+          .examine(
+              catalog ->
+                  Stream.concat(
+                          examineStore(call, catalog, settings).stream(),
+                          examineDb(catalog, settings))
+                      .toList(),
+              history,
+              scratch,
+              progress);
     }
   }
 
@@ -158,6 +167,17 @@ public final class ReadinessVerb {
         .toList();
   }
 
+  private static Stream<Readiness.Item> examineDb(Catalog catalog, Settings settings) {
+    MaintenanceAdvice advice =
+        new MaintenanceAdvice(
+            catalog.folders().stream().flatMap(folder -> folder.head().stream()).toList(),
+            settings.agent().maintenance());
+    return Stream.concat(
+        advice.warnings().stream()
+            .map(finding -> Readiness.Item.warning(Readiness.Part.ROOM, finding)),
+        advice.suggestions().stream().map(line -> Readiness.Item.ok(Readiness.Part.ROOM, line)));
+  }
+
   private static List<String> estimates(Catalog catalog, Settings settings) throws IOException {
     MonthlyUse use = MonthlyUse.of(catalog, settings);
     List<String> lines = new ArrayList<>();
@@ -175,7 +195,9 @@ public final class ReadinessVerb {
                       estimate(
                           "an agent's ticks",
                           ticks,
-                          "backup.tick or list keys in backup.may-wait")));
+                          settings.agent().mayWait().isEmpty()
+                              ? "backup.tick or list keys in backup.may-wait"
+                              : "backup.tick")));
       lines.add(estimate("backup runs", use.runs(), "backup.every and backup.full"));
       use.standby()
           .ifPresent(

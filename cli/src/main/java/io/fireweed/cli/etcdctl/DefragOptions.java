@@ -1,10 +1,5 @@
 package io.fireweed.cli.etcdctl;
 
-import io.fireweed.api.error.EtcdError;
-import io.fireweed.api.rpc.AlarmRequest;
-import io.fireweed.api.rpc.AlarmType;
-import io.fireweed.api.rpc.CompactionRequest;
-import io.fireweed.api.rpc.MoveLeaderRequest;
 import io.fireweed.api.rpc.RangeRequest;
 import io.fireweed.api.rpc.StatusRequest;
 import io.fireweed.api.rpc.StatusResponse;
@@ -15,15 +10,19 @@ import io.fireweed.cli.command.Invocation;
 import io.fireweed.cli.etcdctl.Dialling.Place;
 import io.fireweed.client.CallWords;
 import io.fireweed.client.Rpc;
+import io.fireweed.client.defrag.CarefulDefrag;
+import io.fireweed.client.defrag.DbSizes;
+import io.fireweed.client.defrag.DefragRule;
+import io.fireweed.format.fault.FailureText;
 import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.RefusedException;
 import io.fireweed.host.Waiting;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /// What `defrag` does besides, when asked: health first, compaction, a rule that says which members
 /// are worth it, a leader that is moved away, pauses, and the alarm about space taken back.
-final class CarefulDefrag {
+final class DefragOptions {
   static final String MOVE_LEADER = "move-leader";
   static final String RULE = "defrag-rule";
   static final String COMPACTION = "compaction";
@@ -32,13 +31,12 @@ final class CarefulDefrag {
   static final String AUTO_DISALARM = "auto-disalarm";
   static final String THRESHOLD = "disalarm-threshold";
   static final String QUOTA = "etcd-storage-quota-bytes";
-  private static final long QUOTA_DEFAULT = 2L << 30;
-  private static final String THRESHOLD_DEFAULT = "0.9";
+  private static final String THRESHOLD_DEFAULT = Double.toString(CarefulDefrag.SAFE_SHARE);
 
   private final Invocation call;
   private final Online online;
 
-  CarefulDefrag(Invocation call, Online online) {
+  DefragOptions(Invocation call, Online online) {
     this.call = call;
     this.online = online;
   }
@@ -51,7 +49,7 @@ final class CarefulDefrag {
         Flag.string(
             THRESHOLD, THRESHOLD_DEFAULT, "disarm when less than this share of the quota is taken"),
         Flag.onOff(DRY_RUN, "say what would be done, and do nothing"),
-        Flag.integer(QUOTA, QUOTA_DEFAULT, "quota of members that do not tell theirs"),
+        Flag.integer(QUOTA, DbSizes.USUAL_QUOTA_BYTES, "quota of members that do not tell theirs"),
         Flag.onOff(MOVE_LEADER, "move the leadership away before the leader's turn"),
         Flag.duration(WAIT, "0s", "pause between two members"));
   }
@@ -67,22 +65,22 @@ final class CarefulDefrag {
 
   /// Refuses to begin unless every member answers a linearizable read, and the rule makes sense.
   void check() {
-    DefragRule.holds(call.text(RULE), new DbSizes(0, 0, 1).names());
+    try {
+      DefragRule.holds(call.text(RULE), new DbSizes(0, 0, 1).names());
+    } catch (RefusedException mistake) {
+      throw KeyRange.bad(FailureText.of(mistake));
+    }
     threshold();
     for (Place place : online.places()) {
-      try {
-        online.askAt(
-            place, Rpc.RANGE, RangeRequest.newBuilder().setKey(Typed.bytes("health")).build());
-      } catch (Fault e) {
-        if (!CallWords.isAbout(e, EtcdError.PERMISSION_DENIED)) {
-          throw new CommandFailure(
-              ExitCode.FAILED,
-              "member "
-                  + place.text()
-                  + " is unhealthy ("
-                  + CallWords.of(e)
-                  + "), nothing was defragmented");
-        }
+      Optional<Fault> failure = at(place).findUnhealthy();
+      if (failure.isPresent()) {
+        throw new CommandFailure(
+            ExitCode.FAILED,
+            "member "
+                + place.text()
+                + " is unhealthy ("
+                + CallWords.of(failure.get())
+                + "), nothing was defragmented");
       }
     }
   }
@@ -102,16 +100,11 @@ final class CarefulDefrag {
       return;
     }
     try {
-      online
-          .client()
-          .ask(
-              Rpc.COMPACT,
-              CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
-      online.out().println("Compacted up to revision " + revision);
-    } catch (Fault e) {
-      if (!CallWords.isAbout(e, EtcdError.COMPACTED)) {
-        throw new CommandFailure(ExitCode.FAILED, CallWords.of(e));
+      if (new CarefulDefrag(online.client()::ask).compact(revision)) {
+        online.out().println("Compacted up to revision " + revision);
       }
+    } catch (Fault e) {
+      throw new CommandFailure(ExitCode.FAILED, CallWords.of(e));
     }
   }
 
@@ -147,8 +140,7 @@ final class CarefulDefrag {
             .getHeader()
             .getMemberId();
     try {
-      online.askAt(
-          leader, Rpc.MOVE_LEADER, MoveLeaderRequest.newBuilder().setTargetID(target).build());
+      at(leader).handOver(target);
     } catch (Fault e) {
       throw new CommandFailure(ExitCode.FAILED, CallWords.of(e));
     }
@@ -173,25 +165,18 @@ final class CarefulDefrag {
       online.out().println("Alarms stay: " + full.get().text() + " has too little space");
       return;
     }
-    List<AlarmRequest> disarming = new ArrayList<>();
-    online
-        .ask(Rpc.ALARM, AlarmRequest.getDefaultInstance())
-        .getAlarmsList()
-        .forEach(
-            alarm -> {
-              if (alarm.getAlarm() == AlarmType.NOSPACE) {
-                disarming.add(
-                    AlarmRequest.newBuilder()
-                        .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                        .setMemberID(alarm.getMemberID())
-                        .setAlarm(alarm.getAlarm())
-                        .build());
-              }
-            });
-    for (AlarmRequest request : disarming) {
-      online.ask(Rpc.ALARM, request);
-      online.out().println("Disarmed NOSPACE of member " + Long.toHexString(request.getMemberID()));
-    }
+    new CarefulDefrag(online::ask)
+        .disarm(id -> online.out().println("Disarmed NOSPACE of member " + Long.toHexString(id)));
+  }
+
+  private CarefulDefrag at(Place place) {
+    return new CarefulDefrag(
+        new CarefulDefrag.Calls() {
+          @Override
+          public <Q, A> A ask(Rpc<Q, A> rpc, Q request) {
+            return online.askAt(place, rpc, request);
+          }
+        });
   }
 
   private double threshold() {

@@ -1,5 +1,6 @@
-package io.fireweed.cli.etcdctl;
+package io.fireweed.client.defrag;
 
+import io.fireweed.format.fault.RefusedException;
 import java.util.Map;
 
 /// A condition on the size of a db, as etcd-defrag takes it:
@@ -13,7 +14,7 @@ import java.util.Map;
 /// ```
 ///
 /// What holds is 1, what does not is 0; anything but 0 counts as holding.
-final class DefragRule {
+public final class DefragRule {
   private static final int DEPTH_MAX = 100;
 
   private final String text;
@@ -29,8 +30,8 @@ final class DefragRule {
   /// {@return whether the rule holds; an empty one always does}
   ///
   /// @param names what each name stands for
-  /// @throws io.fireweed.cli.command.CommandFailure when the rule makes no sense
-  static boolean holds(String rule, Map<String, Double> names) {
+  /// @throws RefusedException when the rule makes no sense
+  public static boolean holds(String rule, Map<String, Double> names) {
     if (rule.isBlank()) {
       return true;
     }
@@ -176,6 +177,7 @@ final class DefragRule {
   }
 
   private RuntimeException bad(String what) {
-    return KeyRange.bad("bad defrag rule " + text + ": " + what + " at character " + (at + 1));
+    return new RefusedException(
+        "bad defrag rule " + text + ": " + what + " at character " + (at + 1));
   }
 }

@@ -1,4 +1,4 @@
-package io.fireweed.cli.etcdctl;
+package io.fireweed.client.defrag;
 
 import io.fireweed.api.rpc.StatusResponse;
 import io.fireweed.format.text.Humanize;
@@ -8,23 +8,26 @@ import java.util.Map;
 ///
 /// @param inUse what would be left of it after a defragmentation
 /// @param quota what the member allows
-record DbSizes(long size, long inUse, long quota) {
+public record DbSizes(long size, long inUse, long quota) {
+  /// The quota of a member that was given none.
+  public static final long USUAL_QUOTA_BYTES = 2L << 30;
+
   /// {@return the sizes of a member}
   ///
   /// @param quotaDefault what counts as the quota of a member that does not tell it, before 3.6
-  static DbSizes of(StatusResponse status, long quotaDefault) {
+  public static DbSizes of(StatusResponse status, long quotaDefault) {
     long quota = status.getDbSizeQuota() < 0 ? Long.MAX_VALUE : status.getDbSizeQuota();
     return new DbSizes(
         status.getDbSize(), status.getDbSizeInUse(), quota > 0 ? quota : quotaDefault);
   }
 
   /// {@return the share of the quota that is taken}
-  double usage() {
+  public double usage() {
     return quota <= 0 ? 0 : (double) size / quota;
   }
 
   /// {@return the names that a rule may use}
-  Map<String, Double> names() {
+  public Map<String, Double> names() {
     return Map.of(
         "dbSize", (double) size,
         "dbSizeInUse", (double) inUse,
@@ -34,7 +37,7 @@ record DbSizes(long size, long inUse, long quota) {
   }
 
   /// {@return the sizes for people}
-  String text() {
+  public String text() {
     return "db " + Humanize.bytes(size) + ", " + Humanize.bytes(inUse) + " in use";
   }
 }

@@ -1,9 +1,9 @@
-package io.fireweed.cli.etcdctl;
+package io.fireweed.client.defrag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fireweed.cli.command.CommandFailure;
+import io.fireweed.format.fault.RefusedException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,13 +40,13 @@ class DefragRuleTest {
   @ValueSource(strings = {"(", "dbsize > 1", "1 +", "1 2", "dbSize >> 1", "&&", "1..2", "(1))"})
   void makesNoSense(String rule) {
     assertThatThrownBy(() -> DefragRule.holds(rule, NAMES))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(RefusedException.class)
         .hasMessageStartingWith("bad defrag rule " + rule);
   }
 
   @Test
   void aRuleThatIsNestedTooDeepIsRefused() {
     assertThatThrownBy(() -> DefragRule.holds("(".repeat(10_000), NAMES))
-        .isInstanceOf(CommandFailure.class);
+        .isInstanceOf(RefusedException.class);
   }
 }

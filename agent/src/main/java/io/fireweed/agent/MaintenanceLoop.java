@@ -1,0 +1,113 @@
+package io.fireweed.agent;
+
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.archive.settings.MaintenanceSettings;
+import io.fireweed.recovery.maintenance.Maintenance;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/// Runs the [Maintenance] of one cluster, while the configuration asks for it.
+final class MaintenanceLoop {
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+
+  /// While etcd refuses writes, the members follow each other sooner.
+  private static final Duration PAUSE_WHEN_FULL = Duration.ofSeconds(10);
+
+  private final Place place;
+  private final Runnable whenChanged;
+  private final Worker worker = new Worker("maintenance", this::round, this::close);
+  private final FailureTracker failing;
+  private final MaintenanceStatus status;
+  private volatile Optional<Open> open = Optional.empty();
+
+  private record Open(Setup setup, Maintenance maintenance) {}
+
+  /// @param place the cluster in its first repository
+  /// @param whenChanged is run after the size of a db or an alarm of etcd has changed
+  MaintenanceLoop(Place place, Runnable whenChanged) {
+    this.place = place;
+    this.whenChanged = whenChanged;
+    this.failing = new FailureTracker(place.log(), "maintenance");
+    this.status = new MaintenanceStatus(place.log(), System::nanoTime);
+  }
+
+  void start() {
+    worker.start();
+  }
+
+  void wake() {
+    worker.wake();
+  }
+
+  void stop() {
+    worker.stop();
+  }
+
+  /// A defragmentation that ends in this time still gives its turn back.
+  void awaitEnd(Duration limit) {
+    boolean _ = worker.endsWithin(limit);
+  }
+
+  boolean isAlive() {
+    return worker.isAlive();
+  }
+
+  /// {@return the status of one of the cluster's repositories, with what maintenance adds}
+  Coverage into(Coverage coverage) {
+    if (open.filter(one -> one.maintenance().isMemberPaused()).isPresent()) {
+      status.notePausedMember();
+    }
+    return status.into(coverage);
+  }
+
+  private Duration round() {
+    Setup setup = place.setup();
+    if (!setup.captures()
+        || setup.settings().agent().maintenance().equals(MaintenanceSettings.OFF)) {
+      close();
+      status.clear();
+      return LONGEST_PAUSE;
+    }
+    Duration pause = LONGEST_PAUSE;
+    try {
+      Maintenance.Outcome outcome = opened(setup).round();
+      status.note(outcome);
+      boolean _ = failing.succeeded();
+      if (outcome.hasChanged()) {
+        whenChanged.run();
+      }
+      pause = outcome.isFull() ? PAUSE_WHEN_FULL : LONGEST_PAUSE;
+    } catch (IOException | RuntimeException failure) {
+      failing.failed(failure);
+    }
+    return Collections.min(List.of(pause, setup.settings().schedule().every()));
+  }
+
+  private Maintenance opened(Setup setup) throws IOException {
+    if (open.filter(one -> one.setup().equals(setup)).isEmpty()) {
+      close();
+      open =
+          Optional.of(
+              new Open(
+                  setup,
+                  new Maintenance(
+                      setup.backup(place.cluster()), place.host().clock(), place.log())));
+    }
+    return open.orElseThrow().maintenance();
+  }
+
+  private void close() {
+    Optional<Open> old = open;
+    open = Optional.empty();
+    try {
+      if (old.isPresent()) {
+        old.get().maintenance().close();
+      }
+    } catch (IOException | RuntimeException failure) {
+      failing.failed(failure);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.fireweed.agent;
+
+import io.fireweed.agent.status.AgentAlarm;
+import io.fireweed.agent.status.Coverage;
+import io.fireweed.archive.object.EtcdWarning;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.recovery.maintenance.Maintenance;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// What maintenance changes in a cluster's status. It adds a warning for a task that stays blocked,
+/// and holds back the alarms that a member's pause would cause. Safe for several threads.
+final class MaintenanceStatus {
+  /// Longer than five members need for their turns, and than a stopped machine holds up compaction.
+  static final Duration PATIENCE = Duration.ofMinutes(15);
+
+  static final Duration PATIENCE_WHEN_FULL = Duration.ofMinutes(2);
+
+  /// How long the backups may need to catch up after a pause.
+  static final Duration CATCHING_UP = Duration.ofSeconds(30);
+
+  /// No alarm is held back for longer.
+  static final Duration LONGEST_DELAY = Duration.ofMinutes(3);
+
+  private static final Set<AgentAlarm.Kind> CAUSED_BY_PAUSE =
+      EnumSet.of(AgentAlarm.Kind.BEHIND, AgentAlarm.Kind.FAILING, AgentAlarm.Kind.MEMBER);
+
+  private final Consumer<String> log;
+  private final LongSupplier nanoTime;
+  private final Map<Maintenance.Task, Blocked> blocked = new EnumMap<>(Maintenance.Task.class);
+
+  /// For each repository that has such alarms, the time from which they are shown.
+  private final Map<String, Long> shownFromNanos = new HashMap<>();
+
+  private long excusedUntilNanos;
+
+  private record Blocked(Finding reason, long sinceNanos, boolean isWarning) {}
+
+  MaintenanceStatus(Consumer<String> log, LongSupplier nanoTime) {
+    this.log = log;
+    this.nanoTime = nanoTime;
+    this.excusedUntilNanos = nanoTime.getAsLong();
+  }
+
+  /// Logs each reason that differs from the last in more than its numbers.
+  synchronized void note(Maintenance.Outcome outcome) {
+    long now = nanoTime.getAsLong();
+    Duration patience = outcome.isFull() ? PATIENCE_WHEN_FULL : PATIENCE;
+    blocked.keySet().retainAll(outcome.obstacles().keySet());
+    outcome
+        .obstacles()
+        .forEach(
+            (task, reason) -> {
+              Blocked before = blocked.get(task);
+              if (before == null || !words(before.reason()).equals(words(reason))) {
+                log.accept("note: " + reason.message());
+              }
+              long since = before == null ? now : before.sinceNanos();
+              blocked.put(task, new Blocked(reason, since, now - since >= patience.toNanos()));
+            });
+  }
+
+  synchronized void clear() {
+    blocked.clear();
+  }
+
+  synchronized void notePausedMember() {
+    excusedUntilNanos = nanoTime.getAsLong() + CATCHING_UP.toNanos();
+  }
+
+  synchronized Coverage into(Coverage coverage) {
+    List<EtcdWarning> warnings = new ArrayList<>(coverage.warnings());
+    blocked.values().stream()
+        .filter(Blocked::isWarning)
+        .map(Blocked::reason)
+        .forEach(
+            reason ->
+                warnings.add(
+                    new EtcdWarning(
+                        EtcdWarning.Kind.MAINTENANCE, reason.message(), reason.hint())));
+    return coverage.withFindings(warnings, shownAlarms(coverage));
+  }
+
+  /// An alarm that was shown once stays, so that a pause never seems to resolve it.
+  private List<AgentAlarm> shownAlarms(Coverage coverage) {
+    List<AgentAlarm> others =
+        coverage.alarms().stream()
+            .filter(alarm -> !CAUSED_BY_PAUSE.contains(alarm.kind()))
+            .toList();
+    if (others.size() == coverage.alarms().size()) {
+      shownFromNanos.remove(coverage.repository());
+      return others;
+    }
+    long now = nanoTime.getAsLong();
+    if (now - excusedUntilNanos >= 0) {
+      shownFromNanos.put(coverage.repository(), now);
+    }
+    long shownFrom =
+        shownFromNanos.computeIfAbsent(coverage.repository(), _ -> now + LONGEST_DELAY.toNanos());
+    return now - shownFrom >= 0 ? coverage.alarms() : others;
+  }
+
+  private static String words(Finding reason) {
+    return reason.message().replaceAll(" \\d+", " ");
+  }
+}

@@ -1,0 +1,133 @@
+package io.fireweed.archive.object;
+
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.schema.MemberId;
+import io.fireweed.format.text.Humanize;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// A sign that etcd refuses writes, or is going to. It says nothing about the backups, and so
+/// changes no exit code, health check or heartbeat.
+public record EtcdWarning(Kind kind, String text, String hint) {
+  /// The whole remedy for a NOSPACE alarm.
+  public static final String NOSPACE_HINT =
+      "discard etcd's old revisions, defragment and disarm the alarm with Fireweed's etcdctl: etcdctl defrag --cluster --compaction --auto-disalarm --command-timeout 10m\n      If the alarm stays, delete keys and repeat that, or raise --quota-backend-bytes on every member and then run: etcdctl alarm disarm";
+
+  private static final String CORRUPT_HINT =
+      "find the member whose hash differs: etcdctl endpoint hashkv --cluster\n      Replace that member as docs/restore/members.md describes, and only then run: etcdctl alarm disarm";
+
+  /// `docs/reference/metrics-and-alarms.md` has a line for each.
+  public enum Kind {
+    NOSPACE(Code.NOSPACE_ALARM),
+    CORRUPT(Code.CORRUPT_ALARM),
+    QUOTA(Code.DB_FILLING_UP),
+    QUOTA_FORECAST(Code.DB_FILLING_UP),
+    MAINTENANCE(Code.MAINTENANCE_BLOCKED);
+
+    private final Code code;
+
+    Kind(Code code) {
+      this.code = code;
+    }
+
+    public Code code() {
+      return code;
+    }
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// {@return whether etcd itself has raised it, and refuses writes already}
+    public boolean isAlarm() {
+      return this == NOSPACE || this == CORRUPT;
+    }
+  }
+
+  /// {@return the warnings by the newest of these heads that knows the sizes}
+  public static List<EtcdWarning> latestIn(List<Head> heads) {
+    return DbUsage.findLatestHead(heads).map(EtcdWarning::allIn).orElse(List.of());
+  }
+
+  public static List<EtcdWarning> allIn(Head head) {
+    Optional<DbUsage> db = DbUsage.findFullest(head);
+    List<EtcdWarning> all = new ArrayList<>(ofAlarms(EtcdAlarm.allIn(head), db));
+    db.flatMap(EtcdWarning::findNearlyFull).ifPresent(all::add);
+    db.flatMap(DbUsage::findQuotaBytes)
+        .flatMap(quota -> findForecast(head, quota))
+        .ifPresent(all::add);
+    return List.copyOf(all);
+  }
+
+  public static Optional<EtcdWarning> findNearlyFull(DbUsage db) {
+    return db.findWarning().map(text -> new EtcdWarning(Kind.QUOTA, text, DbUsage.HINT));
+  }
+
+  /// {@return one warning for each type among the alarms}
+  public static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms) {
+    return ofAlarms(alarms, Optional.empty());
+  }
+
+  private static List<EtcdWarning> ofAlarms(List<EtcdAlarm> alarms, Optional<DbUsage> fullest) {
+
+    return alarms.stream()
+        .map(EtcdAlarm::type)
+        .distinct()
+        .map(
+            type ->
+                switch (type) {
+                  case NOSPACE ->
+                      new EtcdWarning(
+                          Kind.NOSPACE, describe(type, alarms), noSpaceHint(alarms, fullest));
+                  case CORRUPT ->
+                      new EtcdWarning(Kind.CORRUPT, describe(type, alarms), CORRUPT_HINT);
+                })
+        .toList();
+  }
+
+  /// `alarm disarm` also ends CORRUPT, so it is not advised beside that alarm.
+  private static String noSpaceHint(List<EtcdAlarm> alarms, Optional<DbUsage> fullest) {
+    if (alarms.stream().anyMatch(alarm -> alarm.type() == EtcdAlarm.Type.CORRUPT)) {
+      return "deal with the alarm CORRUPT first";
+    }
+    return fullest.filter(db -> db.quotaBytes() > 0 && !db.isNearlyFull()).isPresent()
+        ? "the db has room again, but the alarm stays until you run: etcdctl alarm disarm"
+        : NOSPACE_HINT;
+  }
+
+  private static String describe(EtcdAlarm.Type type, List<EtcdAlarm> alarms) {
+    String members =
+        alarms.stream()
+            .filter(alarm -> alarm.type() == type && alarm.member() != 0)
+            .map(alarm -> "member " + new MemberId(alarm.member()))
+            .collect(Collectors.joining(", "));
+    return "etcd refuses new writes, because its alarm "
+        + type
+        + " is raised"
+        + (members.isEmpty() ? "" : " for " + members);
+  }
+
+  private static Optional<EtcdWarning> findForecast(Head head, long quotaBytes) {
+    return DbGrowth.of(head)
+        .findForecast(quotaBytes, head.reached())
+        .map(
+            forecast ->
+                new EtcdWarning(
+                    Kind.QUOTA_FORECAST,
+                    "the db grows by %s a day, and at that rate reaches its quota of %s around %s"
+                        .formatted(
+                            Humanize.bytes(forecast.bytesPerDay()),
+                            Humanize.bytes(quotaBytes),
+                            forecast.full().truncatedTo(ChronoUnit.HOURS)),
+                    "delete keys, set maintenance.compact-after if nothing compacts, or raise --quota-backend-bytes; see what fills the db: fireweed usage REPO"));
+  }
+
+  public Finding finding() {
+    return new Finding(kind.code(), text, hint);
+  }
+}

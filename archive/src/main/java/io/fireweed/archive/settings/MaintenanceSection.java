@@ -1,0 +1,74 @@
+package io.fireweed.archive.settings;
+
+import io.fireweed.client.defrag.DbSizes;
+import io.fireweed.client.defrag.DefragRule;
+import io.fireweed.format.fault.FailureText;
+import io.fireweed.format.fault.RefusedException;
+import java.util.Map;
+import java.util.Optional;
+
+/// The part of the file that makes the [MaintenanceSettings].
+final class MaintenanceSection {
+  private MaintenanceSection() {}
+
+  static MaintenanceSettings read(Setting setting) {
+    return findSection(setting, "defragment|defrag", "compact-after", "disarm")
+        .map(
+            section ->
+                new MaintenanceSettings(
+                    section
+                        .find("defragment")
+                        .map(MaintenanceSection::defragment)
+                        .orElse(Optional.of(MaintenanceSettings.Defragment.USUAL)),
+                    section
+                        .find("compact-after")
+                        .filter(age -> !AgentSections.isOff(age))
+                        .map(Setting::duration),
+                    section.find("disarm").map(AgentSections::isSwitchedOn).orElse(true)))
+        .orElse(MaintenanceSettings.OFF);
+  }
+
+  private static Optional<MaintenanceSettings.Defragment> defragment(Setting setting) {
+    MaintenanceSettings.Defragment usual = MaintenanceSettings.Defragment.USUAL;
+    return findSection(setting, "rule", "window", "every")
+        .map(
+            section ->
+                new MaintenanceSettings.Defragment(
+                    section.find("rule").map(MaintenanceSection::rule).orElse(usual.rule()),
+                    section.find("window").map(MaintenanceSection::window),
+                    section.find("every").map(Setting::duration).orElse(usual.every())));
+  }
+
+  /// {@return an empty section for `on`, and nothing for `off`}
+  private static Optional<Section> findSection(Setting setting, String... known) {
+    if (AgentSections.isOff(setting)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        AgentSections.isOn(setting) ? new Section(setting, Map.of()) : Section.of(setting, known));
+  }
+
+  private static String rule(Setting setting) {
+    String rule = setting.text().strip();
+    // A bare number or name would always hold.
+    if (!rule.matches("(?s).*[<>=].*")) {
+      throw setting.mistake("a comparison such as dbQuotaUsage > 0.8");
+    }
+    try {
+      boolean _ = DefragRule.holds(rule, new DbSizes(0, 0, 1).names());
+    } catch (RefusedException mistake) {
+      throw setting.invalid(
+          FailureText.of(mistake)
+              + "; a rule compares plain numbers with dbSize, dbSizeInUse, dbSizeFree, dbQuota and dbQuotaUsage");
+    }
+    return rule;
+  }
+
+  private static TimeWindow window(Setting setting) {
+    return TimeWindow.parse(setting.text())
+        .orElseThrow(
+            () ->
+                setting.mistake(
+                    "a window such as 02:00-04:00 or Sat-Sun 22:00-04:00 Europe/Berlin"));
+  }
+}

@@ -1,0 +1,82 @@
+package io.fireweed.archive.object;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.api.rpc.StatusResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.Test;
+
+class EtcdWarningGoldenTest {
+  private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
+  private static final long MB = 1_000_000;
+
+  @Test
+  void alarmsGoFromAStatusIntoTheHeadAndGrowOutdated() {
+    StatusResponse.Builder status =
+        StatusResponse.newBuilder()
+            .addErrors("memberID:10276657743932975437  alarm:NOSPACE ")
+            .addErrors("alarm:CORRUPT ")
+            .addErrors("something else");
+    assertThat(EtcdAlarm.reportedIn(List.of(status.build()))).isEmpty();
+    Head head =
+        EtcdAlarm.into(
+            after(0, _ -> 10), EtcdAlarm.reportedIn(List.of(status.setLeader(1).build())), START);
+    assertThat(head.notes("etcd-alarm"))
+        .containsExactly("NOSPACE 8e9e05c52164694d 1798761600000", "CORRUPT 0 1798761600000");
+    assertThat(EtcdWarning.allIn(head))
+        .map(EtcdWarning::kind)
+        .containsExactly(EtcdWarning.Kind.NOSPACE, EtcdWarning.Kind.CORRUPT);
+    Instant later = START.plus(Duration.ofHours(1));
+    assertThat(EtcdWarning.allIn(head.reaching(later, later, Duration.ZERO))).isEmpty();
+  }
+
+  @Test
+  void theSizeIsRecordedEachHourAndThinnedAfterADay() {
+    Head head = after(1, hour -> 10 + hour);
+    assertThat(DbGrowth.record(head, START.plusSeconds(7199)).notes("db-size"))
+        .containsExactly("1798761600000 11000000 10000000", "1798765200000 12000000 11000000");
+    assertThat(after(400, _ -> 10).notes("db-size")).hasSizeBetween(45, 51);
+    assertThat(DbGrowth.of(head.withNotes("db-size", List.of("damaged"))).samples()).isEmpty();
+  }
+
+  @Test
+  void steadyGrowthIsAnnouncedThirtyDaysAhead() {
+    assertThat(EtcdWarning.allIn(after(79, hour -> 1200 + hour))).isEmpty();
+    assertThat(EtcdWarning.allIn(after(81, hour -> 1200 + hour)))
+        .map(EtcdWarning::text)
+        .containsExactly(
+            "the db grows by 24 MB a day, and at that rate reaches its quota of 2.0 GB around 2027-02-03T08:00:00Z");
+  }
+
+  @Test
+  void aLeakAfterAQuietWeekIsAnnouncedWithinADay() {
+    assertThat(EtcdWarning.allIn(after(224, hour -> 100 + 20 * Math.max(0, hour - 200))))
+        .hasSize(1);
+  }
+
+  @Test
+  void anImportOrADailyCompactionIsNoGrowth() {
+    for (int hours = 24; hours < 100; hours++) {
+      assertThat(EtcdWarning.allIn(after(hours, hour -> hour < 40 ? 100 : 1000))).isEmpty();
+      assertThat(EtcdWarning.allIn(after(hours, hour -> 100 + 40 * (hour % 24)))).isEmpty();
+    }
+  }
+
+  private static Head after(int hours, IntUnaryOperator megabytes) {
+    Head head = Head.begin("0123456789abcdef", 1);
+    for (int hour = 0; hour <= hours; hour++) {
+      Instant now = START.plus(Duration.ofHours(hour));
+      long used = MB * megabytes.applyAsInt(hour);
+      head =
+          DbGrowth.record(
+              DbUsage.into(
+                  head.reaching(now, now, Duration.ZERO),
+                  List.of(new DbUsage(1, used + MB, used, 2000 * MB, now))),
+              now);
+    }
+    return head;
+  }
+}

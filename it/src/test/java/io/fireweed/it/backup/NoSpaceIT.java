@@ -1,0 +1,160 @@
+package io.fireweed.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fireweed.api.rpc.AlarmRequest;
+import io.fireweed.api.rpc.AlarmType;
+import io.fireweed.api.rpc.MaintenanceGrpc;
+import io.fireweed.archive.object.ObjectKind;
+import io.fireweed.fixtures.FreePorts;
+import io.fireweed.fixtures.Slow;
+import io.fireweed.it.cluster.Kind;
+import io.fireweed.it.cluster.Member;
+import io.fireweed.it.served.Client;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// etcd's own alarms are reported, and maintenance ends NOSPACE.
+@Slow
+class NoSpaceIT {
+  private static final long QUOTA_BYTES = 3_000_000;
+  private static final Duration EVERY = Duration.ofSeconds(1);
+
+  /// etcd learns the size of its db only at a commit, so writes can go far beyond the quota.
+  private static final String RARE_COMMITS = "--backend-batch-interval=10m";
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @EnumSource(names = {"GO_3_4", "GO_3_5"})
+  void etcdsAlarmsShowEverywhereAndChangeNoVerdict(Kind kind) throws IOException {
+    try (WatchedSite prod = new WatchedSite(folder, kind, 1, QUOTA_BYTES, EVERY, RARE_COMMITS)) {
+      int port = FreePorts.one();
+      prod.machines.getFirst().second = Optional.of("file:" + folder.resolve("second"));
+      prod.backUp("listen: " + port);
+      prod.startAgents();
+      fill(prod);
+      prod.awaitPost("warning", "nospace");
+      prod.awaitPost("warning", "quota");
+      prod.await(
+          () -> prod.machines.getFirst().read("status", "").out().contains("[nospace-alarm]"));
+      assertThat(prod.fireweed("status").requireSuccess().out())
+          .contains("covered", "[nospace-alarm]", "defrag --cluster", "etcdctl alarm disarm");
+      assertThat(prod.fireweed("status", "-w", "json").requireSuccess().out())
+          .contains("\"etcd_warnings\":[{\"kind\":\"nospace\"", "\"alarms\":[]");
+      assertThat(prod.fireweed("doctor").requireSuccess().out())
+          .contains("[nospace-alarm]", "[db-filling-up]", "compact-after");
+      assertThat(prod.logs()).contains("warning nospace: ");
+      assertThat(page(port, "/metrics"))
+          .containsPattern("fireweed_etcd_warning\\{.*\"nospace\".*} 1\n");
+      assertThat(page(port, "/healthz")).isEqualTo("ok\n");
+
+      prod.site.client().compact(prod.site.client().revision() - 1);
+      prod.await(
+          () -> {
+            prod.site.etcdctl("defrag --command-timeout=2m");
+            return prod.site.client().status().getDbSize() < QUOTA_BYTES / 2;
+          });
+      prod.awaitPost("resolved", "quota");
+      assertThat(prod.fireweed("status").out()).contains("has room again", "alarm disarm");
+      prod.site.etcdctl("alarm disarm");
+      prod.awaitPost("resolved", "nospace");
+      assertThat(prod.posts("warning")).hasSize(2);
+
+      prod.site
+          .client()
+          .call(
+              MaintenanceGrpc.getAlarmMethod(),
+              AlarmRequest.newBuilder()
+                  .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                  .setMemberID(prod.site.id(0))
+                  .setAlarm(AlarmType.CORRUPT)
+                  .build());
+      prod.awaitPost("warning", "corrupt");
+      assertThat(prod.fireweed("status").requireSuccess().out()).contains("[corrupt-alarm]");
+      assertThat(prod.fireweed("doctor").out()).contains("[corrupt-alarm]");
+      assertThat(prod.posts("alarm")).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"GO_3_4, 3", "GO_3_5, 3", "OURS, 1"})
+  void aFullClusterIsCompactedDefragmentedAndDisarmed(Kind kind, int size) throws IOException {
+    try (WatchedSite prod = new WatchedSite(folder, kind, size, QUOTA_BYTES, EVERY, RARE_COMMITS)) {
+      fill(prod);
+      prod.backUp("maintenance: {compact-after: 1s, defragment: {window: 00:00-24:00}}");
+      prod.startAgents();
+      prod.await(() -> prod.logs().contains("disarmed NOSPACE"));
+      prod.await(() -> prod.write(client -> client.put("after", "the alarm")));
+      for (int i = 0; i < size; i++) {
+        prod.agents.get(i).awaitLog("defragmented " + prod.site.member(i).name());
+        prod.agents.get(i).await(coverage -> coverage.warnings().isEmpty());
+      }
+      prod.requireWholeBackups();
+      assertThat(prod.machines.getFirst().contents("@latest").keys()).hasSize(2);
+    }
+  }
+
+  @Test
+  void maintenanceWaitsForAnOpenRecoveryAndForAMachineInTheSecondRepository() throws IOException {
+    try (WatchedSite prod =
+        new WatchedSite(folder, Kind.GO_3_4, 1, QUOTA_BYTES, EVERY, RARE_COMMITS)) {
+      Saver timer = new Saver(folder, prod.site.urls());
+      timer.id = "timer";
+      timer.location = "file:" + folder.resolve("second");
+      prod.machines.getFirst().second = Optional.of(timer.location);
+      prod.site.client().put("key", "first");
+      // Its head looks as old as after an outage of the store.
+      timer.ahead = Duration.ofHours(-1);
+      timer.backup();
+      timer.ahead = Duration.ZERO;
+      fill(prod);
+      prod.backUp("maintenance: {compact-after: 1s, defragment: {window: 00:00-24:00}}");
+      prod.fireweed("recover", "--at=rev:2").requireSuccess();
+      prod.startAgents();
+      RunningAgent agent = prod.agents.getFirst();
+      agent.awaitLog("compaction waits: the recovery plan");
+      agent.awaitLog("defragmentation waits: the recovery plan");
+      assertThat(agent.log()).doesNotContain("compacted", "defragmenting");
+
+      prod.fireweed("recover", "cancel").requireSuccess();
+      agent.awaitLog("the machine timer has saved only up to revision 2 in " + timer.location);
+      assertThat(agent.log()).doesNotContain("disarmed");
+      timer.backup();
+      agent.awaitLog("disarmed NOSPACE");
+      assertThat(timer.current().all(ObjectKind.HOLE)).isEmpty();
+    }
+  }
+
+  /// Leaves more old revisions than fit, so that only a compaction makes room.
+  private static void fill(WatchedSite prod) {
+    Consumer<Client> put = client -> client.put("key", "x".repeat(100_000));
+    for (int i = 0; i < 40; i++) {
+      prod.write(put);
+    }
+    prod.await(
+        () -> {
+          prod.site.members().forEach(Member::catchUp);
+          // This commits the db, and leaves no free pages.
+          prod.site.etcdctl("defrag --cluster --command-timeout=2m");
+          return !prod.write(put);
+        });
+  }
+
+  private static String page(int port, String path) throws IOException {
+    try (InputStream in = URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.fireweed.recovery.maintenance;
+
+import io.fireweed.archive.object.EtcdAlarm;
+import io.fireweed.client.defrag.CarefulDefrag;
+import io.fireweed.client.defrag.DbSizes;
+import io.fireweed.format.fault.RefusedException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+
+/// What one look at a cluster has shown.
+///
+/// @param members those that have answered
+/// @param unhealthy the names of the voters that have not answered a linearizable read
+record ClusterState(
+    long clusterId,
+    List<MemberState> members,
+    List<String> unhealthy,
+    Set<EtcdAlarm.Type> alarms,
+    long revision,
+    long compactRevision) {
+  enum Role {
+    FOLLOWER,
+    LEADER,
+    LEARNER
+  }
+
+  /// @param sizes with etcd's usual quota, unless `isQuotaKnown`
+  record MemberState(
+      long id, String name, Role role, String version, DbSizes sizes, boolean isQuotaKnown) {
+    boolean hasRoom() {
+      return isQuotaKnown && sizes.usage() < CarefulDefrag.SAFE_SHARE;
+    }
+  }
+
+  /// {@return the voters in the order of their turns: by name, and the leader last}
+  List<MemberState> voters() {
+    return members.stream()
+        .filter(member -> member.role() != Role.LEARNER)
+        .sorted(
+            Comparator.comparing(MemberState::role)
+                .thenComparing(MemberState::name)
+                .thenComparingLong(MemberState::id))
+        .toList();
+  }
+
+  boolean isAlone() {
+    return voters().size() == 1 && unhealthy.isEmpty();
+  }
+
+  boolean isFull() {
+    return alarms.contains(EtcdAlarm.Type.NOSPACE);
+  }
+
+  boolean has(long member, Role role) {
+    return members.stream().anyMatch(one -> one.id() == member && one.role() == role);
+  }
+
+  /// Unlike etcd's own health check, this accepts a NOSPACE alarm.
+  void requireHealthy() {
+    requireIntact();
+    if (!unhealthy.isEmpty()) {
+      throw new RefusedException(
+          "not every voter is healthy: " + String.join(", ", unhealthy),
+          "check them: etcdctl endpoint status --cluster");
+    }
+  }
+
+  void requireIntact() {
+    if (alarms.contains(EtcdAlarm.Type.CORRUPT)) {
+      throw new RefusedException(
+          "etcd's alarm CORRUPT is raised", "see the remedy: fireweed status -c FILE");
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package io.fireweed.recovery.maintenance;
+
+import io.fireweed.api.rpc.Member;
+import io.fireweed.api.rpc.StatusResponse;
+import io.fireweed.archive.capture.member.AnsweringMember;
+import io.fireweed.archive.capture.member.LinearizableRead;
+import io.fireweed.archive.capture.member.LiveCluster;
+import io.fireweed.archive.capture.member.MemberConnections;
+import io.fireweed.archive.capture.member.MemberFailure;
+import io.fireweed.archive.object.EtcdAlarm;
+import io.fireweed.client.ClientOptions;
+import io.fireweed.client.MemberMetrics;
+import io.fireweed.client.Rpc;
+import io.fireweed.client.defrag.CarefulDefrag;
+import io.fireweed.client.defrag.DbSizes;
+import io.fireweed.format.fault.UnavailableException;
+import io.fireweed.format.schema.MemberId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// The members of a running cluster, with connections that last from round to round.
+final class LiveMembers implements MemberCalls, AutoCloseable {
+  private static final Duration READ_LIMIT = Duration.ofSeconds(5);
+  private static final Duration WORK_LIMIT = Duration.ofMinutes(10);
+
+  /// Before 3.6, a quota costs the whole page of metrics.
+  private static final Duration QUOTA_MEMORY = Duration.ofMinutes(10);
+
+  private final ClientOptions options;
+  private final MemberConnections connections = new MemberConnections();
+  private final SequencedMap<Long, AnsweringMember> healthy = new LinkedHashMap<>();
+  private final Map<Long, Long> quotas = new HashMap<>();
+  private long quotasNanos = System.nanoTime();
+  private volatile boolean isDefragmenting;
+
+  LiveMembers(ClientOptions options) {
+    this.options = options;
+  }
+
+  ClusterState look() throws IOException {
+    return look(_ -> true);
+  }
+
+  /// Upstream's members answer no read while they defragment. Ours do, so their metrics are asked.
+  @Override
+  public ClusterState lookClosely() throws IOException {
+    return look(
+        member -> {
+          // It fails if another member has come to answer at this address.
+          StatusResponse _ = member.status();
+          return new MemberMetrics(member.endpoint(), options.tls())
+                  .find("etcd_disk_defrag_inflight")
+                  .orElse(0)
+              == 0;
+        });
+  }
+
+  private ClusterState look(Predicate<AnsweringMember> isIdle) throws IOException {
+    connections.tidy();
+    healthy.clear();
+    try {
+      LiveCluster cluster = LiveCluster.reach(connections, options, Optional.empty());
+      for (AnsweringMember voter : cluster.voters()) {
+        if (voter.follows()
+            && isIdle.test(voter)
+            && at(voter, READ_LIMIT).findUnhealthy().isEmpty()) {
+          healthy.put(voter.id(), voter);
+        }
+      }
+      return describe(cluster);
+    } catch (MemberFailure failure) {
+      connections.retireAll();
+      throw failure.fault();
+    }
+  }
+
+  private ClusterState describe(LiveCluster cluster) {
+    AnsweringMember source = anyHealthy();
+    Set<EtcdAlarm.Type> alarms =
+        EtcdAlarm.reportedIn(healthy.values().stream().map(AnsweringMember::first).toList())
+            .stream()
+            .map(EtcdAlarm::type)
+            .collect(Collectors.toSet());
+    if (!alarms.isEmpty() || System.nanoTime() - quotasNanos > QUOTA_MEMORY.toNanos()) {
+      quotas.clear();
+      quotasNanos = System.nanoTime();
+    }
+    List<ClusterState.MemberState> members = new ArrayList<>();
+    List<String> unhealthy = new ArrayList<>();
+    for (Member listed : LiveCluster.listedBy(source)) {
+      String name =
+          listed.getName().isEmpty() ? new MemberId(listed.getID()).toString() : listed.getName();
+      cluster.members().stream()
+          .filter(member -> member.id() == listed.getID())
+          .forEach(member -> members.add(describe(cluster, member, name)));
+      if (!listed.getIsLearner() && !healthy.containsKey(listed.getID())) {
+        unhealthy.add(name);
+      }
+    }
+    LinearizableRead read = LinearizableRead.takeUndated(source);
+    return new ClusterState(
+        source.clusterId(), members, unhealthy, alarms, read.revision(), read.compactRevision());
+  }
+
+  private ClusterState.MemberState describe(
+      LiveCluster cluster, AnsweringMember member, String name) {
+    StatusResponse status = member.first();
+    long quota = quotas.computeIfAbsent(member.id(), _ -> cluster.askQuotaBytes(member));
+    ClusterState.Role voter =
+        status.getLeader() == member.id() ? ClusterState.Role.LEADER : ClusterState.Role.FOLLOWER;
+    return new ClusterState.MemberState(
+        member.id(),
+        name,
+        status.getIsLearner() ? ClusterState.Role.LEARNER : voter,
+        status.getVersion(),
+        DbSizes.of(status.toBuilder().setDbSizeQuota(quota).build(), DbSizes.USUAL_QUOTA_BYTES),
+        quota != 0);
+  }
+
+  @Override
+  public void handOver(long leader, long successor) {
+    at(Objects.requireNonNull(healthy.get(leader)), AnsweringMember.CALL_LIMIT).handOver(successor);
+  }
+
+  @Override
+  public void defragment(long member) {
+    isDefragmenting = true;
+    try {
+      at(Objects.requireNonNull(healthy.get(member)), WORK_LIMIT).defragment();
+    } finally {
+      isDefragmenting = false;
+    }
+  }
+
+  /// {@return whether a call to defragment is waiting for its answer} For any thread.
+  boolean isDefragmenting() {
+    return isDefragmenting;
+  }
+
+  /// {@return false if somebody else was faster}
+  boolean compact(long revision) {
+    return at(anyHealthy(), WORK_LIMIT).compact(revision);
+  }
+
+  void disarm(LongConsumer disarmed) {
+    at(anyHealthy(), AnsweringMember.CALL_LIMIT).disarm(disarmed);
+  }
+
+  private AnsweringMember anyHealthy() {
+    return healthy.values().stream()
+        .findFirst()
+        .orElseThrow(() -> new UnavailableException("no voter answers a linearizable read"));
+  }
+
+  private static CarefulDefrag at(AnsweringMember member, Duration limit) {
+    return new CarefulDefrag(
+        new CarefulDefrag.Calls() {
+          @Override
+          public <Q, A> A ask(Rpc<Q, A> rpc, Q request) {
+            return member.client().askOnce(member.endpoint(), rpc, request, limit);
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    connections.close();
+  }
+}

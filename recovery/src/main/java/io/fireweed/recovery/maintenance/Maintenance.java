@@ -1,0 +1,222 @@
+package io.fireweed.recovery.maintenance;
+
+import io.fireweed.archive.catalog.Catalog;
+import io.fireweed.archive.catalog.Folder;
+import io.fireweed.archive.object.EtcdWarning;
+import io.fireweed.archive.object.Repository;
+import io.fireweed.archive.settings.MaintenanceSettings;
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.store.ObjectStore;
+import io.fireweed.archive.store.Persistence;
+import io.fireweed.archive.store.Stores;
+import io.fireweed.format.fault.Code;
+import io.fireweed.format.fault.Fault;
+import io.fireweed.format.fault.Finding;
+import io.fireweed.format.fault.RefusedException;
+import io.fireweed.format.schema.MemberId;
+import io.fireweed.recovery.backup.MachineBackup;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// One agent's maintenance of one cluster, under one reading of the configuration. One thread runs
+/// its rounds.
+public final class Maintenance implements Closeable {
+  private final MachineBackup backup;
+  private final MaintenanceSettings settings;
+  private final InstantSource clock;
+  private final Consumer<String> log;
+  private final Repository first;
+  private final LiveMembers members;
+  private final DefragTurns turns;
+  private final Preconditions preconditions;
+  private final Optional<Defragmenter> defragmenter;
+  private final SavingMachines machines = new SavingMachines(System::nanoTime);
+  private long compactionDueNanos = System.nanoTime();
+  private volatile boolean isOtherPaused;
+
+  /// The parts of a round, in their order.
+  public enum Task {
+    COMPACT("compaction"),
+    DEFRAGMENT("defragmentation"),
+    DISARM("disarming NOSPACE");
+
+    private final String noun;
+
+    Task(String noun) {
+      this.noun = noun;
+    }
+  }
+
+  /// @param obstacles for each task that was due and was not done, the reason
+  /// @param isFull whether the cluster had a NOSPACE alarm
+  /// @param hasChanged whether sizes or alarms have changed, which the next backup run notes
+  public record Outcome(Map<Task, Finding> obstacles, boolean isFull, boolean hasChanged) {}
+
+  private interface Work {
+    /// {@return whether it has changed the cluster}
+    boolean run() throws IOException;
+  }
+
+  /// @param log receives a line for each change to the cluster
+  public Maintenance(MachineBackup backup, InstantSource clock, Consumer<String> log)
+      throws IOException {
+    this.backup = backup;
+    this.settings = backup.settings().agent().maintenance();
+    this.clock = clock;
+    this.log = log;
+    this.first = open(backup.settings(), backup.settings().repository());
+    this.members = new LiveMembers(backup.cluster().client());
+    this.turns = new DefragTurns(first.store(), backup.cluster().name(), System::nanoTime);
+    this.preconditions = new Preconditions(backup, first, clock);
+    this.defragmenter =
+        settings
+            .defragment()
+            .map(rule -> new Defragmenter(rule, members, turns, preconditions, clock, log));
+  }
+
+  /// Does what is due. A task that is blocked holds up no other.
+  ///
+  /// @throws Fault if the cluster does not answer
+  public Outcome round() throws IOException {
+    ClusterState before = look();
+    Map<Task, Finding> obstacles = new EnumMap<>(Task.class);
+    ClusterState compacted =
+        attempt(Task.COMPACT, () -> compact(before), obstacles) ? look() : before;
+    boolean hasDefragmented =
+        attempt(
+            Task.DEFRAGMENT,
+            () -> defragmenter.isPresent() && defragmenter.get().run(compacted),
+            obstacles);
+    ClusterState after = hasDefragmented ? look() : compacted;
+    boolean hasDisarmed = attempt(Task.DISARM, () -> disarm(after), obstacles);
+    return new Outcome(obstacles, after.isFull(), hasDefragmented || hasDisarmed);
+  }
+
+  /// {@return whether a member is silent because an agent defragments it} For any thread.
+  public boolean isMemberPaused() {
+    return isOtherPaused || members.isDefragmenting();
+  }
+
+  private ClusterState look() throws IOException {
+    boolean isHealthy = false;
+    try {
+      ClusterState cluster = members.look();
+      isHealthy = cluster.unhealthy().isEmpty();
+      return cluster;
+    } finally {
+      isOtherPaused = !isHealthy && defragmenter.isPresent() && isTurnTaken();
+    }
+  }
+
+  private boolean isTurnTaken() {
+    try {
+      turns.refresh();
+      return turns.isTaken();
+    } catch (Fault | IOException unread) {
+      // Then nothing excuses the silent member.
+      return false;
+    }
+  }
+
+  private static boolean attempt(Task task, Work work, Map<Task, Finding> obstacles) {
+    try {
+      return work.run();
+    } catch (Fault | IOException reason) {
+      Finding found =
+          Finding.of(reason, Code.MAINTENANCE_BLOCKED, "the agent tries again by itself");
+      obstacles.put(task, found.withMessage(task.noun + " waits: " + found.message()));
+      return false;
+    }
+  }
+
+  private boolean compact(ClusterState cluster) throws IOException {
+    if (settings.compactAfter().isEmpty()
+        || cluster.revision() - 1 <= cluster.compactRevision()
+        || (System.nanoTime() - compactionDueNanos < 0 && !cluster.isFull())) {
+      return false;
+    }
+    cluster.requireIntact();
+    Compactor compactor =
+        new Compactor(settings.compactAfter().get(), backup.settings().schedule().every());
+    Compactor.Choice choice;
+    try {
+      choice = choose(compactor, cluster);
+    } catch (Fault | IOException failure) {
+      machines.forget();
+      throw failure;
+    }
+    boolean hasCompacted = false;
+    if (choice.revision().isPresent()) {
+      preconditions.requireNoRecovery();
+      hasCompacted = members.compact(choice.revision().get());
+      if (hasCompacted) {
+        log.accept("compacted up to revision " + choice.revision().get());
+      }
+    }
+    if (choice.laggard().isPresent()) {
+      Compactor.Saved laggard = choice.laggard().get();
+      throw new RefusedException(
+          "the machine "
+              + laggard.machine()
+              + " has saved only up to revision "
+              + laggard.revision()
+              + " in "
+              + laggard.repository(),
+          "repair or stop the backups of that machine; see: fireweed points REPO");
+    }
+    compactionDueNanos = System.nanoTime() + compactor.step().toNanos();
+    return hasCompacted;
+  }
+
+  private Compactor.Choice choose(Compactor compactor, ClusterState cluster) throws IOException {
+    Instant now = clock.instant();
+    Catalog catalog = preconditions.read(first).withLast(compactor.age().plus(compactor.step()));
+    Folder own = preconditions.requireCurrent(catalog, cluster);
+    List<Compactor.Saved> saved = new ArrayList<>(machines.in(catalog, cluster, now));
+    if (backup.settings().second().isPresent()) {
+      Repository second = open(backup.settings(), backup.settings().second().get());
+      try (ObjectStore _ = second.store()) {
+        Catalog other = preconditions.read(second);
+        Folder _ = preconditions.requireCurrent(other, cluster);
+        saved.addAll(machines.in(other, cluster, now));
+      }
+    }
+    return compactor.choose(Compactor.revisionsIn(own), saved, cluster.compactRevision(), now);
+  }
+
+  private boolean disarm(ClusterState cluster) {
+    if (!settings.disarms() || !cluster.isFull()) {
+      return false;
+    }
+    cluster.requireHealthy();
+    for (ClusterState.MemberState member : cluster.members()) {
+      if (!member.hasRoom()) {
+        throw new RefusedException(
+            member.isQuotaKnown()
+                ? "the db of " + member.name() + " is not below 90 % of its quota"
+                : member.name() + " does not report its quota",
+            EtcdWarning.NOSPACE_HINT);
+      }
+    }
+    members.disarm(id -> log.accept("disarmed NOSPACE of member " + new MemberId(id)));
+    return true;
+  }
+
+  private static Repository open(Settings all, String location) throws IOException {
+    return new Repository(Stores.open(location, all.environment(), Persistence.NONE), all.keys());
+  }
+
+  @Override
+  public void close() throws IOException {
+    members.close();
+    first.store().close();
+  }
+}
