@@ -16,8 +16,8 @@ encryption:
   # A Secret with the entry recovery-kit.txt. It needs to exist only while you read backups.
   kitSecret: recovery-kit
 
-# More sections of fireweed.yaml: backup, keep, pins, notify, drill, ui, environment and rclone-conf.
-# Without keep, no backup is ever deleted.
+# More sections of fireweed.yaml: backup, keep, pins, notify, drill, maintenance, ui, environment and rclone-conf.
+# Without keep, no backup is ever deleted. Without maintenance, no member is ever defragmented.
 settings: {}
 
 # The client URLs of an etcd that already runs. If you set them, the chart runs one agent and no etcd.

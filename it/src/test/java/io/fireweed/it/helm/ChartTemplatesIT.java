@@ -3,6 +3,8 @@ package io.fireweed.it.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fireweed.archive.settings.Settings;
+import io.fireweed.archive.settings.SettingsFile;
 import io.fireweed.fixtures.ProgramRun;
 import io.fireweed.fixtures.Slow;
 import io.fireweed.it.Checkout;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +71,7 @@ class ChartTemplatesIT {
     "settings.notify.heartbeat=a.example.org, heartbeat",
     "settings.drill=daily, drill",
     "settings.pins.for=7, for",
+    "settings.maintenance.defragment.window=night, window",
     "settings.ui.port=80, port",
     "etcd.image=localhost/etcd:v3.5.9, etcd.image",
     "etcd.flags.force-new-cluster=true, etcd.flags.force-new-cluster",
@@ -124,6 +128,31 @@ class ChartTemplatesIT {
     assertThat(render("serviceAccountName=mine,serviceAccount=null"))
         .contains("serviceAccountName: \"mine\"")
         .doesNotContain("kind: ServiceAccount");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "=true",
+        ".defragment.window=Sat 02:00-04:00",
+        ".defragment.rule=dbQuotaUsage > 0.5"
+      })
+  void aPodWithMaintenanceKnowsItsMemberAndDataDirectory(String setting, @TempDir Path pod)
+      throws IOException {
+    String configuration =
+        render("fullnameOverride=etcd,settings.maintenance" + setting)
+            .replaceFirst("(?s).*fireweed.yaml: \\|\n(.*?)\n---.*", "$1");
+
+    Settings settings =
+        SettingsFile.read(
+            Files.writeString(pod.resolve("fireweed.yaml"), configuration),
+            Map.of("POD_NAME", "etcd-1"),
+            _ -> Optional.empty());
+
+    assertThat(settings.agent().maintenance().defragment()).isPresent();
+    assertThat(settings.member().map(Settings.Member::name)).contains("etcd-1");
+    assertThat(settings.member().map(Settings.Member::dataDir))
+        .contains(Path.of("/var/lib/etcd/data"));
   }
 
   @Test
