@@ -186,7 +186,7 @@ public final class Agent {
           stopping,
           event -> {
             host.log().accept(cluster, event.printed());
-            notifier.send(event);
+            notifier.send(event, Optional.empty());
           });
     }
   }
@@ -337,7 +337,8 @@ public final class Agent {
                 : host.advice()
                     .of(place.cluster(), place.location(), "hint: " + event.hint())
                     .substring("hint: ".length()),
-            event.time()));
+            event.time()),
+        copy.flatMap(_ -> loopsOf(place.cluster()).stream().findFirst()).map(this::coverage));
   }
 
   private Coverage coverage(ClusterLoops loops) {

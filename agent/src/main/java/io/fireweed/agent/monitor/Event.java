@@ -1,5 +1,6 @@
 package io.fireweed.agent.monitor;
 
+import io.fireweed.agent.status.Coverage;
 import io.fireweed.format.fault.Code;
 import io.fireweed.format.text.JsonQuoting;
 import java.time.Instant;
@@ -58,9 +59,12 @@ public record Event(
 
   /// {@return the body of a webhook} Slack and Mattermost show `text`, and Discord `content`. An
   /// event may quote keys, which must not notify anybody; `message` has them unchanged.
-  String json(String machine) {
+  ///
+  /// @param copy the state of the protected copy, if this machine keeps one
+  String json(String machine, Optional<Coverage> copy) {
     String shown = "Fireweed on " + machine + ": " + cluster + ": " + printed();
-    return Stream.of(
+    Stream<Map.Entry<String, String>> fields =
+        Stream.of(
             Map.entry("text", MENTION.matcher(shown).replaceAll("$0" + ZERO_WIDTH_SPACE)),
             Map.entry("event", change.word()),
             Map.entry("kind", kind),
@@ -68,15 +72,29 @@ public record Event(
             Map.entry("repository", repository),
             Map.entry("machine", machine),
             Map.entry("message", text),
-            Map.entry("time", time.truncatedTo(ChronoUnit.MILLIS).toString()),
+            Map.entry("time", format(time)),
             Map.entry("code", code.map(Code::word).orElse("")),
-            Map.entry("content", forDiscord(shown)))
+            Map.entry("content", forDiscord(shown)));
+    return Stream.concat(fields, copy.stream().flatMap(Event::fieldsOfCopy))
         .map(
             field ->
                 JsonQuoting.PRINTED.quote(field.getKey())
                     + ":"
                     + JsonQuoting.PRINTED.quote(field.getValue()))
         .collect(Collectors.joining(",", "{", ",\"allowed_mentions\":{\"parse\":[]}}"));
+  }
+
+  private static Stream<Map.Entry<String, String>> fieldsOfCopy(Coverage copy) {
+    return Stream.of(
+        Map.entry("copy_time", copy.copied().map(Event::format).orElse("")),
+        Map.entry("drill_time", copy.drill().map(drill -> format(drill.time())).orElse("")),
+        Map.entry(
+            "drill_result",
+            copy.drill().map(drill -> drill.failure().isEmpty() ? "passed" : "failed").orElse("")));
+  }
+
+  private static String format(Instant moment) {
+    return moment.truncatedTo(ChronoUnit.MILLIS).toString();
   }
 
   /// A code block keeps keys and commands from being read as Markdown.

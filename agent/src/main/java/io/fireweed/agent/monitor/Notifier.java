@@ -1,5 +1,6 @@
 package io.fireweed.agent.monitor;
 
+import io.fireweed.agent.status.Coverage;
 import io.fireweed.archive.settings.AgentSettings;
 import io.fireweed.archive.settings.Settings;
 import io.fireweed.archive.store.WebAddress;
@@ -54,21 +55,18 @@ public final class Notifier implements AutoCloseable {
     this.log = log;
   }
 
-  public void send(Event event) {
+  /// @param copy the state of the protected copy, if this machine keeps one
+  public void send(Event event, Optional<Coverage> copy) {
     if (settings.get().agent().notifications().webhook().isPresent()) {
-      posting.execute(() -> post(event));
+      posting.execute(() -> post(event.json(machine, copy)));
     }
   }
 
-  private void post(Event event) {
+  private void post(String body) {
     Retry retry = Retry.doubling(Duration.ofMillis(500), Duration.ofMinutes(1)).atMost(MAX_TRIES);
     boolean isSettled;
     do {
-      isSettled =
-          call(
-              "webhook",
-              AgentSettings.Notify::webhook,
-              address -> address.postJson(event.json(machine)));
+      isSettled = call("webhook", AgentSettings.Notify::webhook, address -> address.postJson(body));
     } while (!isSettled && retry.again());
   }
 

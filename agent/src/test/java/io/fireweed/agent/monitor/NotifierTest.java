@@ -48,7 +48,8 @@ class NotifierTest {
 
   private static Map<?, ?> body(String text) {
     return (Map<?, ?>)
-        new Load(LoadSettings.builder().build()).loadFromString(event(text).json("m1"));
+        new Load(LoadSettings.builder().build())
+            .loadFromString(event(text).json("m1", Optional.empty()));
   }
 
   /// Sends two events to a webhook that answers its first post with `status`.
@@ -73,8 +74,8 @@ class NotifierTest {
     Settings settings = SettingsFile.read(file, Map.of(), _ -> Optional.empty());
     hook.start();
     try (Notifier notifier = new Notifier("m1", () -> settings, log::add)) {
-      notifier.send(event("first"));
-      notifier.send(event("second"));
+      notifier.send(event("first"), Optional.empty());
+      notifier.send(event("second"), Optional.empty());
       Eventually.within(
           Duration.ofMinutes(2),
           log::toString,

@@ -229,6 +229,8 @@ class ProtectedCopyIT extends Scenarios {
       load.pause();
       strike(disaster);
       inbox.await(AgentAlarm.Kind.COPY_SOURCE);
+      assertThat(inbox.take().getFirst())
+          .contains("\"copy_time\":\"2", "\"drill_result\":\"passed\"");
       try (InputStream metrics =
           URI.create("http://" + address + "/metrics").toURL().openStream()) {
         assertThat(new String(metrics.readAllBytes(), UTF_8))
