@@ -196,6 +196,8 @@ class AgentAlarmsIT {
       site.start();
       awaitPost(agent, "resolved", "failing");
       Eventually.within(Member.PATIENCE, agent::log, () -> beats.get() > before);
+      agent.setClockAhead(Duration.ofMinutes(1));
+      awaitPost(agent, "resolved", "behind");
     }
   }
 

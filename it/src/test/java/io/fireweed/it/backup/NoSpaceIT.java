@@ -60,6 +60,7 @@ class NoSpaceIT {
           .containsPattern("fireweed_etcd_warning\\{.*\"nospace\".*} 1\n");
       assertThat(page(port, "/healthz")).isEqualTo("ok\n");
 
+      prod.agents.getFirst().await(1, RunningAgent.stored(prod.site.client().revision()));
       prod.site.client().compact(prod.site.client().revision() - 1);
       prod.await(
           () -> {
