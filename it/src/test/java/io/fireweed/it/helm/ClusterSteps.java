@@ -220,7 +220,7 @@ final class ClusterSteps {
   }
 
   void requireNoAlarm() {
-    namespace.run("helm test etcd --logs");
+    namespace.run("helm test etcd");
   }
 
   /// Another release: one member of Fireweed's server, without TLS, authentication or encryption.
@@ -243,7 +243,7 @@ final class ClusterSteps {
         helm upgrade ours fireweed-*.tgz --reuse-values --set replicas=3
         kubectl rollout status statefulset/ours
         kubectl exec ours-2 -- etcdctl get a | grep kept
-        helm test ours --logs
+        helm test ours
         helm uninstall ours --wait
         """);
   }

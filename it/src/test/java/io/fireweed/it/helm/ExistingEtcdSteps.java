@@ -75,7 +75,7 @@ final class ExistingEtcdSteps {
         });
     writes.start("etcd");
     writes.requireAll();
-    namespace.run("helm test etcd --logs");
+    namespace.run("helm test etcd");
     writes.stop();
     namespace.delete();
   }
