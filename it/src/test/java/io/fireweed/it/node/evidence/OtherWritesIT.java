@@ -146,6 +146,8 @@ class OtherWritesIT extends Scenarios {
     m3.kill();
     m3.node("join").ends(0);
     site.write("before");
+    // A log notes a commit only with a later entry. Without these, m3 may not count its deletion.
+    m3.put("last", "last");
     m3.kill();
     long revision = site.write("meanwhile", List.of(m1, m2));
     m1.ask(
