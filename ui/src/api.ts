@@ -64,7 +64,7 @@ export interface Cluster {
   members: Member[];
   hashes: { verdict: 'agree' | 'differ' | 'unknown'; told: string };
   /** Of the member that is nearest to its quota. */
-  db: { bytes: number; quotaBytes: number | null; percent: number } | null;
+  db: { bytes: number; quotaBytes: number | null; percent: number; warning: Alarm | null } | null;
   warnings: EtcdWarning[];
   alarms: Alarm[];
   /** A recovery plan is open. */

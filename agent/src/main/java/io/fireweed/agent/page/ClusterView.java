@@ -105,9 +105,18 @@ record ClusterView(
 
   record Hashes(MemberAgreement.Verdict verdict, String told) {}
 
-  record Db(long bytes, Optional<Long> quotaBytes, long percent) {
-    static Db of(DbUsage db) {
-      return new Db(db.sizeBytes(), db.findQuotaBytes(), db.percent());
+  /// @param warning is among `warnings` too, and stays for programs that read it here
+  record Db(long bytes, Optional<Long> quotaBytes, long percent, Optional<AlarmLine> warning) {
+    static Db of(DbUsage db, UnaryOperator<String> advice) {
+      Failure.Advice next = Failure.Advice.of(DbUsage.HINT, advice);
+      return new Db(
+          db.sizeBytes(),
+          db.findQuotaBytes(),
+          db.percent(),
+          db.findWarning()
+              .map(
+                  text ->
+                      new AlarmLine("quota", Optional.empty(), text, next.hint(), next.command())));
     }
   }
 
@@ -203,7 +212,7 @@ record ClusterView(
             .map(member -> new Member(member.getKey(), member.getValue()))
             .toList(),
         new Hashes(agreement.verdict(), agreement.evidence()),
-        coverage.db().map(Db::of),
+        coverage.db().map(db -> Db.of(db, listing.voice().advice())),
         coverage.warnings().stream()
             .map(warning -> Warning.of(warning, listing.voice().advice()))
             .toList(),
