@@ -11,9 +11,11 @@ import io.fireweed.it.served.Client;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two clusters of three get the same load side by side: a tenth of their quota of 256 MB a minute.
-/// The one with maintenance keeps two minutes of revisions, and takes four times its quota. The
-/// other fills up, with a warning before.
+/// The one with maintenance keeps two minutes of revisions, has the default settings otherwise, and
+/// takes four times its quota. The other fills up, with a warning before.
 ///
 /// That takes 40 minutes. `-Dmaintenance.scale=N` divides the quota and all times by N.
 @Slow
@@ -31,9 +33,6 @@ class MaintenanceLoadIT {
   private static final int SCALE = Integer.getInteger("maintenance.scale", 1);
   private static final long QUOTA_BYTES = 256_000_000L / SCALE;
   private static final Duration MINUTE = Duration.ofMinutes(1).dividedBy(SCALE);
-  private static final int VALUE_BYTES = 32_000;
-  private static final long PUTS_A_QUOTA = QUOTA_BYTES / VALUE_BYTES;
-  private static final Duration PACE = MINUTE.multipliedBy(10).dividedBy(PUTS_A_QUOTA);
   private static final String GUILTY = "/jobs/";
 
   @TempDir Path folder;
@@ -43,28 +42,29 @@ class MaintenanceLoadIT {
     try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
       Future<Long> full = beside.submit(this::runWithout);
       runWith();
-      assertThat(Waiting.on(full)).isBetween(PUTS_A_QUOTA / 2, 2 * PUTS_A_QUOTA);
+      assertThat(Waiting.on(full)).isBetween(QUOTA_BYTES / 2, 2 * QUOTA_BYTES);
     }
   }
 
   private void runWith() throws IOException {
     try (WatchedSite prod = site("on")) {
-      prod.backUp(
-          "maintenance: {compact-after: %dms, defragment: {rule: dbSizeFree > dbQuota/20, every: %dms}}"
-              .formatted(2 * MINUTE.toMillis(), 10 * MINUTE.toMillis()));
+      prod.backUp("maintenance: {compact-after: %dms}".formatted(2 * MINUTE.toMillis()));
       prod.startAgents();
-      Map<String, Long> acknowledged = new TreeMap<>();
+      Load load = new Load(prod);
       long largestBytes = 0;
-      long start = System.nanoTime();
-      for (long i = 0; i < 4 * PUTS_A_QUOTA; i++) {
-        assertThat(write(prod, i, acknowledged)).as(prod::logs).isTrue();
-        if (i % (PUTS_A_QUOTA / 100) == 0) {
+      while (load.writtenBytes < 4 * QUOTA_BYTES) {
+        assertThat(load.writeNext()).as(prod::logs).isTrue();
+        if (load.puts % 50 == 0) {
           largestBytes = Math.max(largestBytes, prod.site.client().status().getDbSize());
         }
       }
-      long pacePercent = 100 * 40 * MINUTE.toNanos() / (System.nanoTime() - start);
+      Duration took = load.elapsed();
       prod.requireWholeBackups();
-      assertThat(prod.posts("warning")).as(prod.logs()).isEmpty();
+      // The keys that pile up can take the db beyond 80 % of its quota.
+      assertThat(prod.posts("warning"))
+          .as(prod.logs())
+          .isEqualTo(
+              largestBytes > 0.75 * QUOTA_BYTES ? prod.posts("warning", "quota") : List.of());
       assertThat(prod.logs())
           .contains("defragmented m1", "defragmented m2", "defragmented m3")
           .doesNotContain("NOSPACE");
@@ -76,14 +76,16 @@ class MaintenanceLoadIT {
               .range(Ask.prefix("/").setKeysOnly(true))
               .getKvsList()
               .forEach(one -> held.put(one.getKey().toStringUtf8(), one.getModRevision()));
-          assertThat(held).isEqualTo(acknowledged);
+          assertThat(held).isEqualTo(load.acknowledged);
         }
       }
-      assertThat(prod.machines.getFirst().contents("@latest").keys()).hasSize(acknowledged.size());
+      assertThat(prod.machines.getFirst().contents("@latest").keys())
+          .hasSize(load.acknowledged.size());
       IO.println(
-          "with maintenance: %d %% of the pace, at most %d %% of the quota, %d compactions, %d defragmentations, %d handovers"
+          "with maintenance: %d puts in %d s, at most %d %% of the quota, %d compactions, %d defragmentations, %d handovers"
               .formatted(
-                  pacePercent,
+                  load.puts,
+                  took.toSeconds(),
                   100 * largestBytes / QUOTA_BYTES,
                   count(prod, ": compacted "),
                   count(prod, ": defragmented "),
@@ -91,25 +93,27 @@ class MaintenanceLoadIT {
     }
   }
 
-  /// {@return the number of puts until the db was full}
+  /// {@return the bytes that were written until the db was full}
   private long runWithout() throws IOException {
     try (WatchedSite prod = site("off")) {
       prod.backUp("maintenance: off");
       prod.startAgents();
-      long puts = 0;
-      long warnedPuts = 0;
-      for (; puts < 4 * PUTS_A_QUOTA && write(prod, puts, new TreeMap<>()); puts++) {
-        warnedPuts += prod.posts("warning", "quota").isEmpty() ? 0 : 1;
+      Load load = new Load(prod);
+      long unwarnedBytes = 0;
+      while (load.writtenBytes < 4 * QUOTA_BYTES && load.writeNext()) {
+        if (prod.posts("warning", "quota").isEmpty()) {
+          unwarnedBytes = load.writtenBytes;
+        }
       }
-      assertThat(warnedPuts).as(prod.logs()).isPositive();
+      assertThat(unwarnedBytes).as(prod.logs()).isLessThan(load.writtenBytes);
       prod.awaitPost("warning", "nospace");
       prod.requireWholeBackups();
       String usage = prod.fireweed("usage", "--depth=1", "--limit=1").requireSuccess().out();
       assertThat(usage).containsPattern("\\s" + GUILTY + "\\s").doesNotContain("/orders/");
       IO.println(
           "without maintenance: full after %d puts, warned %d s before"
-              .formatted(puts, PACE.multipliedBy(warnedPuts).toSeconds()));
-      return puts;
+              .formatted(load.puts, timeFor(load.writtenBytes - unwarnedBytes).toSeconds()));
+      return load.writtenBytes;
     }
   }
 
@@ -123,36 +127,65 @@ class MaintenanceLoadIT {
         "--snapshot-count=1000");
   }
 
-  /// Updates a large key, and now and then adds a small key for good or deletes a large one. In
-  /// five of twenty minutes the large keys fill an eighth of the quota, and are then deleted.
-  /// Time that a busy machine has lost is not made up for.
-  ///
-  /// @param acknowledged the revision of each key that must exist
-  /// @return false if the db is full
-  private static boolean write(WatchedSite prod, long i, Map<String, Long> acknowledged)
-      throws IOException {
-    long start = System.nanoTime();
-    String key = GUILTY + (i % (i % (2 * PUTS_A_QUOTA) < PUTS_A_QUOTA / 2 ? PUTS_A_QUOTA / 8 : 7));
-    boolean isWritten =
-        prod.write(
-            client -> {
-              if (i % PUTS_A_QUOTA == PUTS_A_QUOTA / 2) {
-                client.delete(Ask.deletePrefix(GUILTY));
-                acknowledged.keySet().removeIf(old -> old.startsWith(GUILTY));
-              }
-              acknowledged.put(key, client.put(key, i + "x".repeat(VALUE_BYTES)));
-              if (i % 11 == 0) {
-                client.delete(Ask.delete(key));
-                acknowledged.remove(key);
-                acknowledged.put("/orders/" + i, client.put("/orders/" + i, "paid"));
-              }
-            });
-    Waiting.pause(
-        Collections.max(List.of(Duration.ZERO, PACE.minusNanos(System.nanoTime() - start))));
-    return isWritten;
+  private static Duration timeFor(long bytes) {
+    return MINUTE.multipliedBy(10 * bytes).dividedBy(QUOTA_BYTES);
   }
 
   private static long count(WatchedSite prod, String words) {
     return prod.logs().lines().filter(line -> line.contains(words)).count();
+  }
+
+  /// Writes random values of 200 bytes to 200 kB, and makes up for time that a pause has cost. In
+  /// five of every twenty minutes the keys pile up, and are then deleted at once. Otherwise it
+  /// updates seven keys. Now and then it deletes one of these keys, and adds a small one for good.
+  private static final class Load {
+    /// The revision of each key that must exist.
+    final Map<String, Long> acknowledged = new TreeMap<>();
+
+    long writtenBytes;
+    long puts;
+    private final WatchedSite prod;
+    private final Random random = new Random(1);
+    private final long startNanos = System.nanoTime();
+    private boolean wasPilingUp;
+
+    Load(WatchedSite prod) {
+      this.prod = prod;
+    }
+
+    Duration elapsed() {
+      return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+
+    /// {@return false if the db is full}
+    boolean writeNext() throws IOException {
+      Waiting.pause(
+          Collections.max(List.of(Duration.ZERO, timeFor(writtenBytes).minus(elapsed()))));
+      boolean isPilingUp = writtenBytes % (2 * QUOTA_BYTES) < QUOTA_BYTES / 2;
+      if (wasPilingUp && !isPilingUp) {
+        prod.write(client -> client.delete(Ask.deletePrefix(GUILTY)));
+        acknowledged.keySet().removeIf(old -> old.startsWith(GUILTY));
+      }
+      wasPilingUp = isPilingUp;
+      String key = GUILTY + (isPilingUp ? puts : puts % 7);
+      byte[] noise = new byte[(int) (150 * Math.pow(1000, random.nextDouble()))];
+      random.nextBytes(noise);
+      String value = Base64.getEncoder().encodeToString(noise);
+      if (!prod.write(client -> put(client, key, value))) {
+        return false;
+      }
+      puts++;
+      writtenBytes += value.length();
+      return true;
+    }
+
+    private void put(Client client, String key, String value) {
+      acknowledged.put(key, client.put(key, value));
+      if (puts % 11 == 0) {
+        client.delete(Ask.delete(key));
+        acknowledged.remove(key);
+        acknowledged.put("/orders/" + puts, client.put("/orders/" + puts, "paid"));
+      }
+    }
   }
 }
