@@ -35,6 +35,7 @@ import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -126,7 +127,7 @@ public final class StandbyFolder {
     disk.createDirectories(path);
 
     open("lock").close();
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+    keepPrivate();
     open("agent.lock").close();
     // Root removes only its own scratch folders, so they must go before the files change their
     // owner.
@@ -142,6 +143,17 @@ public final class StandbyFolder {
           Code.ALREADY_RUNNING,
           path + ": another agent already keeps a standby here",
           "stop that agent, or name another standby.dir");
+    }
+  }
+
+  /// After a change of a pod's user, the folder stays the former user's, and the group may use it.
+  private void keepPrivate() throws IOException {
+    try {
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+    } catch (FileSystemException notOwner) {
+      if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(path)).endsWith("---")) {
+        throw new AccessDeniedException(path.toString(), null, FailureText.reason(notOwner));
+      }
     }
   }
 
