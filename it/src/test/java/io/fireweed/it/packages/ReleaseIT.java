@@ -17,7 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The files of a release agree with each other, the RPM works, and earlier packages upgrade.
+/// The files of a release agree with each other, the RPM and the unit of a protected copy work,
+/// and earlier packages upgrade.
 @Slow
 class ReleaseIT {
   private static final String AGENT_PID = "systemctl show --value -p MainPID fireweed-agent";
@@ -144,6 +145,33 @@ class ReleaseIT {
           "cd /mnt; exec </dev/null\n" + upgrade.replace("./fireweed-etcd_*.deb", ""), machine);
       assertThat(machine.run("ls /usr/lib/fireweed/lib")).doesNotContain("0.1.0-SNAPSHOT");
       machine.run("systemctl is-enabled fireweed-guard");
+    }
+  }
+
+  @Test
+  void oneCommandStartsTheUnitThatKeepsAndDrillsACopy() throws IOException {
+    try (MachineRoom room = new MachineRoom(folder)) {
+      SystemdMachine machine = bootWithEtcd(room);
+      shell("cp fireweed_*.deb \"$1\"", room.shared());
+      machine.run(
+          """
+          dpkg -i /mnt/fireweed_*.deb
+          cd /root
+          cat >source.yaml <<END
+          repository: /srv/source
+          cluster: {name: prod, endpoints: ["127.0.0.1:2379"]}
+          END
+          fireweed init -c source.yaml --encrypt --write-config --output recovery-kit.txt
+          etcdctl --command-timeout 2m put greeting hello
+          fireweed backup -c source.yaml
+          fireweed init /srv/copy --copy-from /srv/source --identity recovery-kit.txt --enable
+          systemctl is-enabled fireweed-agent
+          etcdctl --command-timeout 2m put greeting again
+          fireweed backup -c source.yaml
+          """);
+
+      machine.await("fireweed get /srv/copy@latest greeting | grep again");
+      machine.await("{ fireweed status || :; } | tee /dev/stderr | grep '^drill  *passed'");
     }
   }
 
