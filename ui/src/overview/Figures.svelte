@@ -17,7 +17,7 @@
     <dt>{title}</dt>
     <dd class="figure">{@render age(mark?.time)}</dd>
     {#if mark}<dd>Revision {mark.revision}, {meaning}</dd>{/if}
-    {#if copyTime}<dd>A protected copy, last updated <Time time={copyTime} asAge /></dd>{/if}
+    {#if copyTime}<dd>A protected copy, last caught up <Time time={copyTime} asAge /></dd>{/if}
   </div>
 {/snippet}
 

@@ -54,7 +54,8 @@ public record CopyFacts(Optional<CopyState> state, Optional<SourceAlarm> alarm) 
                             "the copy was last up to date at "
                                 + time.truncatedTo(ChronoUnit.SECONDS))
                     .orElse("the first copy is not complete yet"),
-                "on the machine that copies, " + ServiceHints.HERE.readLog()));
+                "repeat the copy if you make it by hand. Otherwise, on the machine that copies, "
+                    + ServiceHints.HERE.readLog()));
       }
     }
     return listed.asCopy(level, alarms);

@@ -53,6 +53,6 @@ public record SourceAlarm(Instant time, String text) {
         Code.SOURCE_CHANGED,
         "the source of this copy has lost or changed backups, as noticed at %s: %s. The copy has kept its files, and deletes nothing for now"
             .formatted(time, text),
-        "if the backups were attacked, follow docs/restore/from-the-copy.md. If the cause is harmless, run fireweed copy --acknowledge on the machine that copies");
+        "if the backups were attacked, follow docs/restore/from-the-copy.md. If the cause is harmless, end the alarm on the machine that copies: fireweed copy --acknowledge\n      Without a configuration, also name the source and the destination");
   }
 }

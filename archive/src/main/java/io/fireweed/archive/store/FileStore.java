@@ -349,7 +349,7 @@ final class FileStore implements ObjectStore {
       throw new UnavailableException(
           Code.NOT_ENOUGH_SPACE,
           path + ": no space left: the disk is full, or the quota used up",
-          "make room there, for instance with fireweed expire");
+          "enlarge that disk, or make room there; old backups can go with fireweed expire");
     }
     return failure;
   }

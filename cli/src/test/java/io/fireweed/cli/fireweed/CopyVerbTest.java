@@ -53,6 +53,8 @@ class CopyVerbTest {
     Files.delete(folder.resolve("source/repository"));
     assertThat(run("copy -c ~/copy.yaml -w json").requireExit(3).out())
         .contains("\"problem\":{\"code\":\"source-changed\"");
+    assertThat(run("copy -c ~/copy.yaml").requireExit(3).err())
+        .contains("fireweed copy --acknowledge -c " + folder.resolve("copy.yaml"));
     assertThat(run("copy -c ~/copy.yaml --acknowledge").requireExit(0).err())
         .contains("repository is gone");
     run("copy -c ~/copy.yaml").requireExit(0);

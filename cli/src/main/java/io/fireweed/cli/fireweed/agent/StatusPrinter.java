@@ -85,7 +85,9 @@ record StatusPrinter(PrintStream out, WriteOut format, InstantSource clock) {
     coverage
         .copied()
         .ifPresent(
-            time -> out.println("copy      last updated " + Ages.ago(time, clock.instant())));
+            time ->
+                out.println(
+                    "copy      last caught up with its source " + Ages.ago(time, clock.instant())));
     out.println("drill     " + coverage.drill().map(this::drill).orElse("never drilled"));
     coverage.standby().ifPresent(kept -> out.println("standby   " + mark(kept)));
     coverage.db().ifPresent(db -> out.println("db        " + usage(db)));

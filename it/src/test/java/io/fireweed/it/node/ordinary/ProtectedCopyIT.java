@@ -196,7 +196,7 @@ class ProtectedCopyIT extends Scenarios {
       }
       load.allowCompaction(backUp(load));
       said.append(onCopier("copy").ends(0).text());
-      onCopier("status").ends(0, "covered", "last updated");
+      onCopier("status").ends(0, "covered", "last caught up");
     }
     assertThat(said).contains("expired file");
     onCopier("verify " + typed.get("$COPY")).ends(0);
